@@ -21,11 +21,11 @@
     <module>base/org.kvorum.sockets</module>
     <module>base/org.kvorum.tls</module>
     <module>core/org.kvorum.raft</module>
-    <module>core/org.kvorum.frames</module>
+    <module>base/org.kvorum.frames</module>
     <module>wraps/org.kvorum.xodus</module>
     <module>core/org.kvorum.proto</module>
     <module>core/org.kvorum.command</module>
-    <module>ports/org.kvorum.api</module>
+    <module>api/org.kvorum.api</module>
     <module>wire/org.kvorum.http</module>
     <module>wire/org.kvorum.client</module>
     <module>parts/org.kvorum.storage</module>
@@ -40,34 +40,34 @@
     <module>parts/org.kvorum.transport</module>
     <module>parts/org.kvorum.mvcc</module>
     <module>parts/org.kvorum.policy</module>
-    <module>parts/org.kvorum.repair</module>
-    <module>parts/org.kvorum.backup</module>
-    <module>parts/org.kvorum.backup.s3</module>
+    <module>features/org.kvorum.repair</module>
+    <module>features/org.kvorum.backup</module>
+    <module>features/org.kvorum.backup.s3</module>
     <module>testing/org.kvorum.backup.contract</module>
     <module>parts/org.kvorum.watch</module>
     <module>parts/org.kvorum.lease</module>
     <module>edge/org.kvorum.lock</module>
-    <module>member/org.kvorum.local</module>
-    <module>member/org.kvorum.cluster</module>
+    <module>edge/org.kvorum.local</module>
+    <module>parts/org.kvorum.cluster</module>
     <module>parts/org.kvorum.discovery.fixed</module>
     <module>parts/org.kvorum.discovery.dns</module>
     <module>parts/org.kvorum.discovery.etcd</module>
-    <module>member/org.kvorum.server</module>
+    <module>server/org.kvorum.server</module>
     <module>edge/org.kvorum.health</module>
     <module>edge/org.kvorum.rpc</module>
-    <module>edge/org.kvorum.cli</module>
+    <module>tools/org.kvorum.cli</module>
     <module>tools/org.kvorum.ctl</module>
     <module>tools/org.kvorum.utl</module>
     <module>tools/org.kvorum.proxy</module>
-    <module>edge/org.kvorum.metrics</module>
-    <module>edge/org.kvorum.tracing</module>
+    <module>parts/org.kvorum.metrics</module>
+    <module>parts/org.kvorum.tracing</module>
     <module>parts/org.kvorum.env.system</module>
     <module>testing/org.kvorum.env.sim</module>
     <module>parts/org.kvorum.config</module>
     <module>edge/org.kvorum.configadmin</module>
-    <module>tools/org.kvorum.console</module>
+    <module>edge/org.kvorum.console</module>
     <module>tools/org.kvorum.shell</module>
-    <module>tools/org.kvorum.logging</module>
+    <module>parts/org.kvorum.logging</module>
     <module>tools/org.kvorum.launcher</module>
     <module>tools/org.kvorum.embed</module>
     <module>testing/org.kvorum.junit</module>

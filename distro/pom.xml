@@ -376,7 +376,7 @@
                 </manifestclasspath>
                 <jar destfile="${kvorum.home}/lib/kvorumctl.jar" whenmanifestonly="create" modificationtime="${project.build.outputTimestamp}">
                   <manifest>
-                    <attribute name="Main-Class" value="org.kvorum.ctl.Main"/>
+                    <attribute name="Main-Class" value="org.kvorum.ctl.CtlMain"/>
                     <attribute name="Class-Path" value="${ctl.classes}"/>
                   </manifest>
                 </jar>
@@ -399,7 +399,7 @@
                 </delete>
                 <echo file="${kvorum.home}/lib/build" message="${kvorum.build}${line.separator}"/>
                 <!--
-                  the archive for fast starts from this folder; it is not published, because it is only valid for one
+                  the archive for fast starts from this directory; it is not published, because it is only valid for one
                   JDK and one path
                 -->
                 <exec executable="${kvorum.home}/bin/kvorum" osfamily="unix">

@@ -77,7 +77,7 @@ backup:
     age: ""
     # How many of the newest images are kept, whatever their age.
     count: null
-  # If all volumes are empty, restore the cluster from the target instead of founding a new one.
+  # If all volumes are empty, restore the cluster from the target instead of bootstrap a new one.
   restoreIfEmpty: false
 
 # Only the credentials of a cloud need an account. The pods get no token for the API server.

@@ -1,36 +1,36 @@
 # SPDX-License-Identifier: Apache-2.0
 # For bin/kvorum. Creates the archive that makes a start fast, if it is missing, and adds it to the options. Both kinds
-# come from a rehearsal, a process that starts, serves some requests and exits:
+# come from a training run, a process that starts, serves some requests and exits:
 #   classes   parsed and verified classes (class-data sharing). The first start creates it.
 #   trained   the ahead-of-time cache of JDK 25. It also lists the methods of common requests, which are then compiled
 #             during the start. Creating it takes too long for a start, so only KVORUM_ARCHIVE=only does that. The image
 #             has one in lib/trained.
 # docs/internals/decisions/0010-compile-during-the-start.md has the reasons for the options.
 
-# Runs Java with these options for the folder $scratch. It runs in the background, so that this script can handle
+# Runs Java with these options for the directory $scratch. It runs in the background, so that this script can handle
 # signals.
-rehearse() {
+training_run() {
     # shellcheck disable=SC2086 # options are words
     "$java_home/bin/java" $options $KVORUM_JAVA_OPTS "$@" "-XX:ErrorFile=$scratch/crash.log" -Dkvorum.isolated=false \
-        "-Dkvorum.home=$home" "-Dkvorum.cache=$scratch" "-Dkvorum.rehearsal=$scratch" \
+        "-Dkvorum.home=$home" "-Dkvorum.cache=$scratch" "-Dkvorum.training=$scratch" \
         -jar "$home/lib/kvorum.jar" </dev/null >"$cache/$kind.log" 2>&1 &
-    rehearsal=$!
-    wait "$rehearsal"
+    training=$!
+    wait "$training"
 }
 
 create_classes() {
-    rehearse -XX:TieredStopAtLevel=1 "-XX:ArchiveClassesAtExit=$scratch/archive"
+    training_run -XX:TieredStopAtLevel=1 "-XX:ArchiveClassesAtExit=$scratch/archive"
 }
 
 # Smaller objects. The cache and the member must agree on this.
 headers=-XX:+UseCompactObjectHeaders
 
-# A rehearsal that sends each common request $1 times. It collects no profiles (tier 2), because its requests are not
+# A training run that sends each common request $1 times. It collects no profiles (tier 2), because its requests are not
 # those of real clients. Netty encrypts a test key in memory, which takes many seconds with the usual iterations.
 train() {
     times=$1
     shift
-    rehearse "-Dkvorum.rehearsal.times=$times" "$headers" -XX:TieredStopAtLevel=2 -XX:-BackgroundCompilation \
+    training_run "-Dkvorum.training.times=$times" "$headers" -XX:TieredStopAtLevel=2 -XX:-BackgroundCompilation \
         -XX:CompileCommand=quiet -Dkeystore.pkcs12.keyPbeIterationCount=1 \
         "-Xlog:class+init:file=\"$scratch/initialized\":none:filecount=0" "$@" && rm -rf "${scratch:?}"/*/
 }
@@ -58,7 +58,7 @@ create_trained() {
         cat - "$cache/hot-methods" | sed 's/^/compileonly /' >"$scratch/commands"
     train 40 -XX:Tier3InvocationThreshold=16 -XX:Tier0InvokeNotifyFreqLog=4 "-XX:CompileCommandFile=$scratch/commands" \
         -XX:AOTMode=record "-XX:AOTConfiguration=$scratch/training" || return
-    rehearse "$headers" -XX:-AOTAdapterCaching -XX:-AOTStubCaching \
+    training_run "$headers" -XX:-AOTAdapterCaching -XX:-AOTStubCaching \
         -XX:AOTMode=create "-XX:AOTConfiguration=$scratch/training" "-XX:AOTCache=$scratch/archive" &&
         mv -f "$scratch/early-classes" "$cache/early-classes"
 }
@@ -77,18 +77,18 @@ provide() {
         return
     fi
     # remove the lock and the files of a process that was killed
-    if [ -r "$cache/rehearsing" ] && read -r other <"$cache/rehearsing" && is_gone "$other"; then
-        rm -rf "$cache/rehearsing" "$cache/rehearsal.$other"
+    if [ -r "$cache/training" ] && read -r other <"$cache/training" && is_gone "$other"; then
+        rm -rf "$cache/training" "$cache/training.$other"
     fi
-    (set -C && echo $$ >"$cache/rehearsing") 2>/dev/null || return
+    (set -C && echo $$ >"$cache/training") 2>/dev/null || return
     # Try at most twice (a killed attempt counts), because the machine may be too busy the first time. After two
     # failures, members start without this archive, which is only slower. No start waits for a training, so that is
     # always tried again.
     [ "$state" = retry ] && echo failed >"$cache/$kind.state" || echo retry >"$cache/$kind.state"
     log info "$2"
-    scratch=$cache/rehearsal.$$
+    scratch=$cache/training.$$
     mkdir -p "$scratch"
-    trap 'kill -9 "$rehearsal"; rm -rf "$scratch" "$cache/rehearsing"; exit 143' HUP INT TERM
+    trap 'kill -9 "$training"; rm -rf "$scratch" "$cache/training"; exit 143' HUP INT TERM
     if "create_$kind" && [ -s "$scratch/archive" ]; then
         # the JVM crashes with an archive that a power failure has left incomplete
         sync "$scratch/archive" 2>/dev/null
@@ -98,10 +98,10 @@ provide() {
     else
         log warn "the preparation has failed, so starts are slower; $kind.log in the cache directory has the reason"
         # perhaps the JVM cannot start at all: bin/kvorum checks that
-        echo "$rehearsal" >"$beginning"
+        echo "$training" >"$beginning"
     fi
     trap - HUP INT TERM
-    rm -rf "$scratch" "$cache/rehearsing"
+    rm -rf "$scratch" "$cache/training"
 }
 
 # The JVM would ignore the trained cache with these options, or refuse to start. Later JDKs may not know its

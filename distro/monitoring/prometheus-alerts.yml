@@ -80,7 +80,7 @@ groups:
           summary: Member {{ $labels.member }} cannot repair itself.
           description: Run kvorumctl doctor, which names the cause.
       - alert: KvorumRepairWaits
-        expr: max without (instance, pod) (kvorum_repair_member_state{state=~"damaged|empty"}) == 1
+        expr: max without (instance, pod) (kvorum_repair_member_state{state=~"corrupt|empty"}) == 1
         for: 5m
         labels: {severity: critical}
         annotations:
@@ -93,11 +93,11 @@ groups:
         annotations:
           summary: The repair of member {{ $labels.member }} has not ended for 30 minutes.
           description: The cluster tolerates one failure less meanwhile. Look at the log of that member.
-      - alert: KvorumScrubFoundDamage
+      - alert: KvorumScrubFoundCorruption
         expr: kvorum_scrub_errors_total > 0
         labels: {severity: warning}
         annotations:
-          summary: The scrub of {{ $labels.instance }} has found damage in the {{ $labels.part }}.
+          summary: The scrub of {{ $labels.instance }} has found corruption in the {{ $labels.part }}.
           description: Check its disk. Without --auto-repair, replace the member.
       - alert: KvorumScrubIsLate
         expr: time() - kvorum_scrub_last_pass_timestamp_seconds > 2 * 24 * 3600 and time() - process_start_time_seconds > 2 * 24 * 3600
@@ -105,7 +105,7 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The scrub of {{ $labels.instance }} has completed no pass for two days.
-          description: Damage in data that nobody reads may stay unnoticed. Look at the member's log.
+          description: Corruption in data that nobody reads may stay unnoticed. Look at the member's log.
       - alert: KvorumBackupIsBehind
         expr: kvorum_backup_lag_seconds > 60 and kvorum_backup_problems > 0
         for: 5m
@@ -128,7 +128,7 @@ groups:
           summary: No member writes the backup.
           description: Look at the logs of the members. One that is corrupt, or finds another cluster in the target, writes nothing.
       - alert: KvorumBackupIsNotShared
-        expr: max without (instance, pod) (kvorum_backup_last_image_timestamp_seconds and kvorum_backup_writing == 1) != min without (instance, pod) (kvorum_backup_last_image_timestamp_seconds and kvorum_backup_writing == 1)
+        expr: max without (instance, pod) (kvorum_backup_last_snapshot_timestamp_seconds and kvorum_backup_writing == 1) != min without (instance, pod) (kvorum_backup_last_snapshot_timestamp_seconds and kvorum_backup_writing == 1)
         for: 10m
         labels: {severity: critical}
         annotations:
@@ -139,9 +139,9 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: '{{ $labels.instance }} could not save a part of the log.'
-          description: The backup goes on from a new image. kvorumutl backup list shows which moments can be restored.
-      - alert: KvorumBackupIsNotProven
-        expr: min without (instance, pod) (kvorum_backup_proof_age_seconds) > 3 * 24 * 3600
+          description: The backup goes on from a new snapshot. kvorumutl backup list shows which moments can be restored.
+      - alert: KvorumBackupIsNotVerified
+        expr: min without (instance, pod) (kvorum_backup_verification_age_seconds) > 3 * 24 * 3600
         for: 1h
         labels: {severity: warning}
         annotations:

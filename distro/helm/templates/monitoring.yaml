@@ -29,7 +29,7 @@ metadata:
   labels:
     {{- $labels | nindent 4 }}
 spec:
-  {{- .Files.Get "monitoring/prometheus-alerts.yml" | required "the chart lacks its folder monitoring" | nindent 2 }}
+  {{- .Files.Get "monitoring/prometheus-alerts.yml" | required "the chart lacks its directory monitoring" | nindent 2 }}
 {{- end }}
 {{- if .Values.monitoring.dashboard }}
 ---
@@ -43,5 +43,5 @@ metadata:
     grafana_dashboard: "1"
 data:
   kvorum.json: |
-    {{- .Files.Get "monitoring/grafana-dashboard.json" | required "the chart lacks its folder monitoring" | nindent 4 }}
+    {{- .Files.Get "monitoring/grafana-dashboard.json" | required "the chart lacks its directory monitoring" | nindent 4 }}
 {{- end }}

@@ -71,7 +71,7 @@
     <feature version="${project.version}">kvorum</feature>
     <bundle>mvn:org.kvorum/org.kvorum.tracing/${project.version}</bundle>
   </feature>
-  <feature name="kvorum-backup" version="${project.version}" description="The continuous backup, to folders">
+  <feature name="kvorum-backup" version="${project.version}" description="The continuous backup, to directories">
     <feature version="${project.version}">kvorum</feature>
     <bundle dependency="true">mvn:com.github.luben/zstd-jni/${zstd.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.backup/${project.version}</bundle>

@@ -71,7 +71,7 @@ test('gzip is unpacked once, within a limit', async ({views}) => {
   equal([shown.kind, shown.views[0].name], ['Compressed (gzip)', 'JSON, unpacked']);
   equal(shown.views[0].text, '{\n  "a": 1\n}');
   equal((await views(await gzip(packed), KEY)).views.map(({name}) => name), ['Hex, unpacked', 'Hex']);
-  contains((await views(packed.subarray(0, 15), KEY)).views.at(-1).text, 'damaged');
+  contains((await views(packed.subarray(0, 15), KEY)).views.at(-1).text, 'corrupt');
   contains((await views(await gzip(new Uint8Array(9 << 20)), KEY)).views.at(-1).text, 'more than 8 MiB');
 });
 
@@ -134,15 +134,15 @@ test('deep, huge and odd values are shown', async ({views, preview}) => {
   }
 });
 
-test('cut and damaged objects are shown', async ({views, preview}) => {
+test('cut and corrupt objects are shown', async ({views, preview}) => {
   const random = randomness();
   for (let round = 0; round < 300; round++) {
     const {key, value} = SAMPLES[random(SAMPLES.length)];
-    const damaged = value.slice(0, round % 4 ? value.length : random(value.length));
+    const corrupt = value.slice(0, round % 4 ? value.length : random(value.length));
     for (let times = random(4); times > 0; times--) {
-      damaged[random(damaged.length + 1)] = random(256);
+      corrupt[random(corrupt.length + 1)] = random(256);
     }
-    check((await views(damaged, key)).views[0].text.length || !damaged.length, `no view in round ${round}`);
-    equal(typeof (await preview(damaged, key)), 'string');
+    check((await views(corrupt, key)).views[0].text.length || !corrupt.length, `no view in round ${round}`);
+    equal(typeof (await preview(corrupt, key)), 'string');
   }
 });

@@ -13,7 +13,7 @@ import java.util.Arrays;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
 import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.DamagedStoreException;
+import org.kvorum.api.storage.CorruptStoreException;
 import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.bytes.Bytes;
 
@@ -134,7 +134,7 @@ final class Journal implements AutoCloseable {
                     return position;
                 }
                 if (!sound) {
-                    throw damaged(path, position);
+                    throw corrupt(path, position);
                 }
                 long end = position + HEADER + length;
                 if (end > size) {
@@ -145,7 +145,7 @@ final class Journal implements AutoCloseable {
                     if (end == size) {
                         return position;
                     }
-                    throw damaged(path, position);
+                    throw corrupt(path, position);
                 }
                 reader.accept(decode(ByteBuffer.wrap(writes)));
                 position = end;
@@ -167,7 +167,7 @@ final class Journal implements AutoCloseable {
                 int size = header.getInt();
                 if (header.getInt() != checksum(header.array(), 0, 4)
                         || header.getInt() != checksum(Arrays.copyOf(in.readNBytes(size), size), 0, size)) {
-                    throw damaged(path, position);
+                    throw corrupt(path, position);
                 }
                 position += HEADER + size;
             }
@@ -175,8 +175,8 @@ final class Journal implements AutoCloseable {
         return position;
     }
 
-    private static DamagedStoreException damaged(Path path, long position) {
-        return new DamagedStoreException(path + " is damaged at byte " + position);
+    private static CorruptStoreException corrupt(Path path, long position) {
+        return new CorruptStoreException(path + " is corrupt at byte " + position);
     }
 
     private static void encode(WriteBatch.Write write, ByteBuffer buffer) {

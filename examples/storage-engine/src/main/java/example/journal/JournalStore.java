@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
 import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.Scrubbed;
+import org.kvorum.api.storage.ScrubResult;
 import org.kvorum.api.storage.StorageException;
 import org.kvorum.api.storage.Store;
 import org.kvorum.api.storage.StoreView;
@@ -94,15 +94,15 @@ final class JournalStore implements Store {
      * is the number of the rewriting and an offset; a new file is verified from its start.
      */
     @Override
-    public Scrubbed scrub(Bucket bucket, Bytes from, long bytesMax) {
+    public ScrubResult scrub(Bucket bucket, Bytes from, long bytesMax) {
         if (!bucket.equals(Bucket.KEY)) {
-            return new Scrubbed(0, Bytes.EMPTY);
+            return new ScrubResult(0, Bytes.EMPTY);
         }
         long start = from.isEmpty() || from.longAt(0) != rewritings ? 0 : from.longAt(Long.BYTES);
         try {
             long end = journal.verify(start, bytesMax);
             var next = Bytes.bigEndian(rewritings).concat(Bytes.bigEndian(end));
-            return new Scrubbed(end - start, end < journal.length() ? next : Bytes.EMPTY);
+            return new ScrubResult(end - start, end < journal.length() ? next : Bytes.EMPTY);
         } catch (IOException e) {
             throw failure("read", directory, e);
         }
@@ -162,11 +162,11 @@ final class JournalStore implements Store {
         return false;
     }
 
-    /** A new file is safe only when its folder is. */
+    /** A new file is safe only when its directory is. */
     private void forceNames() throws IOException {
         if (fsync) {
-            try (var folder = FileChannel.open(directory, StandardOpenOption.READ)) {
-                folder.force(true);
+            try (var dir = FileChannel.open(directory, StandardOpenOption.READ)) {
+                dir.force(true);
             }
         }
     }

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.Iterator;
 import java.util.Map;
 import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.Cursor;
+import org.kvorum.api.storage.StoreCursor;
 import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.bytes.Bytes;
 
@@ -23,7 +23,7 @@ final class Rewriting {
 
     private final Iterator<Map.Entry<Bucket, Tree>> trees;
     private Bucket bucket;
-    private Cursor cursor;
+    private StoreCursor cursor;
 
     Rewriting(Journal target, State state, long from) {
         this.target = target;

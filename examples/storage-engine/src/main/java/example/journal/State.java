@@ -4,7 +4,7 @@ package example.journal;
 import java.util.HashMap;
 import java.util.Map;
 import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.Cursor;
+import org.kvorum.api.storage.StoreCursor;
 import org.kvorum.api.storage.StoreView;
 import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.bytes.Bytes;
@@ -47,7 +47,7 @@ record State(Map<Bucket, Tree> trees, long bytes) implements StoreView {
     }
 
     @Override
-    public Cursor cursor(Bucket bucket, Bytes from, Bytes to) {
+    public StoreCursor cursor(Bucket bucket, Bytes from, Bytes to) {
         return new TreeCursor(trees.get(bucket), from, to);
     }
 

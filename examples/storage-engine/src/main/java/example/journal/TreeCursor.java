@@ -3,11 +3,11 @@ package example.journal;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
-import org.kvorum.api.storage.Cursor;
+import org.kvorum.api.storage.StoreCursor;
 import org.kvorum.bytes.Bytes;
 
 /** Walks a tree from left to right. */
-final class TreeCursor implements Cursor {
+final class TreeCursor implements StoreCursor {
     /** The nodes above the next one whose keys are greater, the next one first. */
     private final Deque<Tree> path = new ArrayDeque<>();
 

@@ -11,7 +11,7 @@ import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.DamagedStoreException;
+import org.kvorum.api.storage.CorruptStoreException;
 import org.kvorum.api.storage.StorageEngine;
 import org.kvorum.api.storage.Store;
 import org.kvorum.api.storage.StoreOptions;
@@ -56,11 +56,11 @@ final class JournalEngineTest extends StorageEngineContract {
     void refusesToLoseBatchesThatWereAcknowledged() throws IOException {
         var twoBatches = twoBatches();
         for (int at = 0; at < twoBatches.length / 2; at++) {
-            var damaged = twoBatches.clone();
-            damaged[at] ^= 1;
-            Files.write(file(), damaged);
+            var corrupt = twoBatches.clone();
+            corrupt[at] ^= 1;
+            Files.write(file(), corrupt);
             assertThatThrownBy(this::open)
-                    .isInstanceOf(DamagedStoreException.class)
+                    .isInstanceOf(CorruptStoreException.class)
                     .hasMessageContaining(file().toString());
         }
     }

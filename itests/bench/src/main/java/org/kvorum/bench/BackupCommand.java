@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
         description =
                 "The cost of --backup-to for one member under a steady load, the lag of its backup, and the time of a"
                         + " restore until the member serves. etcd restores a snapshot of the same data. kvorumutl"
-                        + " must be in the folder of --kvorum; etcdctl and etcdutl in that of --etcd.")
+                        + " must be in the directory of --kvorum; etcdctl and etcdutl in that of --etcd.")
 final class BackupCommand extends CompareCommands.Base {
     private static final int FILL_BATCH = 100;
 
@@ -49,7 +49,7 @@ final class BackupCommand extends CompareCommands.Base {
             paramLabel = "N",
             defaultValue = "1000000",
             description =
-                    "Number of keys in the image that is restored; 0 leaves the restore out. Default: ${DEFAULT-VALUE}")
+                    "Number of keys in the snapshot that is restored; 0 leaves the restore out. Default: ${DEFAULT-VALUE}")
     private long keySpace;
 
     @Option(
@@ -63,7 +63,7 @@ final class BackupCommand extends CompareCommands.Base {
             names = "--log-entries",
             paramLabel = "N",
             defaultValue = "1000000",
-            description = "Number of puts after the image. Default: ${DEFAULT-VALUE}")
+            description = "Number of puts after the snapshot. Default: ${DEFAULT-VALUE}")
     private long logEntries;
 
     @Override

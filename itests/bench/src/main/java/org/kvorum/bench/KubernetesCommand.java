@@ -36,8 +36,8 @@ import picocli.CommandLine.Option;
         })
 final class KubernetesCommand extends PodCommand {
 
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
-    private static final Duration STEP_PATIENCE = Duration.ofSeconds(3);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
+    private static final Duration STEP_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration STEP_WARMUP = Duration.ofSeconds(3);
 
     @Option(
@@ -128,9 +128,9 @@ final class KubernetesCommand extends PodCommand {
         Kubernetes kubernetes = new Kubernetes(
                 contents(),
                 nodes,
-                new Timing(speedup, warmup, duration, PATIENCE),
+                new Timing(speedup, warmup, duration, TIMEOUT),
                 largest || nodes.isEmpty() ? Search.of(firstNodes, maxNodes) : null,
-                new Timing(speedup, STEP_WARMUP, step, STEP_PATIENCE));
+                new Timing(speedup, STEP_WARMUP, step, STEP_TIMEOUT));
         if (endpoints.isEmpty()) {
             return comparison.kubernetes(kubernetes);
         }

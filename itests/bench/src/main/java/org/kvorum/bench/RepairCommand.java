@@ -15,7 +15,7 @@ import picocli.CommandLine.Option;
 @Command(
         name = "repair",
         description =
-                "The time that a filled cluster with --auto-repair needs for an emptied directory, a damaged store"
+                "The time that a filled cluster with --auto-repair needs for an emptied directory, a corrupt store"
                         + " and a slow leader, and the puts to the other members that fail meanwhile. Not for etcd.")
 final class RepairCommand extends CompareCommands.Base {
     private static final int VALUE_BYTES = 256;

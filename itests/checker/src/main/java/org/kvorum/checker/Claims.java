@@ -20,10 +20,10 @@ import org.kvorum.checker.history.WatchEvent;
 import org.kvorum.checker.history.WatchMessage;
 
 /**
- * The claims in the answers of a history: which operation wrote or read a revision, and when each revision was seen.
+ * The claims in the responses of a history: which operation wrote or read a revision, and when each revision was seen.
  */
 final class Claims {
-    /** An answer that the store must give at this revision. */
+    /** A response that the store must give at this revision. */
     record Reading(Operation operation, Request request, Response response) {
         /** Returns the problem, or null. */
         @Nullable
@@ -192,7 +192,7 @@ final class Claims {
         }
     }
 
-    /** Returns the last revision before the given one for which an answer determines the key completely, or 0. */
+    /** Returns the last revision before the given one for which a response determines the key completely, or 0. */
     long pinned(Bytes key, long before) {
         TreeSet<Long> of = pins.get(key);
         Long last = of == null ? null : of.lower(before);

@@ -16,8 +16,8 @@ import org.kvorum.checker.history.Response;
 
 /**
  * Checks the final state: all acknowledged writes are there, and nothing else. The final state counts as one more
- * linearizable read of all keys after the last answer. Only if that does not fit, the state is compared key by key, to
- * report what was lost.
+ * linearizable read of all keys after the last response. Only if that does not fit, the state is compared key by key,
+ * to report what was lost.
  */
 public final class DurabilityChecker {
     private static final String NAME = "durability";

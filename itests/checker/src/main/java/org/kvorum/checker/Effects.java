@@ -7,11 +7,11 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.checker.history.Request;
 import org.kvorum.checker.history.Response;
 
-/** Conclusions from a request and its answer alone. */
+/** Conclusions from a request and its response alone. */
 final class Effects {
     private Effects() {}
 
-    /** Returns whether the answer means that the request has written. */
+    /** Returns whether the response means that the request has written. */
     static boolean wrote(Request request, Response response) {
         if (request instanceof Request.Put) {
             return true;
@@ -48,7 +48,7 @@ final class Effects {
                 || (request instanceof Request.Delete delete && delete.range().contains(key));
     }
 
-    /** Returns whether the answer has the right form for the request. */
+    /** Returns whether the response has the right form for the request. */
     static boolean fits(Request request, Response response) {
         if (request instanceof Request.Txn txn && response instanceof Response.TxnDone done) {
             List<Request> taken = done.succeeded() ? txn.success() : txn.failure();
@@ -68,7 +68,7 @@ final class Effects {
     }
 
     /**
-     * Passes on each operation of the branch that ran, with its answer; a request that is not a transaction is passed
+     * Passes on each operation of the branch that ran, with its response; a request that is not a transaction is passed
      * on itself.
      */
     static void parts(Request request, Response response, BiConsumer<Request, Response> consumer) {

@@ -18,7 +18,7 @@ import org.kvorum.checker.history.WatchEvent;
 
 /**
  * Replays the revisions in order, and fills each gap with an operation of unknown outcome or with the end of a lease.
- * If an answer does not fit, the search returns to the last gap. It never repeats a combination of revision, used
+ * If a response does not fit, the search returns to the last gap. It never repeats a combination of revision, used
  * operations and state. One object for each search; one thread.
  */
 final class GapSearch {

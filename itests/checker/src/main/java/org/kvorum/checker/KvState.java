@@ -23,7 +23,7 @@ import org.kvorum.checker.history.WatchEvent;
 final class KvState {
     private record Change(Bytes key, @Nullable KeyValue before) {}
 
-    /** The effect of a request: its answer, and its changes in order (none if it created no revision). */
+    /** The effect of a request: its response, and its changes in order (none if it created no revision). */
     record Execution(Response response, List<WatchEvent> events) {}
 
     /** A state to roll back to. */
@@ -102,7 +102,7 @@ final class KvState {
     }
 
     /**
-     * Executes the request. For a read of an older revision inside a transaction, returns the answer in {@code seen},
+     * Executes the request. For a read of an older revision inside a transaction, returns the response in {@code seen},
      * because such reads are checked at that revision.
      */
     Execution execute(Request request, @Nullable Response seen) {

@@ -97,7 +97,7 @@ public final class LeaseChecker {
         }
     }
 
-    /** Returns whether the lease was granted before the operation started and cannot have ended before its answer. */
+    /** Returns whether the lease was granted before the operation started and cannot have ended before its response. */
     private boolean certainlyThere(long lease, Operation operation, LeaseTimes times, RevisionLog log) {
         return times.isGranted(lease, operation.invokedAt())
                 && !times.mayBeRevoked(lease, operation.respondedAt())

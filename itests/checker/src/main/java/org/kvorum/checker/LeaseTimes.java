@@ -57,8 +57,8 @@ final class LeaseTimes {
     }
 
     /**
-     * Returns the earliest possible expiry, from all answers up to then. A renewal counts from its invocation, because
-     * the store renewed the lease later than that, and with at least the TTL in its answer.
+     * Returns the earliest possible expiry, from all responses up to then. A renewal counts from its invocation,
+     * because the store renewed the lease later than that, and with at least the TTL in its response.
      */
     long earliestExpiry(long lease, long by) {
         long earliest = 0;

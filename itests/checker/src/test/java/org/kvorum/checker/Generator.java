@@ -22,7 +22,7 @@ import org.kvorum.checker.history.WatchMessage;
 
 /**
  * Random concurrent clients of the sequential store. Each operation takes effect at a random moment between its call
- * and its answer, so the history is linearizable by construction.
+ * and its response, so the history is linearizable by construction.
  */
 final class Generator {
     static final long TTL = 2;

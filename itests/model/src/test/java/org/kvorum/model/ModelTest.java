@@ -20,12 +20,12 @@ final class ModelTest {
     @SuppressWarnings("NullAway.Init")
     private Path directory;
 
-    @ParameterizedTest(name = "founders {0}, {1} entries")
+    @ParameterizedTest(name = "initial members {0}, {1} entries")
     @CsvSource(
             delimiter = '|',
             value = {"a | 3", "a, b, c | 2"})
-    void theRulesHold(String founders, int entries) throws Exception {
-        assertThat(check(founders, entries, 0, "none")).contains("No error has been found");
+    void theRulesHold(String initialMembers, int entries) throws Exception {
+        assertThat(check(initialMembers, entries, 0, "none")).contains("No error has been found");
     }
 
     @ParameterizedTest(name = "{0}")
@@ -36,8 +36,8 @@ final class ModelTest {
                 "any request confirms the leader      | a, b, c | ConfirmedReadsAreFresh",
                 "a request confirms later reads       | a, b, c | ConfirmedReadsAreFresh"
             })
-    void aWrongRuleIsFound(String mistake, String founders, String invariant) throws Exception {
-        assertThat(check(founders, 2, 0, mistake)).contains("Invariant " + invariant + " is violated");
+    void aWrongRuleIsFound(String mistake, String initialMembers, String invariant) throws Exception {
+        assertThat(check(initialMembers, 2, 0, mistake)).contains("Invariant " + invariant + " is violated");
     }
 
     /** Run this after a change of the model. */
@@ -53,16 +53,16 @@ final class ModelTest {
     }
 
     /** Returns the output of TLC. It runs in a process of its own, because it keeps its state in static fields. */
-    private String check(String founders, int entries, int crashes, String mistake)
+    private String check(String initialMembers, int entries, int crashes, String mistake)
             throws IOException, InterruptedException {
         try (var model = Objects.requireNonNull(ModelTest.class.getResourceAsStream("/Kvorum.tla"))) {
             Files.copy(model, directory.resolve("Kvorum.tla"), StandardCopyOption.REPLACE_EXISTING);
         }
         Files.writeString(directory.resolve("Kvorum.cfg"), """
                 SPECIFICATION Spec
-                CONSTANTS Members = {a, b, c} MaxTerm = 2 MaxChanges = 2 Founders = {%s} MaxEntries = %d MaxCrashes = %d Mistake = "%s"
+                CONSTANTS Members = {a, b, c} MaxTerm = 2 MaxChanges = 2 Initial members = {%s} MaxEntries = %d MaxCrashes = %d Mistake = "%s"
                 INVARIANTS LocalReadsAreFresh ConfirmedReadsAreFresh OneLeaderInATerm CommittedEntriesAgree
-                """.formatted(founders, entries, crashes, mistake));
+                """.formatted(initialMembers, entries, crashes, mistake));
         var output = directory.resolve("output");
         var process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),

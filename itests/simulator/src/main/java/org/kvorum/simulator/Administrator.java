@@ -10,8 +10,8 @@ import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.AuthCommand;
+import org.kvorum.command.KeyPermission;
 import org.kvorum.command.KeyRange;
-import org.kvorum.command.Permission;
 
 /** Creates users and roles, enables authentication, and then changes permissions at random moments. */
 final class Administrator {
@@ -31,8 +31,8 @@ final class Administrator {
         first.add(new AuthCommand.UserGrantRole(AuthStore.ROOT, AuthStore.ROOT));
         ROLES.forEach(role -> first.add(new AuthCommand.RoleAdd(role)));
         var all = KeyRange.prefix(Bytes.utf8("k"));
-        first.add(new AuthCommand.RoleGrantPermission("reader", new Permission(Permission.READ, all)));
-        first.add(new AuthCommand.RoleGrantPermission("writer", new Permission(Permission.READ_WRITE, all)));
+        first.add(new AuthCommand.RoleGrantPermission("reader", new KeyPermission(KeyPermission.READ, all)));
+        first.add(new AuthCommand.RoleGrantPermission("writer", new KeyPermission(KeyPermission.READ_WRITE, all)));
         for (var user : USERS) {
             first.add(new AuthCommand.UserAdd(user, true, ""));
             first.add(new AuthCommand.UserGrantRole(user, "writer"));
@@ -86,7 +86,7 @@ final class Administrator {
         return switch (dice.below(12)) {
             case 0, 1, 2 -> new AuthCommand.UserGrantRole(user, role);
             case 3, 4 -> new AuthCommand.UserRevokeRole(user, role);
-            case 5, 6 -> new AuthCommand.RoleGrantPermission("some", new Permission(dice.below(3), keys()));
+            case 5, 6 -> new AuthCommand.RoleGrantPermission("some", new KeyPermission(dice.below(3), keys()));
             case 7 -> new AuthCommand.RoleRevokePermission("some", keys());
             case 8 -> new AuthCommand.UserDelete(user);
             case 9 -> new AuthCommand.UserAdd(user, true, "");

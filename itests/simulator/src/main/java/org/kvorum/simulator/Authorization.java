@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.kv.ErrorCode;
-import org.kvorum.api.member.Member;
+import org.kvorum.api.member.KvorumMember;
 import org.kvorum.checker.history.Request;
 
 /**
@@ -32,7 +32,7 @@ final class Authorization {
     private record State(int incarnation, long revision, boolean enabled) {}
 
     /**
-     * A request before its answer.
+     * A request before its response.
      *
      * @param revision the oldest auth revision that may apply to it
      */
@@ -43,7 +43,7 @@ final class Authorization {
     }
 
     /** Looks at the users and roles of a member. Must be called after each step. */
-    void observe(Machine machine, Member member) {
+    void observe(Machine machine, KvorumMember member) {
         var auth = member.users().auth();
         var state = new State(machine.incarnation(), auth.revision(), auth.isEnabled());
         if (state.equals(seen.put(machine.name(), state))) {
@@ -65,7 +65,7 @@ final class Authorization {
      * Remembers a request that is being sent to the member. It sees all users and roles that any member has, or if it
      * is serializable, those of this member.
      */
-    Sent send(Member member, Caller caller, Request request) {
+    Sent send(KvorumMember member, Caller caller, Request request) {
         return new Sent(
                 caller, request, isSerializable(request) ? member.users().auth().revision() : newest);
     }
@@ -85,7 +85,7 @@ final class Authorization {
     }
 
     /**
-     * Checks the answer to a request.
+     * Checks the response to a request.
      *
      * @param refusal the error; {@code null} if the request was executed
      */

@@ -48,7 +48,7 @@ final class BackupMistakes {
             default -> {
                 run.trace.count("uploads that hang");
                 var machine = world.leader().orElse(world.machines().get(0));
-                machine.stallLoop("kvorum-backup-image", dice.millis(1000, 15_000));
+                machine.stallLoop("kvorum-backup-snapshot", dice.millis(1000, 15_000));
             }
         }
         world.loop().schedule(dice.between(STEP, Duration.ofSeconds(7)), this::strike);

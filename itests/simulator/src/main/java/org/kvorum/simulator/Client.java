@@ -12,7 +12,7 @@ import org.kvorum.api.auth.Caller;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.env.Futures;
 import org.kvorum.api.kv.ErrorCode;
-import org.kvorum.api.member.Member;
+import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.checker.history.Compare;
@@ -40,7 +40,7 @@ final class Client {
      * The client's timeouts. With short ones, many requests have an unknown outcome; with long ones, the client is idle
      * for longer.
      */
-    private static final List<Duration> PATIENCE =
+    private static final List<Duration> TIMEOUT =
             List.of(Duration.ofMillis(200), Duration.ofMillis(700), Duration.ofSeconds(2), Duration.ofSeconds(9));
 
     private final World world;
@@ -144,8 +144,8 @@ final class Client {
             world.trace().add(() -> "client " + number + " #" + id + " at " + home.name() + " " + request);
         }
 
-        void begin(Member member) {
-            loop.schedule(dice.oneOf(PATIENCE), () -> end(Outcome.UNKNOWN));
+        void begin(KvorumMember member) {
+            loop.schedule(dice.oneOf(TIMEOUT), () -> end(Outcome.UNKNOWN));
             CompletableFuture<Response> answer;
             try {
                 sent = world.authorization().send(member, caller(member, request), request);
@@ -235,7 +235,7 @@ final class Client {
      * Returns the user that sends the request. Requests for which the model does not know the rules come from the
      * process itself.
      */
-    private Caller caller(Member member, Request request) {
+    private Caller caller(KvorumMember member, Request request) {
         if (!scenario.get(Scenario.USERS) || goodbye || !isAboutKeys(request) || usesLease(request)) {
             return Caller.process();
         }
@@ -275,7 +275,7 @@ final class Client {
     }
 
     /** Sends a request that is not part of the history. */
-    private void aside(Member member) {
+    private void aside(KvorumMember member) {
         switch (dice.below(4)) {
             case 0 -> home.defragment();
             case 1 -> {

@@ -16,7 +16,7 @@ import org.kvorum.checker.history.Response;
 import org.kvorum.env.sim.MemoryDisk;
 import org.kvorum.storage.bbolt.BboltFormat;
 
-/** An undamaged file in bbolt's format: its records, and the places of its pages. */
+/** An intact file in bbolt's format: its records, and the places of its pages. */
 final class Database {
     /** The place of a member's database. */
     static final Path FILE = Path.of("/data/member/snap/db");

@@ -47,7 +47,7 @@ public enum Fault {
     WRONG_BYTES,
     /** While a member is down, a file is cut short, deleted, or replaced by an older copy. */
     WRONG_FILE,
-    /** A page of the database is damaged while the member runs. */
+    /** A page of the database is corrupt while the member runs. */
     WRONG_PAGE,
     /** All files of a member are lost, also again during its repair. Only with {@code --auto-repair}. */
     EMPTY_DISK,

@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.env.EventLoop;
-import org.kvorum.api.member.Member;
+import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.checker.history.Compare;
@@ -15,7 +15,7 @@ import org.kvorum.checker.history.KeyRange;
 import org.kvorum.checker.history.Request;
 import org.kvorum.command.AlarmRequest;
 import org.kvorum.env.sim.DiskStep;
-import org.kvorum.simulator.Damage.Kind;
+import org.kvorum.simulator.Corruption.Kind;
 
 /** Causes faults, one after the other and several at once, and ends them all at the end. */
 final class Faults {
@@ -40,7 +40,7 @@ final class Faults {
     private final Dice dice;
     private final List<Fault> kinds;
     private final Reshaping reshaping;
-    private final Damages damages;
+    private final Corruptions corruptions;
     private boolean started;
     private boolean over;
     private boolean watchdogsRun;
@@ -53,14 +53,14 @@ final class Faults {
         this.scenario = world.scenario();
         this.dice = world.dice("faults");
         this.reshaping = reshaping;
-        this.damages = new Damages(world, reshaping);
+        this.corruptions = new Corruptions(world, reshaping);
         this.kinds = scenario.get(Scenario.FAULTS);
         this.watchdogsRun =
                 Stream.of(Fault.PAUSE, Fault.SLOW_LOOP, Fault.LONG_TASKS).noneMatch(scenario::has);
     }
 
-    Damages damages() {
-        return damages;
+    Corruptions corruptions() {
+        return corruptions;
     }
 
     /** Starts the faults, unless they have started already. */
@@ -70,7 +70,7 @@ final class Faults {
         }
         started = true;
         reshaping.start();
-        damages.start();
+        corruptions.start();
         if (!kinds.isEmpty()) {
             again();
         }
@@ -133,7 +133,7 @@ final class Faults {
         over = true;
         network.heal();
         world.machines().forEach(Machine::heal);
-        damages.mend();
+        corruptions.mend();
         world.machines().forEach(world::start);
         disarm();
         settle();
@@ -253,15 +253,15 @@ final class Faults {
                 later(machine.disk()::stopFailing);
             }
             case WRONG_BYTES ->
-                damages.atRest(machine, Kind.FLIPPED_BIT, Kind.FLIPPED_BIT, Kind.LOST_WRITE, Kind.MISPLACED_WRITE);
+                corruptions.atRest(machine, Kind.FLIPPED_BIT, Kind.FLIPPED_BIT, Kind.LOST_WRITE, Kind.MISPLACED_WRITE);
             case WRONG_FILE ->
-                damages.atRest(machine, Kind.SHORT_FILE, Kind.MISSING_FILE, Kind.MISSING_FILE, Kind.OLDER_FILE);
-            case WRONG_PAGE -> damages.whileRunning(machine);
-            case EMPTY_DISK -> damages.empty(machine);
-            case MISPLACED_DISKS -> damages.misplaceDisks();
-            case RETURNED_VOLUME -> damages.returnVolume();
-            case SWAPPED_VOLUMES -> damages.swapVolumes(machine);
-            case REUSED_ADDRESS -> damages.reuseAddress(machine);
+                corruptions.atRest(machine, Kind.SHORT_FILE, Kind.MISSING_FILE, Kind.MISSING_FILE, Kind.OLDER_FILE);
+            case WRONG_PAGE -> corruptions.whileRunning(machine);
+            case EMPTY_DISK -> corruptions.empty(machine);
+            case MISPLACED_DISKS -> corruptions.misplaceDisks();
+            case RETURNED_VOLUME -> corruptions.returnVolume();
+            case SWAPPED_VOLUMES -> corruptions.swapVolumes(machine);
+            case REUSED_ADDRESS -> corruptions.reuseAddress(machine);
             case CLOCK_JUMP ->
                 machine.environment()
                         .setWallClockOffset(dice.chance(0.5) ? Duration.ZERO : dice.millis(-3_600_000, 3_600_000));
@@ -287,7 +287,7 @@ final class Faults {
             loop.schedule(NOTICE_TIME, () -> {
                 if (watchdogsRun && machine.runs(incarnation)) {
                     world.trace().count("long stalls");
-                    if (machine.process().flatMap(Member::fault).isEmpty()) {
+                    if (machine.process().flatMap(KvorumMember::fault).isEmpty()) {
                         world.violation(
                                 "health",
                                 machine.name() + " is healthy, although " + stalled + " has stood still for "
@@ -311,7 +311,7 @@ final class Faults {
      * Proposes transactions whose condition is false. They fill the log and the messages, but change nothing, so the
      * history does not need them.
      */
-    private void burst(Member member) {
+    private void burst(KvorumMember member) {
         if (BURSTS_MAX < ++bursts) {
             return;
         }
@@ -382,7 +382,7 @@ final class Faults {
 
     private void alarm(int action) {
         for (var machine : world.machines()) {
-            var member = machine.member().filter(Member::isLeader);
+            var member = machine.member().filter(KvorumMember::isLeader);
             if (member.isPresent()) {
                 world.trace().add(() -> "alarm NOSPACE " + (action == ACTIVATE ? "on" : "off"));
                 // The alarm may belong to a member that was removed meanwhile.

@@ -9,7 +9,7 @@ import org.kvorum.command.RangeRequest;
 
 /**
  * Sends linearizable reads to all members, and checks that none returns a revision below one that was acknowledged
- * before. It never waits for an answer. So it also reads from a member that is cut off or stalled, where the other
+ * before. It never waits for a response. So it also reads from a member that is cut off or stalled, where the other
  * clients wait for their writes.
  */
 final class Freshness {

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.function.Consumer;
 import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.kv.RangeResult;
-import org.kvorum.api.member.Member;
+import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.storage.StorageException;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.KeyRange;
@@ -44,8 +44,8 @@ final class Invariants {
         if (member.isEmpty() || machine.environment().disk().isHalted()) {
             return;
         }
-        if (machine.knowsDamage() && !machine.mayFail()) {
-            violated.accept(machine.name() + " has damaged its own data: "
+        if (machine.knowsCorruption() && !machine.mayFail()) {
+            violated.accept(machine.name() + " has corrupt its own data: "
                     + member.get().fault());
         }
         var status = member.get().status();
@@ -110,7 +110,7 @@ final class Invariants {
         }
     }
 
-    private void hash(Machine machine, Member member, long revision) {
+    private void hash(Machine machine, KvorumMember member, long revision) {
         if (isEmpty(member, revision)) {
             // If no key exists, etcd's hash, and so ours, includes records that a compaction has not deleted yet.
             return;
@@ -128,7 +128,7 @@ final class Invariants {
         }
     }
 
-    private static boolean isEmpty(Member member, long revision) {
+    private static boolean isEmpty(KvorumMember member, long revision) {
         var all = KeyRange.prefix(Bytes.EMPTY);
         var request = new RangeRequest(all.key(), all.rangeEnd(), 0, revision, 0, 0, true, false, true, 0, 0, 0, 0);
         return member.keys().store().range(request) instanceof RangeResult.Rows rows && rows.count() == 0;

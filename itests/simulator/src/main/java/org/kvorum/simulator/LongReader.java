@@ -10,8 +10,8 @@ import java.util.List;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.kv.CompactedException;
 import org.kvorum.api.kv.RangeResult;
-import org.kvorum.api.member.Member;
-import org.kvorum.api.snapshot.SnapshotImage;
+import org.kvorum.api.member.KvorumMember;
+import org.kvorum.api.snapshot.SnapshotContent;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.checker.history.KeyRange;
 import org.kvorum.checker.history.Response;
@@ -46,33 +46,33 @@ final class LongReader {
         this.begun = world.clock().now();
     }
 
-    void readBackup(Member member) {
+    void readBackup(KvorumMember member) {
         long least = member.keys().store().revision();
-        var unused = member.maintenance().snapshot(Caller.process()).thenAccept(image -> world.loop()
+        var unused = member.maintenance().snapshot(Caller.process()).thenAccept(snapshot -> world.loop()
                 .execute(() -> {
-                    var content = ByteBuffer.allocate(Math.toIntExact(image.sizeBytes()));
-                    later(() -> readPiece(image, content, least), image::close);
+                    var content = ByteBuffer.allocate(Math.toIntExact(snapshot.sizeBytes()));
+                    later(() -> readPiece(snapshot, content, least), snapshot::close);
                 }));
     }
 
-    private void readPiece(SnapshotImage image, ByteBuffer content, long least) throws IOException {
+    private void readPiece(SnapshotContent snapshot, ByteBuffer content, long least) throws IOException {
         content.limit(Math.min(content.capacity(), content.position() + content.capacity() / PIECES + 1));
         while (content.hasRemaining()) {
-            if (image.read(content) < 0) {
+            if (snapshot.read(content) < 0) {
                 throw new IOException("the backup is shorter than announced");
             }
         }
         if (content.position() < content.capacity()) {
-            later(() -> readPiece(image, content, least), image::close);
+            later(() -> readPiece(snapshot, content, least), snapshot::close);
             return;
         }
-        image.close();
+        snapshot.close();
         var database = new Database(Bytes.copyOf(content.flip()).toByteArray());
         Response.Ranged state;
         try {
             state = database.state();
         } catch (IOException e) {
-            world.violation("backup", "a backup of " + machine.name() + " is damaged: " + e.getMessage());
+            world.violation("backup", "a backup of " + machine.name() + " is corrupt: " + e.getMessage());
             return;
         }
         if (state.revision() < least) {
@@ -85,7 +85,7 @@ final class LongReader {
         world.keep(new Backup(database, state.revision()));
     }
 
-    void readKeys(Member member) {
+    void readKeys(KvorumMember member) {
         var all = KeyRange.all();
         var request = new RangeRequest(all.key(), all.end(), 0, 0, 0, 0, true, false, false, 0, 0, 0, 0);
         var unused = member.keys().range(request, Caller.process()).thenAccept(result -> world.loop()

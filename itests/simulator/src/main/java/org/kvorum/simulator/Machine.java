@@ -20,7 +20,7 @@ import org.kvorum.api.backup.BackupRepository;
 import org.kvorum.api.backup.Position;
 import org.kvorum.api.discovery.DiscoveredCluster;
 import org.kvorum.api.env.Futures;
-import org.kvorum.api.member.Member;
+import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MemberFault;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberSettings;
@@ -40,8 +40,8 @@ import org.kvorum.backup.Backups;
 import org.kvorum.backup.file.FileTarget;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.cluster.BackendMembershipFactory;
-import org.kvorum.config.Host;
-import org.kvorum.config.Outcome;
+import org.kvorum.config.CommandLineAction;
+import org.kvorum.config.HostSystem;
 import org.kvorum.config.SettingsReader;
 import org.kvorum.env.sim.PowerFailure;
 import org.kvorum.env.sim.SimEnvironment;
@@ -52,8 +52,8 @@ import org.kvorum.repair.AutoRepairFactory;
 import org.kvorum.server.MemberStart;
 import org.kvorum.server.RunningMember;
 import org.kvorum.server.offline.Offline;
+import org.kvorum.server.start.MemberParts;
 import org.kvorum.server.start.PartList;
-import org.kvorum.server.start.Parts;
 import org.kvorum.storage.BufferedBackendFactory;
 import org.kvorum.storage.bbolt.BboltEngine;
 import org.kvorum.storage.bbolt.BboltFormat;
@@ -81,7 +81,7 @@ final class Machine {
     private final int number;
     private final String name;
     private final Supplier<List<String>> arguments;
-    private final boolean founder;
+    private final boolean initialMember;
 
     /** The longest time that a task takes, by the name of its loop. */
     private final Map<String, Long> slowLoops = new HashMap<>();
@@ -92,7 +92,7 @@ final class Machine {
     private @Nullable MemberStart started;
 
     private @Nullable RunningMember running;
-    private Optional<Member> process = Optional.empty();
+    private Optional<KvorumMember> process = Optional.empty();
     private @Nullable Throwable broken;
     private @Nullable Throwable refusal;
     private List<String> ownFlags = List.of();
@@ -105,7 +105,7 @@ final class Machine {
     private boolean forcing;
     private boolean healed;
     private boolean clockStepped;
-    private boolean damaged;
+    private boolean corrupt;
     private boolean complained;
 
     /**
@@ -113,7 +113,7 @@ final class Machine {
      *
      * @param arguments returns the flags that describe the cluster
      */
-    Machine(Run run, SimNetwork network, int number, boolean founder, Supplier<List<String>> arguments) {
+    Machine(Run run, SimNetwork network, int number, boolean initialMember, Supplier<List<String>> arguments) {
         this.run = run;
         this.scenario = run.scenario;
         this.trace = run.trace;
@@ -123,7 +123,7 @@ final class Machine {
         this.dice = new Dice(scenario.seed(), "machine " + name);
         this.environment = run.simulation.newEnvironment(name);
         this.disk = new FaultyDisk(run, name, environment);
-        this.founder = founder;
+        this.initialMember = initialMember;
         this.arguments = arguments;
         run.machines.add(this);
         environment.setClocks(
@@ -224,7 +224,7 @@ final class Machine {
     }
 
     /** Returns the member if it serves clients. */
-    Optional<Member> member() {
+    Optional<KvorumMember> member() {
         var now = running;
         if (now == null || !now.ready().isDone()) {
             return Optional.empty();
@@ -235,7 +235,7 @@ final class Machine {
 
     /** Returns the id of the member that has run last; 0 if there was none. */
     long lastId() {
-        return process.map(Member::memberId).orElse(0L);
+        return process.map(KvorumMember::memberId).orElse(0L);
     }
 
     /** Returns the member list of the member that has run last. */
@@ -244,7 +244,7 @@ final class Machine {
     }
 
     /** Returns the member, whether it serves clients or not. */
-    Optional<Member> process() {
+    Optional<KvorumMember> process() {
         return running == null ? Optional.empty() : process;
     }
 
@@ -253,7 +253,7 @@ final class Machine {
      * with wrong data.
      */
     boolean mayFail() {
-        return damaged || disk.hasFailed() || environment.disk().isHalted();
+        return corrupt || disk.hasFailed() || environment.disk().isHalted();
     }
 
     // ------------------------------------------------------------ life
@@ -266,15 +266,15 @@ final class Machine {
         defragmentations.clear();
         disk.forgetFailures();
         trace.add(() -> name + " starts");
-        var before = damaged ? files() : Map.<Path, Bytes>of();
+        var before = corrupt ? files() : Map.<Path, Bytes>of();
         var settings = settings();
-        var founders = new DiscoveredCluster(
+        var initialMembers = new DiscoveredCluster(
                 settings.get(Setting.INITIAL_CLUSTER), settings.get(Setting.INITIAL_CLUSTER_TOKEN));
         try {
             started = MemberStart.begin(
                     parts(),
                     settings,
-                    request -> CompletableFuture.completedFuture(founders),
+                    request -> CompletableFuture.completedFuture(initialMembers),
                     () -> RepairRules.checked(run, network, this, run.sabotage.on(new AutoRepairFactory())),
                     this::failed);
         } catch (PowerFailure e) {
@@ -328,14 +328,14 @@ final class Machine {
                 || scenario.get(Scenario.AUTO_REPAIR)) {
             return Optional.of(name + " does not start: " + World.stack(reason));
         }
-        if (damaged) {
+        if (corrupt) {
             complained = true;
-            trace.count("starts refused for damage");
+            trace.count("starts refused for corruption");
             return changeOf(before)
                     .map(path -> name + " has changed " + path + " in a start that it refused: " + reason.getMessage());
         }
         // A joining member may start too early, or find a different member list.
-        return !hasServed && !founder
+        return !hasServed && !initialMember
                 ? Optional.empty()
                 : Optional.of(name + " does not start: " + reason.getMessage());
     }
@@ -371,8 +371,8 @@ final class Machine {
         if (cause == null || old == null) {
             return Optional.empty();
         }
-        complained |= damaged;
-        if (cause instanceof RestartException && damaged) {
+        complained |= corrupt;
+        if (cause instanceof RestartException && corrupt) {
             restart(old);
             return Optional.empty();
         }
@@ -592,26 +592,30 @@ final class Machine {
         complained = true;
     }
 
-    boolean isDamaged() {
-        return damaged;
+    boolean isCorrupt() {
+        return corrupt;
     }
 
-    /** Declares whether one of its files is damaged. */
-    void setDamaged(boolean now) {
-        damaged = now;
+    /** Declares whether one of its files is corrupt. */
+    void setCorrupt(boolean now) {
+        corrupt = now;
         complained = false;
     }
 
     /**
-     * Returns whether the member has refused to start, has stopped, or has reported damage since a file was damaged.
+     * Returns whether the member has refused to start, has stopped, or has reported corruption since a file was
+     * corrupt.
      */
     boolean hasComplained() {
-        return complained || knowsDamage();
+        return complained || knowsCorruption();
     }
 
-    /** Returns whether the running member says that its data is damaged. */
-    boolean knowsDamage() {
-        return process().flatMap(Member::fault).filter(MemberFault::damaged).isPresent();
+    /** Returns whether the running member says that its data is corrupt. */
+    boolean knowsCorruption() {
+        return process()
+                .flatMap(KvorumMember::fault)
+                .filter(MemberFault::corrupt)
+                .isPresent();
     }
 
     /** Counts the shapes of the database that only much data causes. */
@@ -630,13 +634,13 @@ final class Machine {
 
     // ------------------------------------------------------------ what the member is made of
 
-    private Parts parts() {
+    private MemberParts parts() {
         var metrics = Metrics.none();
         boolean little = scenario.get(Scenario.LITTLE_MEMORY);
         var bbolt = little ? withSmallCache(new BboltEngine()) : new BboltEngine();
         StorageEngine memory = new MemoryEngine();
         var backends = new BufferedBackendFactory(metrics, environment);
-        var parts = new Parts(
+        var parts = new MemberParts(
                 environment,
                 scenario.get(Scenario.DURABLE_ENGINE) ? bbolt : memory,
                 little ? withSmallBuffers(backends) : backends,
@@ -720,8 +724,8 @@ final class Machine {
                     List.of(
                             "--backup-to=" + SimTarget.URL,
                             "--backup-log-interval=200ms",
-                            "--backup-image-interval=3s",
-                            "--backup-image-log-bytes=30000",
+                            "--backup-snapshot-interval=3s",
+                            "--backup-snapshot-log-bytes=30000",
                             "--backup-retention-log=" + Restores.RETENTION.toSeconds() + "s",
                             "--backup-retention-age=12s",
                             "--backup-retention-count=1",
@@ -729,13 +733,13 @@ final class Machine {
         }
         all.addAll(ownFlags);
         var outcome = new SettingsReader(new NoHost()).read(all, Map.of());
-        if (outcome instanceof Outcome.Run accepted) {
+        if (outcome instanceof CommandLineAction.Run accepted) {
             return accepted.settings();
         }
         throw new IllegalArgumentException(outcome.toString());
     }
 
-    private static final class NoHost implements Host {
+    private static final class NoHost implements HostSystem {
         @Override
         public String read(Path file) throws IOException {
             throw new IOException("no such file: " + file);

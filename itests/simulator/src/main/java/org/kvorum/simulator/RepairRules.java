@@ -10,8 +10,8 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.member.Damage.Part;
-import org.kvorum.api.repair.IdleMember;
+import org.kvorum.api.member.Corruption.Part;
+import org.kvorum.api.repair.RecoveringMember;
 import org.kvorum.api.repair.Repair;
 import org.kvorum.api.repair.RepairFactory;
 
@@ -26,7 +26,7 @@ import org.kvorum.api.repair.RepairFactory;
  */
 final class RepairRules {
     private static final Set<String> CHANGES =
-            Set.of("setAside", "fetchStore", "proposeVacancy", "proposeLearner", "proposeStart");
+            Set.of("setAside", "fetchStore", "proposePendingReplacement", "proposeLearner", "proposeStart");
 
     private RepairRules() {}
 
@@ -37,12 +37,13 @@ final class RepairRules {
                     if (!method.equals("recover")) {
                         return call.with(arguments);
                     }
-                    var idle = (IdleMember) Objects.requireNonNull(arguments[0]);
-                    idle.damage().ifPresent(damage -> {
-                        run.trace.add(() -> machine.name() + " waits for a repair: " + damage);
+                    var idle = (RecoveringMember) Objects.requireNonNull(arguments[0]);
+                    idle.corruption().ifPresent(corruption -> {
+                        run.trace.add(() -> machine.name() + " waits for a repair: " + corruption);
                         machine.complain();
-                        if (!machine.isDamaged()) {
-                            run.violation("repair", machine.name() + " finds damage where there is none: " + damage);
+                        if (!machine.isCorrupt()) {
+                            run.violation(
+                                    "repair", machine.name() + " finds corruption where there is none: " + corruption);
                         }
                     });
                     checkVoting(run, machine, idle);
@@ -50,8 +51,10 @@ final class RepairRules {
                 });
     }
 
-    private static void checkVoting(Run run, Machine machine, IdleMember idle) {
-        if (idle.damage().filter(damage -> damage.part() == Part.STORE).isEmpty()) {
+    private static void checkVoting(Run run, Machine machine, RecoveringMember idle) {
+        if (idle.corruption()
+                .filter(corruption -> corruption.part() == Part.STORE)
+                .isEmpty()) {
             return;
         }
         if (idle.term() != 0) {
@@ -70,7 +73,7 @@ final class RepairRules {
         if (own == null) {
             return;
         }
-        if (method.equals("proposeVacancy")
+        if (method.equals("proposePendingReplacement")
                 && Objects.equals(arguments[2], own.identity().memberId())) {
             run.violation("no harm", machine.name() + " removes its ID, although the WAL of that ID is in place");
         }
@@ -88,12 +91,12 @@ final class RepairRules {
         }
     }
 
-    private static IdleMember checked(Run run, SimNetwork network, Machine machine, IdleMember idle) {
+    private static RecoveringMember checked(Run run, SimNetwork network, Machine machine, RecoveringMember idle) {
         var name = machine.name();
         // The others must have run at some time during the wait: the member cannot know more than that.
         var seen = new HashSet<String>();
         var voters = new AtomicLong(run.scenario.get(Scenario.MEMBERS));
-        return wrap(IdleMember.class, idle, (method, arguments, call) -> {
+        return wrap(RecoveringMember.class, idle, (method, arguments, call) -> {
             for (var other : network.everybody()) {
                 seen.add(other.machine());
                 long listed = other.service().members().stream()

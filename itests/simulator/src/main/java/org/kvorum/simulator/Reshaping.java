@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.kvorum.api.auth.Caller;
-import org.kvorum.api.member.Member;
+import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MemberInfo;
 
 /** Changes the members of the cluster, and provides a machine for each of them. */
@@ -35,7 +35,7 @@ final class Reshaping {
 
     /** From now on, starts the members that are added. */
     void start() {
-        witness().ifPresent(this::equip);
+        statusSource().ifPresent(this::equip);
         world.loop().schedule(EQUIP_INTERVAL, this::start);
     }
 
@@ -79,7 +79,7 @@ final class Reshaping {
         }
     }
 
-    private void promote(Member leader, MemberInfo learner) {
+    private void promote(KvorumMember leader, MemberInfo learner) {
         world.trace().add(() -> "promote " + nameOf(learner));
         boolean alone = voters(leader) == 1;
         var unused =
@@ -90,14 +90,14 @@ final class Reshaping {
         world.trace().count(wasAlone ? "growths from one voter" : "new voters");
     }
 
-    private void remove(Member leader, MemberInfo gone) {
+    private void remove(KvorumMember leader, MemberInfo gone) {
         world.trace().add(() -> "remove " + nameOf(gone));
         unwanted.add(nameOf(gone));
         var unused = leader.cluster().removeMember(gone.id(), Caller.process()).thenRun(() -> world.trace()
                 .count(voters(leader) == 1 ? "removals down to one voter" : "removals"));
     }
 
-    void add(Member leader, boolean asLearner) {
+    void add(KvorumMember leader, boolean asLearner) {
         int number = ++lastNumber;
         boolean alone = voters(leader) == 1;
         world.trace().add(() -> "add m" + number + (asLearner ? " as a learner" : ""));
@@ -111,7 +111,7 @@ final class Reshaping {
     }
 
     /** Asks the leader to remove the member of a machine; returns whether it is removed. */
-    boolean expel(Member leader, Machine machine) {
+    boolean expel(KvorumMember leader, Machine machine) {
         var member = leader.cluster().members().stream()
                 .filter(each -> nameOf(each).equals(machine.name()))
                 .findFirst();
@@ -159,32 +159,32 @@ final class Reshaping {
         return unwanted.contains(machine.name());
     }
 
-    static boolean knowsItself(Member member) {
+    static boolean knowsItself(KvorumMember member) {
         return member.cluster().members().stream().anyMatch(each -> each.id() == member.memberId());
     }
 
-    static long voters(Member member) {
+    static long voters(KvorumMember member) {
         return member.cluster().members().stream()
                 .filter(each -> !each.learner())
                 .count();
     }
 
     /** Returns the members that a member knows, for people. */
-    static List<String> describe(Member member) {
+    static List<String> describe(KvorumMember member) {
         return member.cluster().members().stream()
                 .map(each -> nameOf(each) + (each.learner() ? " (learner)" : ""))
                 .toList();
     }
 
     /** Returns the member that has applied the most, and so has the best knowledge of the membership. */
-    private Optional<Member> witness() {
+    private Optional<KvorumMember> statusSource() {
         return world.machines().stream()
                 .flatMap(machine -> machine.process().stream())
                 .max(Comparator.comparingLong(member -> member.status().appliedIndex()));
     }
 
-    private void equip(Member witness) {
-        for (var each : witness.cluster().members()) {
+    private void equip(KvorumMember statusSource) {
+        for (var each : statusSource.cluster().members()) {
             var name = nameOf(each);
             if (world.machines().stream().noneMatch(machine -> machine.name().equals(name)) && !world.isRetired(name)) {
                 world.add(Integer.parseInt(name.substring(1)), () -> arguments(each));
@@ -194,7 +194,7 @@ final class Reshaping {
 
     /** Returns the flags of a joining member, from the current member list. */
     private List<String> arguments(MemberInfo own) {
-        var members = witness()
+        var members = statusSource()
                 .map(member -> member.cluster().members())
                 .filter(known -> !known.isEmpty())
                 .orElse(List.of(own));

@@ -16,8 +16,8 @@ import org.kvorum.api.backup.Backup;
 import org.kvorum.api.backup.BackupFactory;
 import org.kvorum.api.backup.BackupRepository;
 import org.kvorum.api.backup.BackupRepository.Progress;
-import org.kvorum.api.backup.Moment;
 import org.kvorum.api.backup.Position;
+import org.kvorum.api.backup.RecoveryTarget;
 import org.kvorum.api.backup.Timeline;
 import org.kvorum.api.member.BackupStatus;
 import org.kvorum.checker.history.History;
@@ -123,14 +123,14 @@ final class Restores {
         long to = span.to().time().toEpochMilli();
         if (exactTimes && from < to && dice.chance(0.5)) {
             var time = Instant.ofEpochMilli(dice.between(from, to - 1));
-            long revision = restore(machine, backup, new Moment.Time(time), timeline.id());
+            long revision = restore(machine, backup, new RecoveryTarget.Time(time), timeline.id());
             long ago = Duration.between(time, machine.environment().clock().instant())
                     .toNanos();
             timed.add(new Timed(run.simulation.nanos() - ago, revision));
             world.trace().count("restores of a time");
         } else if (span.from().revision() <= span.to().revision()) {
             long wanted = dice.between(span.from().revision(), span.to().revision());
-            require(restore(machine, backup, new Moment.Revision(wanted), timeline.id()), wanted);
+            require(restore(machine, backup, new RecoveryTarget.Revision(wanted), timeline.id()), wanted);
             world.trace().count("restores of a revision");
         }
     }
@@ -160,7 +160,8 @@ final class Restores {
         lastIndex = last;
     }
 
-    private long restore(Machine machine, BackupRepository backup, Moment moment, String timeline) throws IOException {
+    private long restore(Machine machine, BackupRepository backup, RecoveryTarget moment, String timeline)
+            throws IOException {
         var position = machine.restore(backup, backup.plan(moment, timeline));
         var state =
                 new Database(Objects.requireNonNull(machine.environment().disk().contentOf(Database.FILE))).state();
@@ -187,18 +188,18 @@ final class Restores {
             run.target.deleteOverlappingTimelines();
         }
         return statuses.stream()
-                        .anyMatch(
-                                status -> status.writing() && status.lastImage().isPresent())
+                        .anyMatch(status ->
+                                status.writing() && status.lastSnapshot().isPresent())
                 && statuses.stream().map(BackupStatus::timeline).distinct().count() == 1
                 && statuses.stream()
                         .allMatch(status ->
                                 status.lag().isZero() && status.problems().isEmpty());
     }
 
-    /** Checks that the latest moment has at least this revision, and that the backup can be proven. */
+    /** Checks that the latest moment has at least this revision, and that the backup can be verified. */
     void checkLatest(long least) {
         attempt((machine, backup) -> {
-            var latest = new Moment.Latest();
+            var latest = new RecoveryTarget.Latest();
             var own = world.machines()
                     .get(0)
                     .member()
@@ -213,7 +214,7 @@ final class Restores {
                         "backup",
                         "the latest moment is " + revision + " of " + timeline + ", not " + least + " of " + own);
             }
-            world.trace().count("proofs of the backup");
+            world.trace().count("verifications of the backup");
             backup.verify(timeline, Path.of("/scratch"), Progress.NONE);
         });
     }
@@ -227,7 +228,7 @@ final class Restores {
             }
             var timeline = timelines.get(timelines.size() - 1);
             var span = timeline.spans().get(timeline.spans().size() - 1);
-            var moment = new Moment.Revision(
+            var moment = new RecoveryTarget.Revision(
                     Math.max(span.from().revision(), span.to().revision()));
             return Optional.of(backup.plan(moment, timeline.id()));
         }

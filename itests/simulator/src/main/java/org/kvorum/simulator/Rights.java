@@ -9,7 +9,7 @@ import org.kvorum.api.auth.AuthStore;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.checker.history.KeyRange;
 import org.kvorum.checker.history.Request;
-import org.kvorum.command.Permission;
+import org.kvorum.command.KeyPermission;
 
 /**
  * The model of etcd's permissions: the users and roles at one auth revision, and a slow but simple answer to whether a
@@ -18,7 +18,7 @@ import org.kvorum.command.Permission;
  * @param users the roles of each user
  * @param roles the permissions of each role
  */
-record Rights(Map<String, List<String>> users, Map<String, List<Permission>> roles) {
+record Rights(Map<String, List<String>> users, Map<String, List<KeyPermission>> roles) {
     private static final Bytes ZERO = Bytes.of((byte) 0);
 
     static Rights of(AuthStore auth) {
@@ -36,7 +36,7 @@ record Rights(Map<String, List<String>> users, Map<String, List<Permission>> rol
 
     boolean allow(String user, Request request) {
         if (request instanceof Request.Range range) {
-            return allow(user, range.range(), Permission.READ);
+            return allow(user, range.range(), KeyPermission.READ);
         }
         if (request instanceof Request.Put put) {
             return allowWrite(user, KeyRange.single(put.key()), put.prevKv());
@@ -45,13 +45,13 @@ record Rights(Map<String, List<String>> users, Map<String, List<Permission>> rol
             return allowWrite(user, delete.range(), delete.prevKv());
         }
         var txn = (Request.Txn) request;
-        return txn.compares().stream().allMatch(compare -> allow(user, compare.range(), Permission.READ))
+        return txn.compares().stream().allMatch(compare -> allow(user, compare.range(), KeyPermission.READ))
                 && txn.success().stream().allMatch(part -> allow(user, part))
                 && txn.failure().stream().allMatch(part -> allow(user, part));
     }
 
     private boolean allowWrite(String user, KeyRange keys, boolean previous) {
-        return allow(user, keys, Permission.WRITE) && (!previous || allow(user, keys, Permission.READ));
+        return allow(user, keys, KeyPermission.WRITE) && (!previous || allow(user, keys, KeyPermission.READ));
     }
 
     /**
@@ -65,8 +65,8 @@ record Rights(Map<String, List<String>> users, Map<String, List<Permission>> rol
         }
         var permissions = granted.stream()
                 .flatMap(role -> roles.getOrDefault(role, List.of()).stream())
-                .filter(permission -> permission.type() == Permission.READ_WRITE || permission.type() == type)
-                .map(Permission::keys)
+                .filter(permission -> permission.type() == KeyPermission.READ_WRITE || permission.type() == type)
+                .map(KeyPermission::keys)
                 .toList();
         var end = keys.isSingle() ? keys.key().concat(ZERO) : keys.end();
         var at = keys.key();

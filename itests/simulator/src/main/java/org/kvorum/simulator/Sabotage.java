@@ -2,9 +2,9 @@
 package org.kvorum.simulator;
 
 import org.kvorum.api.backup.BackupFactory;
-import org.kvorum.api.member.Member;
+import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.repair.RepairFactory;
-import org.kvorum.server.start.Parts;
+import org.kvorum.server.start.MemberParts;
 
 /** Inserts a fault between a member and its parts or its clients, to test whether the checks detect it. */
 public interface Sabotage {
@@ -17,7 +17,7 @@ public interface Sabotage {
      * @param parts the normal parts
      * @param machine the machine's name; the same for all incarnations of the member
      */
-    default Parts on(Parts parts, String machine) {
+    default MemberParts on(MemberParts parts, String machine) {
         return parts;
     }
 
@@ -32,7 +32,7 @@ public interface Sabotage {
     }
 
     /** Changes a member that has just started, as its clients see it. */
-    default Member on(Member member) {
+    default KvorumMember on(KvorumMember member) {
         return member;
     }
 }

@@ -18,7 +18,7 @@ public final class Scenario {
     /** A parameter, and how a seed chooses it. */
     record Choice<T>(String name, Function<Dice, T> draw) {}
 
-    /** The ways in which a whole cluster is lost and made anew. */
+    /** The ways in which a whole cluster is lost and made again. */
     enum Disaster {
         NONE,
         RESTORE,
@@ -66,7 +66,7 @@ public final class Scenario {
     /** The initial number of members. */
     static final Choice<Integer> MEMBERS = oneOf("members", 1, 1, 2, 3, 3, 3, 3, 3, 3, 4, 5, 5);
 
-    /** Whether the storage engine is durable; otherwise the store is rebuilt from images and the log. */
+    /** Whether the storage engine is durable; otherwise the store is rebuilt from snapshots and the log. */
     static final Choice<Boolean> DURABLE_ENGINE = chance("durable engine", 0.7);
 
     static final Choice<Integer> SNAPSHOT_COUNT = oneOf("snapshot count", 15, 40, 120, 10_000);
@@ -78,7 +78,9 @@ public final class Scenario {
     static final Choice<Boolean> PRE_VOTE = chance("pre-vote", 0.8);
     static final Choice<Boolean> STRICT_RECONFIG = chance("strict reconfig", 0.5);
 
-    /** Whether the members have {@code --auto-repair}, and no operator mends their damage. See {@link #ofRepair}. */
+    /**
+     * Whether the members have {@code --auto-repair}, and no operator mends their corruption. See {@link #ofRepair}.
+     */
     static final Choice<Boolean> AUTO_REPAIR = chance("auto-repair", 0);
 
     /** Where the members back up to. See {@link #ofBackup}. */
@@ -190,7 +192,7 @@ public final class Scenario {
     }
 
     /**
-     * Returns the scenario of the seed for members that repair themselves. It has much damage, few requests, and no
+     * Returns the scenario of the seed for members that repair themselves. It has much corruption, few requests, and no
      * operator who changes the members.
      */
     public static Scenario ofRepair(long seed) {
@@ -198,10 +200,10 @@ public final class Scenario {
         var usual = of(seed);
         var faults = new ArrayList<>(usual.get(FAULTS));
         faults.removeAll(List.of(Fault.MEMBERSHIP, Fault.RESIZE, Fault.BURST));
-        var damages =
+        var corruptions =
                 List.of(Fault.WRONG_BYTES, Fault.WRONG_BYTES, Fault.WRONG_FILE, Fault.WRONG_PAGE, Fault.EMPTY_DISK);
         for (int i = faults.size() / 2; 0 <= i; i--) {
-            faults.add(dice.oneOf(damages));
+            faults.add(dice.oneOf(corruptions));
         }
         if (faults.contains(Fault.EMPTY_DISK) && dice.chance(0.5)) {
             faults.add(Fault.RETURNED_VOLUME);

@@ -7,10 +7,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.EventLoop;
-import org.kvorum.api.transport.IdleHandler;
 import org.kvorum.api.transport.PeerHandler;
 import org.kvorum.api.transport.PeerListener;
 import org.kvorum.api.transport.PeerService;
+import org.kvorum.api.transport.RecoveringPeerHandler;
 import org.kvorum.api.transport.Transport;
 import org.kvorum.api.transport.TransportOptions;
 import org.kvorum.bytes.Bytes;
@@ -27,8 +27,8 @@ final class SimListener implements PeerListener {
     private @Nullable TransportOptions options;
     private Consumer<Message.InstallSnapshot> received = message -> {};
 
-    /** An idle member, and the loop of its port. */
-    record Idle(SimListener listener, String machine, EventLoop loop, IdleHandler handler) {}
+    /** A recovering member, and the loop of its port. */
+    record Idle(SimListener listener, String machine, EventLoop loop, RecoveringPeerHandler handler) {}
 
     SimListener(SimNetwork network, String machine, List<String> urls, Environment environment) {
         this.network = network;
@@ -43,7 +43,7 @@ final class SimListener implements PeerListener {
     }
 
     @Override
-    public void idle(IdleHandler handler) {
+    public void idle(RecoveringPeerHandler handler) {
         var now = new Idle(this, machine, newLoop(environment), handler);
         idle = now;
         network.idle(urls.get(0), now);

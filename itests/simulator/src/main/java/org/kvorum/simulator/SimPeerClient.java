@@ -15,8 +15,8 @@ import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.member.MemberStatus;
 import org.kvorum.api.member.RepairReport;
-import org.kvorum.api.transport.LeaseReply;
 import org.kvorum.api.transport.PeerClient;
+import org.kvorum.api.transport.PeerLeaseResponse;
 import org.kvorum.api.transport.PeerQuestion;
 import org.kvorum.api.transport.PeerUnavailableException;
 import org.kvorum.api.transport.PeerVersions;
@@ -136,12 +136,12 @@ final class SimPeerClient implements PeerClient {
     }
 
     @Override
-    public CompletionStage<LeaseReply> renewLease(List<String> urls, long leaseId, Duration timeout) {
+    public CompletionStage<PeerLeaseResponse> renewLease(List<String> urls, long leaseId, Duration timeout) {
         return ask(urls, timeout, target -> target.service().renewLease(leaseId));
     }
 
     @Override
-    public CompletionStage<LeaseReply> leaseTimeToLive(
+    public CompletionStage<PeerLeaseResponse> leaseTimeToLive(
             List<String> urls, long leaseId, boolean withKeys, Duration timeout) {
         return ask(urls, timeout, target -> target.service().leaseTimeToLive(leaseId, withKeys));
     }

@@ -132,10 +132,10 @@ final class SimTarget {
         objects.compute(name, (any, old) -> content);
     }
 
-    private void listedByGuest(Visit guest, String folder) {
-        var last = objects.lowerKey(folder + "0");
-        if (folder.equals(guest.parent + "/log") && last != null && last.startsWith(folder)) {
-            long end = Long.parseLong(last.substring(folder.length() + 1, last.indexOf('_')));
+    private void listedByGuest(Visit guest, String directory) {
+        var last = objects.lowerKey(directory + "0");
+        if (directory.equals(guest.parent + "/log") && last != null && last.startsWith(directory)) {
+            long end = Long.parseLong(last.substring(directory.length() + 1, last.indexOf('_')));
             parentGrownNanos = 0 <= parentEnd && parentEnd < end ? run.simulation.nanos() : parentGrownNanos;
             parentEnd = end;
         }
@@ -190,9 +190,9 @@ final class SimTarget {
 
     private void change(String name, int by, byte @Nullable [] content) {
         overlapped |= by != generation;
-        var folder = name.substring(0, name.indexOf('/'));
-        if (!folder.equals("timelines")) {
-            var known = writers.computeIfAbsent(folder, any -> new HashSet<>());
+        var directory = name.substring(0, name.indexOf('/'));
+        if (!directory.equals("timelines")) {
+            var known = writers.computeIfAbsent(directory, any -> new HashSet<>());
             if (known.add(by) && known.size() > 1 && run.scenario.get(Scenario.DISASTER) == Scenario.Disaster.RESTORE) {
                 run.violation("backup", "a restored cluster has changed the old backup: " + name);
             }
@@ -252,11 +252,11 @@ final class SimTarget {
 
         @Override
         public void put(String name, Content content) throws IOException {
-            reach(name.contains("/images/") ? "kvorum-backup-image" : "kvorum-backup-log");
+            reach(name.contains("/snapshots/") ? "kvorum-backup-snapshot" : "kvorum-backup-log");
             var out = new ByteArrayOutputStream();
             content.writeTo(out);
             if (name.endsWith(".do-not-use") && machine != null && !machine.mayFail()) {
-                run.violation("backup", machine.name() + " has found a damaged image: " + out);
+                run.violation("backup", machine.name() + " has found a corrupt snapshot: " + out);
             }
             if (guest().isPresent()) {
                 changeAsGuest(guest().get(), name, out.toByteArray());
@@ -289,18 +289,18 @@ final class SimTarget {
         }
 
         @Override
-        public List<StoredObject> list(String folder, String after, int countMax) throws IOException {
+        public List<StoredObject> list(String directory, String after, int countMax) throws IOException {
             reach("kvorum-backup-log");
-            guest().ifPresent(guest -> listedByGuest(guest, folder));
-            int start = folder.length() + 1;
-            return objects.subMap(folder + "/" + after, false, folder + "0", false).entrySet().stream()
+            guest().ifPresent(guest -> listedByGuest(guest, directory));
+            int start = directory.length() + 1;
+            return objects.subMap(directory + "/" + after, false, directory + "0", false).entrySet().stream()
                     .limit(countMax)
                     .map(object -> new StoredObject(object.getKey().substring(start), object.getValue().length))
                     .toList();
         }
 
         @Override
-        public List<String> folders() throws IOException {
+        public List<String> directories() throws IOException {
             reach("kvorum-backup-read");
             return objects.keySet().stream()
                     .map(name -> name.substring(0, name.indexOf('/')))
@@ -310,7 +310,7 @@ final class SimTarget {
 
         @Override
         public void delete(String name) throws IOException {
-            reach("kvorum-backup-image");
+            reach("kvorum-backup-snapshot");
             if (run.scenario.get(Scenario.BACKUP) == Scenario.Backup.LOCKED) {
                 throw new AccessDeniedException(name);
             }

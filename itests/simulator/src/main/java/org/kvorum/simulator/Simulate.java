@@ -47,7 +47,7 @@ public final class Simulate implements Callable<Integer> {
     @Option(names = "--quiet", description = "With --seed: without the trace.")
     private boolean quiet;
 
-    @Option(names = "--repair", description = "Members have --auto-repair; their data is damaged, and nobody helps.")
+    @Option(names = "--repair", description = "Members have --auto-repair; their data is corrupt, and nobody helps.")
     private boolean repair;
 
     @Option(names = "--backup", description = "Members back up to a faulty target, and random moments are restored.")

@@ -13,7 +13,7 @@ import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.kv.TxnOpResult;
 import org.kvorum.api.kv.WriteResult;
 import org.kvorum.api.member.ApplyResult;
-import org.kvorum.api.member.Member;
+import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.checker.history.Compare;
@@ -38,7 +38,7 @@ final class Translation {
     private Translation() {}
 
     /** Sends a request to a member. */
-    static CompletableFuture<Response> call(Member member, Request request, Caller caller) {
+    static CompletableFuture<Response> call(KvorumMember member, Request request, Caller caller) {
         if (request instanceof Request.Range range) {
             return member.keys().range(command(range), caller).thenApply(Translation::ranged);
         }
@@ -56,7 +56,7 @@ final class Translation {
     }
 
     /** Proposes a command like the edge, with its encoded bytes. */
-    static CompletableFuture<ApplyResult> propose(Member member, Command command) {
+    static CompletableFuture<ApplyResult> propose(KvorumMember member, Command command) {
         return member.propose(command, Caller.process());
     }
 
@@ -266,7 +266,7 @@ final class Translation {
                     LEASE_TTL_TOO_LARGE,
                     NOT_CAPABLE,
                     LEARNER_UNSUPPORTED,
-                    MEMBER_DAMAGED,
+                    MEMBER_CORRUPT,
                     PROPOSAL_DROPPED,
                     CORRUPT,
                     PERMISSION_DENIED,

@@ -12,7 +12,7 @@ import org.kvorum.api.wal.WalSnapshot;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.env.sim.MemoryDisk;
 import org.kvorum.raft.Entry;
-import org.kvorum.server.start.Identity;
+import org.kvorum.server.start.WalMetadata;
 import org.kvorum.wal.FileWalFactory;
 
 /**
@@ -21,7 +21,7 @@ import org.kvorum.wal.FileWalFactory;
  * @param start the last snapshot
  * @param hasMembers whether the file of that snapshot is intact too
  */
-record WalCopy(Identity identity, WalSnapshot start, List<Entry> entries, long commit, boolean hasMembers) {
+record WalCopy(WalMetadata identity, WalSnapshot start, List<Entry> entries, long commit, boolean hasMembers) {
     private static final WalOptions OPTIONS =
             new WalOptions(Path.of("/data/member/wal"), Path.of("/data/member/snap"), 128 << 10, 0, 0, false);
 
@@ -45,7 +45,7 @@ record WalCopy(Identity identity, WalSnapshot start, List<Entry> entries, long c
             return start.index() + content.entries().size() < commit
                     ? Optional.empty()
                     : Optional.of(new WalCopy(
-                            Identity.decode(content.metadata()),
+                            WalMetadata.decode(content.metadata()),
                             start,
                             content.entries(),
                             commit,

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.kv.RangeResult;
-import org.kvorum.api.member.Member;
+import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.checker.FinalState;
@@ -61,7 +61,7 @@ final class World {
     private final List<Watching> watchers = new ArrayList<>();
     private final Invariants invariants;
     private final Authorization authorization = new Authorization(this);
-    private final Witness witness = new Witness(this);
+    private final StatusSource statusSource = new StatusSource(this);
     private final Freshness freshness;
     private final Reshaping reshaping;
     private final Faults faults;
@@ -94,7 +94,7 @@ final class World {
     /** Runs the clusters of a run until the end, or until the first violation. */
     static void live(Run run) throws IOException {
         var world = new World(run, 0);
-        world.addFounders("etcd-cluster");
+        world.addInitialMembers("etcd-cluster");
         world.startClients();
         world.startMembers();
         var disaster = run.scenario.get(Scenario.DISASTER);
@@ -118,16 +118,16 @@ final class World {
         return "http://10.0.0." + number + ":2380";
     }
 
-    static String founders(int size) {
+    static String initialMembers(int size) {
         return IntStream.rangeClosed(1, size)
                 .mapToObj(i -> "m" + i + "=" + peerUrl(i))
                 .collect(Collectors.joining(","));
     }
 
-    private void addFounders(String token) {
+    private void addInitialMembers(String token) {
         for (int i = 1; i <= scenario.get(Scenario.MEMBERS); i++) {
             var arguments = List.of(
-                    "--initial-cluster=" + founders(scenario.get(Scenario.MEMBERS)),
+                    "--initial-cluster=" + initialMembers(scenario.get(Scenario.MEMBERS)),
                     "--initial-cluster-token=" + token);
             machines.add(new Machine(run, network, i, true, () -> arguments));
         }
@@ -138,12 +138,12 @@ final class World {
     private void startMembers() {
         machines.forEach(machine -> loop.schedule(dice.millis(0, 300), () -> found(machine)));
         loop.schedule(LOOK_INTERVAL, this::look);
-        if (!goUntil(this::isFounded, HEALING_MAX) && run.isClean()) {
+        if (!goUntil(this::isBootstrapped, HEALING_MAX) && run.isClean()) {
             violation("convergence", "the members do not get together at first: " + statuses());
         }
     }
 
-    private boolean isFounded() {
+    private boolean isBootstrapped() {
         return machines.stream().allMatch(machine -> machine.member().isPresent());
     }
 
@@ -240,7 +240,7 @@ final class World {
     }
 
     /** Checks that the consensus counts the same voters as the state machine. */
-    private void checkVoters(Machine machine, Member member) {
+    private void checkVoters(Machine machine, KvorumMember member) {
         var raft = member.diagnostics().raft();
         goUntil(raft::isDone, HEALING_MAX);
         var listed = member.cluster().members().stream()
@@ -314,7 +314,7 @@ final class World {
         perish();
         trace.count("restores");
         var heir = new World(run, generation + 1);
-        heir.addFounders("restored");
+        heir.addInitialMembers("restored");
         for (var machine : heir.machines) {
             machine.restore(source.database());
         }
@@ -331,7 +331,7 @@ final class World {
         perish();
         trace.count("restores from the continuous backup");
         var heir = new World(run, generation + 1);
-        heir.addFounders("etcd-cluster");
+        heir.addInitialMembers("etcd-cluster");
         long revision = 0;
         for (var machine : heir.machines) {
             try (var repository = machine.readBackup()) {
@@ -512,14 +512,14 @@ final class World {
         return first;
     }
 
-    private static FinalState stateOf(Machine machine, Member member) {
+    private static FinalState stateOf(Machine machine, KvorumMember member) {
         var all = KeyRange.prefix(Bytes.EMPTY);
         var rows = (RangeResult.Rows) member.keys().store().range(RangeRequest.of(all.key(), all.rangeEnd()));
         return new FinalState(machine.name(), rows.revision(), Translation.kvs(rows.kvs()));
     }
 
     private void judge(List<FinalState> ends) {
-        witness.testify(recorder, startRevision);
+        statusSource.testify(recorder, startRevision);
         // A leader with a fast clock ends a lease early.
         double drift = scenario.get(Scenario.CLOCK_DRIFT);
         long slack = LEASE_SLACK_NANOS + (long) (Client.TTL_SECONDS_MAX * 1e9 * drift / (1 + drift));
@@ -597,9 +597,10 @@ final class World {
      */
     Optional<Machine> leader() {
         return machines.stream()
-                .filter(machine -> machine.member().filter(Member::isLeader).isPresent())
+                .filter(machine ->
+                        machine.member().filter(KvorumMember::isLeader).isPresent())
                 .max(Comparator.comparingLong(
-                        machine -> machine.member().map(Member::term).orElse(0L)));
+                        machine -> machine.member().map(KvorumMember::term).orElse(0L)));
     }
 
     /** Adds a machine for a joining member. */
@@ -627,7 +628,7 @@ final class World {
         return retired.contains(name);
     }
 
-    /** Starts a founder for the first time, perhaps with a power failure during the start. */
+    /** Starts an initial member for the first time, perhaps with a power failure during the start. */
     private void found(Machine machine) {
         var luck = dice("first start of " + machine.name());
         if (scenario.has(Fault.POWER) && luck.chance(0.5)) {
@@ -639,7 +640,7 @@ final class World {
     void start(Machine machine) {
         if (!machine.isRunning()
                 && machines.contains(machine)
-                && faults.damages().allowsStart(machine)) {
+                && faults.corruptions().allowsStart(machine)) {
             machine.start().ifPresent(reason -> violation("member", reason));
             if (machine.isRunning()) {
                 attend(machine);
@@ -652,9 +653,9 @@ final class World {
 
     private void attend(Machine machine) {
         if (machine.hasNewMember()) {
-            witness.attend(machine);
+            statusSource.attend(machine);
             network.checkVote(machine, message -> violation("invariant", message));
-            faults.damages().started(machine);
+            faults.corruptions().started(machine);
         }
     }
 

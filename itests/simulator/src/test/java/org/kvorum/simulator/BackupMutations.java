@@ -41,7 +41,7 @@ final class BackupMutations {
                             .filter(each -> own.contains("timelines/" + each.name()))
                             .toList();
                 }
-                return method.equals("folders") ? List.of() : result;
+                return method.equals("directories") ? List.of() : result;
             };
         });
     }

@@ -27,7 +27,7 @@ import org.kvorum.api.auth.Caller;
 import org.kvorum.api.backup.BackupException;
 import org.kvorum.api.backup.BackupRepository;
 import org.kvorum.api.backup.BackupRepository.Progress;
-import org.kvorum.api.backup.Moment;
+import org.kvorum.api.backup.RecoveryTarget;
 import org.kvorum.api.backup.Timeline;
 import org.kvorum.api.backup.Timeline.Origin;
 import org.kvorum.api.storage.Bucket;
@@ -41,11 +41,11 @@ import org.kvorum.command.PutRequest;
 
 /** The cases of the continuous backup that need a script. Most are ways in which other tools have failed. */
 final class BackupSimTest {
-    private static final Moment LATEST = new Moment.Latest();
-    private static final String[] RARE_IMAGES = {
+    private static final RecoveryTarget LATEST = new RecoveryTarget.Latest();
+    private static final String[] RARE_SNAPSHOTS = {
         "--backup-log-interval=1s",
-        "--backup-image-interval=1h",
-        "--backup-image-log-bytes=100000000",
+        "--backup-snapshot-interval=1h",
+        "--backup-snapshot-log-bytes=100000000",
         "--backup-retention-log=24h",
         "--backup-verify-interval=0s"
     };
@@ -53,10 +53,11 @@ final class BackupSimTest {
     private ScriptedCluster cluster = start(Mixture.backups());
 
     private static ScriptedCluster start(Mixture mixture, String... flags) {
-        var all = Stream.concat(Stream.of(RARE_IMAGES), Stream.of(flags)).toArray(String[]::new);
+        var all = Stream.concat(Stream.of(RARE_SNAPSHOTS), Stream.of(flags)).toArray(String[]::new);
         var started =
                 new ScriptedCluster(mixture.and(Scenario.SNAPSHOT_COUNT, 10_000).of(1), Sabotage.NONE, all);
-        started.await(() -> started.leader().diagnostics().backup().lastImage().isPresent());
+        started.await(
+                () -> started.leader().diagnostics().backup().lastSnapshot().isPresent());
         return started;
     }
 
@@ -81,7 +82,7 @@ final class BackupSimTest {
         cluster.runFor(Duration.ofSeconds(seconds));
     }
 
-    private Database restore(Moment moment) throws IOException {
+    private Database restore(RecoveryTarget moment) throws IOException {
         var machine = cluster.spare();
         try (var backup = machine.readBackup()) {
             machine.restore(backup, backup.plan(moment, ""));
@@ -94,7 +95,7 @@ final class BackupSimTest {
         return new Database(Objects.requireNonNull(machine.environment().disk().contentOf(Database.FILE)));
     }
 
-    private long revisionOf(Moment moment) throws IOException {
+    private long revisionOf(RecoveryTarget moment) throws IOException {
         return restore(moment).state().revision();
     }
 
@@ -104,14 +105,14 @@ final class BackupSimTest {
         }
     }
 
-    private List<String> objects(String folder) {
+    private List<String> objects(String directory) {
         return cluster.target().objects().keySet().stream()
-                .filter(name -> name.contains(folder) && name.endsWith(".zst"))
+                .filter(name -> name.contains(directory) && name.endsWith(".zst"))
                 .toList();
     }
 
-    private String fromEnd(String folder, int back) {
-        return objects(folder).get(objects(folder).size() - 1 - back);
+    private String fromEnd(String directory, int back) {
+        return objects(directory).get(objects(directory).size() - 1 - back);
     }
 
     private void flipBit(String object) {
@@ -125,7 +126,7 @@ final class BackupSimTest {
 
     @Test
     void writeIsInTheTargetWithinTheIntervalAndAnIdleClusterWritesNothing() throws IOException {
-        cluster = start(Mixture.backups(), "--backup-image-interval=30s");
+        cluster = start(Mixture.backups(), "--backup-snapshot-interval=30s");
         for (int i = 0; i < 5; i++) {
             long revision = put("k" + i);
             pass(1);
@@ -135,7 +136,7 @@ final class BackupSimTest {
         cluster.kill(cluster.machineOf(cluster.leader()));
         pass(100);
         assertThat(cluster.target().objects().keySet())
-                .as("one image for the changes, and its size")
+                .as("one snapshot for the changes, and its size")
                 .hasSize(before.size() + 2);
         pass(100);
         assertThat(cluster.target().objects().keySet()).hasSize(before.size() + 2);
@@ -147,7 +148,7 @@ final class BackupSimTest {
         cluster.target().goAway("", Duration.ofHours(1));
         putAndWait("b");
 
-        var moment = new Moment.Time(now());
+        var moment = new RecoveryTarget.Time(now());
         assertThatThrownBy(() -> restore(moment))
                 .hasMessageContainingAll("it ends before that", "is revision " + saved);
     }
@@ -161,13 +162,14 @@ final class BackupSimTest {
         cluster.machines().forEach(machine -> machine.environment().setWallClockOffset(Duration.ZERO));
         pass(40);
         long wanted = putAndWait("corrected");
-        var moment = new Moment.Time(now());
+        var moment = new RecoveryTarget.Time(now());
         pass(1);
         putAndWait("accident");
 
         var refusal = String.valueOf(catchThrowable(() -> restore(moment)));
         assertThat(refusal).contains("occurs more than once");
-        assertThat(revisionOf(new Moment.Index(Long.parseLong(refusal.replaceAll(".*--to-index (.*)\\)", "$1")))))
+        assertThat(revisionOf(
+                        new RecoveryTarget.Index(Long.parseLong(refusal.replaceAll(".*--to-index (.*)\\)", "$1")))))
                 .isEqualTo(wanted);
     }
 
@@ -176,7 +178,7 @@ final class BackupSimTest {
         putAndWait("a");
         restartWith("--backup-to=");
         putAndWait("b");
-        var moment = new Moment.Time(now());
+        var moment = new RecoveryTarget.Time(now());
         pass(10);
         restartWith("--backup-to=" + SimTarget.URL);
         pass(10);
@@ -199,7 +201,7 @@ final class BackupSimTest {
         put("a");
         long wanted = put("b");
         cluster.runFor(Duration.ofMillis(5));
-        var moment = new Moment.Time(now());
+        var moment = new RecoveryTarget.Time(now());
         cluster.runFor(Duration.ofMillis(5));
         putAndWait("c");
 
@@ -251,7 +253,7 @@ final class BackupSimTest {
         assertThat(timelines()).singleElement().satisfies(only -> assertThat(only.spans())
                 .hasSize(1));
         assertThat(revisionOf(LATEST)).isEqualTo(second);
-        assertThat(revisionOf(new Moment.Time(between))).isEqualTo(first);
+        assertThat(revisionOf(new RecoveryTarget.Time(between))).isEqualTo(first);
     }
 
     @Test
@@ -264,7 +266,7 @@ final class BackupSimTest {
         cluster.machines().forEach(machine -> assertThat(machine.start()).isEmpty());
         pass(10);
         assertThat(timelines()).hasSize(1);
-        assertThat(revisionOf(new Moment.Time(answered))).isEqualTo(revision);
+        assertThat(revisionOf(new RecoveryTarget.Time(answered))).isEqualTo(revision);
     }
 
     @Test
@@ -303,7 +305,7 @@ final class BackupSimTest {
         pass(90);
         assertThat(timelines()).extracting(Timeline::origin).containsExactly(Origin.NEW, Origin.CONTINUED);
         assertThat(revisionOf(LATEST)).isEqualTo(revision);
-        for (var moment : List.of(new Moment.Time(lost), new Moment.Revision(last + 1))) {
+        for (var moment : List.of(new RecoveryTarget.Time(lost), new RecoveryTarget.Revision(last + 1))) {
             assertThatThrownBy(() -> restore(moment))
                     .hasMessageContaining("The last moment that can be reached is revision " + last)
                     .hasMessageContaining("The next is revision " + revision);
@@ -320,7 +322,7 @@ final class BackupSimTest {
         Function<Database, List<Bucket>> buckets = database -> assertDoesNotThrow(database::records).stream()
                 .map(WriteBatch.Write::bucket)
                 .toList();
-        var then = restore(new Moment.Revision(leased));
+        var then = restore(new RecoveryTarget.Revision(leased));
         assertThat(then.state().kvs()).hasSize(1);
         assertThat(buckets.apply(then)).contains(Bucket.LEASE, Bucket.AUTH_USERS);
         var later = restore(LATEST);
@@ -329,14 +331,14 @@ final class BackupSimTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"damaged", "cut", "missing"})
+    @ValueSource(strings = {"corrupt", "cut", "missing"})
     void badChunkNamesTheLastMomentThatCanBeReached(String kind) throws IOException {
         long good = putAndWait("a");
         putAndWait("b");
         putAndWait("c");
         var object = fromEnd("/log/", 1);
         switch (kind) {
-            case "damaged" -> flipBit(object);
+            case "corrupt" -> flipBit(object);
             case "cut" -> cluster.target().objects().computeIfPresent(object, (name, all) -> Arrays.copyOf(all, 9));
             default -> cluster.target().objects().remove(object);
         }
@@ -345,22 +347,22 @@ final class BackupSimTest {
                 .hasMessageContaining("The last moment that can be reached is revision " + good + " at ");
         assertThatThrownBy(this::verify).hasMessageContaining(kind).hasMessageContaining("revision " + good);
         var advice = String.valueOf(catchThrowable(() -> restore(LATEST))).replaceAll(".*--to-index (.*)\\)", "$1");
-        assertThat(revisionOf(new Moment.Index(Long.parseLong(advice)))).isEqualTo(good);
+        assertThat(revisionOf(new RecoveryTarget.Index(Long.parseLong(advice)))).isEqualTo(good);
     }
 
-    private BackupRepository.Proof verify() throws IOException {
+    private BackupRepository.Verification verify() throws IOException {
         try (var backup = cluster.spare().readBackup()) {
             return backup.verify("", Path.of("/scratch"), Progress.NONE);
         }
     }
 
     @Test
-    void memberNoticesAMissingChunkAndWritesAnImage() throws IOException {
+    void memberNoticesAMissingChunkAndWritesASnapshot() throws IOException {
         putAndWait("a");
         long revision = putAndWait("b");
         cluster.target().objects().remove(fromEnd("/log/", 1));
         pass(130);
-        assertThat(objects("/images/")).hasSize(2);
+        assertThat(objects("/snapshots/")).hasSize(2);
         assertThat(revisionOf(LATEST)).isEqualTo(revision);
     }
 
@@ -377,10 +379,10 @@ final class BackupSimTest {
     }
 
     @Test
-    void memberNoticesACutImageAndWritesAnother() throws IOException {
+    void memberNoticesACutSnapshotAndWritesAnother() throws IOException {
         long revision = putAndWait("a");
-        cluster.target().objects().computeIfPresent(fromEnd("/images/", 0), (name, all) -> Arrays.copyOf(all, 100));
-        assertThatThrownBy(() -> restore(LATEST)).hasMessageContaining("is damaged or cut");
+        cluster.target().objects().computeIfPresent(fromEnd("/snapshots/", 0), (name, all) -> Arrays.copyOf(all, 100));
+        assertThatThrownBy(() -> restore(LATEST)).hasMessageContaining("is corrupt or cut");
         pass(130);
         assertThat(revisionOf(LATEST)).isEqualTo(revision);
     }
@@ -410,7 +412,7 @@ final class BackupSimTest {
                 .hasMessageContaining("--timeline " + newest);
         objects.putAll(all);
         objects.keySet().removeIf(name -> name.startsWith(newest));
-        assertThatThrownBy(() -> restore(LATEST)).hasMessageContaining("no usable image");
+        assertThatThrownBy(() -> restore(LATEST)).hasMessageContaining("no usable snapshot");
     }
 
     @Test
@@ -426,7 +428,7 @@ final class BackupSimTest {
         long first = put("a");
         put("b");
         pass(20);
-        assertThat(revisionOf(new Moment.Revision(first))).isEqualTo(first);
+        assertThat(revisionOf(new RecoveryTarget.Revision(first))).isEqualTo(first);
     }
 
     @Test
@@ -438,47 +440,48 @@ final class BackupSimTest {
     }
 
     @Test
-    void restoreGoesAroundADamagedImageAndAroundOneThatIsNewerThanItsName() throws IOException {
-        cluster = start(Mixture.backups(), "--backup-image-interval=3s");
+    void restoreGoesAroundACorruptSnapshotAndAroundOneThatIsNewerThanItsName() throws IOException {
+        cluster = start(Mixture.backups(), "--backup-snapshot-interval=3s");
         long revision = 0;
-        for (int i = 0; objects("/images/").size() < 4; i++) {
+        for (int i = 0; objects("/snapshots/").size() < 4; i++) {
             revision = putAndWait("k" + i);
         }
         var objects = cluster.target().objects();
         objects.put(
-                fromEnd("/images/", 1),
-                Objects.requireNonNull(objects.get(fromEnd("/images/", 0))).clone());
-        flipBit(fromEnd("/images/", 0));
+                fromEnd("/snapshots/", 1),
+                Objects.requireNonNull(objects.get(fromEnd("/snapshots/", 0))).clone());
+        flipBit(fromEnd("/snapshots/", 0));
         for (long wanted = 2; wanted <= revision; wanted++) {
-            assertThat(revisionOf(new Moment.Revision(wanted))).isEqualTo(wanted);
+            assertThat(revisionOf(new RecoveryTarget.Revision(wanted))).isEqualTo(wanted);
         }
         assertThat(revisionOf(LATEST)).isEqualTo(revision);
-        assertThatThrownBy(this::verify).hasMessageContaining(fromEnd("/images/", 0));
+        assertThatThrownBy(this::verify).hasMessageContaining(fromEnd("/snapshots/", 0));
     }
 
     @Test
-    void proofComparesTheHashAndADrillWritesNothing() throws IOException {
+    void verificationComparesTheHashAndADrillWritesNothing() throws IOException {
         putAndWait("a");
         var before = Set.copyOf(cluster.target().objects().keySet());
         int hash = verify().hash().orElseThrow();
         restore(LATEST);
         assertThat(cluster.target().objects().keySet()).isEqualTo(before);
-        var image = fromEnd("/images/", 0);
+        var snapshot = fromEnd("/snapshots/", 0);
         var objects = cluster.target().objects();
-        objects.put(image.replace("_" + Integer.toUnsignedString(hash) + "_", "_7_"), objects.remove(image));
+        objects.put(snapshot.replace("_" + Integer.toUnsignedString(hash) + "_", "_7_"), objects.remove(snapshot));
         assertThatThrownBy(this::verify).hasMessageContaining("but the member had 7");
         assertThatThrownBy(() -> restore(LATEST)).hasMessageContaining("but the member had 7");
     }
 
     @Test
-    void memberReplacesAnImageThatFailsItsProof() throws IOException {
+    void memberReplacesASnapshotThatFailsItsVerification() throws IOException {
         cluster = start(Mixture.backups(), "--backup-verify-interval=20s");
         long revision = putAndWait("a");
-        cluster.await(() -> cluster.leader().diagnostics().backup().lastProof().isPresent());
-        flipBit(fromEnd("/images/", 0));
+        cluster.await(
+                () -> cluster.leader().diagnostics().backup().lastVerification().isPresent());
+        flipBit(fromEnd("/snapshots/", 0));
         pass(200);
-        assertThat(timelines().get(0).images())
-                .extracting(Timeline.Image::usable)
+        assertThat(timelines().get(0).snapshots())
+                .extracting(Timeline.Snapshot::usable)
                 .containsExactly(false, true);
         assertThat(cluster.leader().diagnostics().backup().problems()).isEmpty();
         assertThat(verify().end().revision()).isEqualTo(revision);
@@ -521,10 +524,10 @@ final class BackupSimTest {
     }
 
     @Test
-    void retentionKeepsItsWindowAndThinsOlderImages() throws IOException {
+    void retentionKeepsItsWindowAndThinsOlderSnapshots() throws IOException {
         cluster = start(
                 Mixture.backups(),
-                "--backup-image-interval=10s",
+                "--backup-snapshot-interval=10s",
                 "--backup-retention-log=30s",
                 "--backup-retention-age=0s");
         var revisions = new ArrayList<Long>();
@@ -532,12 +535,12 @@ final class BackupSimTest {
             revisions.add(putAndWait("k"));
         }
         for (long revision : revisions.subList(revisions.size() - 15, revisions.size())) {
-            assertThat(revisionOf(new Moment.Revision(revision))).isEqualTo(revision);
+            assertThat(revisionOf(new RecoveryTarget.Revision(revision))).isEqualTo(revision);
         }
-        assertThat(objects("/images/")).hasSizeLessThan(11);
-        assertThat(revisionOf(new Moment.Revision(1)))
-                .as("the first image of the day")
+        assertThat(objects("/snapshots/")).hasSizeLessThan(11);
+        assertThat(revisionOf(new RecoveryTarget.Revision(1)))
+                .as("the first snapshot of the day")
                 .isEqualTo(1);
-        assertThatThrownBy(() -> restore(new Moment.Revision(20))).hasMessageContaining("The next is");
+        assertThatThrownBy(() -> restore(new RecoveryTarget.Revision(20))).hasMessageContaining("The next is");
     }
 }

@@ -25,11 +25,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.backup.Backup;
 import org.kvorum.api.backup.BackupFactory;
-import org.kvorum.api.backup.Moment;
+import org.kvorum.api.backup.RecoveryTarget;
 import org.kvorum.api.backup.Timeline;
 import org.kvorum.api.backup.Timeline.Origin;
 import org.kvorum.api.member.BackupStatus;
-import org.kvorum.api.member.Member;
+import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.MemberStatus;
 import org.kvorum.api.member.Setting;
@@ -43,8 +43,8 @@ final class BackupWriterSimTest {
     private static final String RECIPIENT = "age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p";
     private static final String[] USUAL = {
         "--backup-log-interval=1s",
-        "--backup-image-interval=1h",
-        "--backup-image-log-bytes=100000000",
+        "--backup-snapshot-interval=1h",
+        "--backup-snapshot-log-bytes=100000000",
         "--backup-retention-log=24h",
         "--backup-verify-interval=0s"
     };
@@ -66,7 +66,7 @@ final class BackupWriterSimTest {
                 scenario,
                 sabotage,
                 Stream.concat(Stream.of(USUAL), Stream.of(flags)).toArray(String[]::new));
-        cluster.await(() -> status(cluster.leader()).lastImage().isPresent());
+        cluster.await(() -> status(cluster.leader()).lastSnapshot().isPresent());
     }
 
     private void start(String... flags) {
@@ -79,21 +79,21 @@ final class BackupWriterSimTest {
         assertThatThrownBy(test).isInstanceOf(AssertionError.class).hasMessageContaining(description);
     }
 
-    private static BackupStatus status(Member member) {
+    private static BackupStatus status(KvorumMember member) {
         return member.diagnostics().backup();
     }
 
-    private static String problems(Member member) {
+    private static String problems(KvorumMember member) {
         return String.join("; ", status(member).problems());
     }
 
-    private long put(Member member) {
+    private long put(KvorumMember member) {
         assertThat(cluster.succeeds(ScriptedCluster.put(member, "k", 1))).isTrue();
         return member.keys().store().revision();
     }
 
     /** Writes to each member once a second; returns the last revision of the first one. */
-    private long work(int seconds, Member... members) {
+    private long work(int seconds, KvorumMember... members) {
         for (int i = 0; i < seconds; i++) {
             Stream.of(members).forEach(this::put);
             pass(1);
@@ -117,7 +117,7 @@ final class BackupWriterSimTest {
 
     private long latest() throws IOException {
         try (var backup = cluster.spare().readBackup()) {
-            return backup.plan(new Moment.Latest(), "").end().revision();
+            return backup.plan(new RecoveryTarget.Latest(), "").end().revision();
         }
     }
 
@@ -130,7 +130,7 @@ final class BackupWriterSimTest {
         cluster.await(() -> cluster.members().size() == 3);
     }
 
-    private Member run(Machine machine) {
+    private KvorumMember run(Machine machine) {
         assertThat(machine.start()).isEmpty();
         cluster.await(() -> machine.hasNewMember() || machine.member().isPresent());
         cluster.await(() -> machine.member().isPresent());
@@ -140,7 +140,7 @@ final class BackupWriterSimTest {
     private Machine restored() throws IOException {
         var machine = cluster.alone(240);
         try (var backup = machine.readBackup()) {
-            machine.restore(backup, backup.plan(new Moment.Latest(), ""));
+            machine.restore(backup, backup.plan(new RecoveryTarget.Latest(), ""));
         }
         return machine;
     }
@@ -149,7 +149,7 @@ final class BackupWriterSimTest {
 
     @Test
     void clusterThatStartsWithoutItsVolumesWritesAndDeletesNothing() throws IOException {
-        start("--backup-image-interval=5s", "--backup-retention-log=5s", "--backup-retention-age=5s");
+        start("--backup-snapshot-interval=5s", "--backup-retention-log=5s", "--backup-retention-age=5s");
         work(3, cluster.leader());
         pass(30);
         var volumes = cluster.machines().stream().map(Machine::files).toList();
@@ -312,14 +312,14 @@ final class BackupWriterSimTest {
         work(2, cluster.leader());
         var production = status(cluster.leader()).timeline();
         pass(70);
-        var time = new Moment.Time(cluster.spare().environment().clock().instant());
+        var time = new RecoveryTarget.Time(cluster.spare().environment().clock().instant());
         var machine = restored();
         work(15, run(machine));
         cluster.kill(machine);
         cluster.machines().forEach(cluster::kill);
 
         try (var backup = cluster.spare().readBackup()) {
-            for (var moment : List.of(new Moment.Latest(), time, new Moment.Revision(2))) {
+            for (var moment : List.of(new RecoveryTarget.Latest(), time, new RecoveryTarget.Revision(2))) {
                 assertThat(catchThrowable(() -> backup.plan(moment, "")))
                         .as("the operator must choose")
                         .hasMessageContaining("--timeline " + production);
@@ -333,9 +333,9 @@ final class BackupWriterSimTest {
         assertNoticed(
                 backups -> BackupMutations.source(backups, (method, arguments, call) -> {
                     var result = call.with(arguments);
-                    return result instanceof Member member
+                    return result instanceof KvorumMember member
                             ? wrap(
-                                    Member.class,
+                                    KvorumMember.class,
                                     member,
                                     (name, given, inner) ->
                                             name.equals("propose") ? new CompletableFuture<>() : inner.with(given))
@@ -357,7 +357,7 @@ final class BackupWriterSimTest {
         for (var machine : cluster.machines().subList(0, 2)) {
             machine.setFiles(Map.of());
             try (var backup = machine.readBackup()) {
-                machine.restore(backup, backup.plan(new Moment.Latest(), ""));
+                machine.restore(backup, backup.plan(new RecoveryTarget.Latest(), ""));
             }
             assertThat(machine.start()).isEmpty();
         }
@@ -378,7 +378,7 @@ final class BackupWriterSimTest {
         start();
         work(2, cluster.leader());
         pass(70);
-        List.of("--backup-image-interval=5s", "--backup-retention-log=5s", "--backup-retention-age=5s")
+        List.of("--backup-snapshot-interval=5s", "--backup-retention-log=5s", "--backup-retention-age=5s")
                 .forEach(cluster::setFlag);
         var production = status(cluster.leader()).timeline();
         var before = objects();
@@ -408,16 +408,16 @@ final class BackupWriterSimTest {
 
     // ------------------------------------------------------------ a target that hangs
 
-    private Member hangUpload() {
+    private KvorumMember hangUpload() {
         var leader = cluster.leader();
-        cluster.machineOf(leader).stallLoop("kvorum-backup-image", Duration.ofMinutes(3));
+        cluster.machineOf(leader).stallLoop("kvorum-backup-snapshot", Duration.ofMinutes(3));
         work(7, leader);
         return leader;
     }
 
     @Test
     void hangingUploadGivesWayBeforeTheQuotaIsReached() {
-        start(Mixture.backups().and(Scenario.QUOTA_BYTES, 1 << 20), "--backup-image-interval=5s");
+        start(Mixture.backups().and(Scenario.QUOTA_BYTES, 1 << 20), "--backup-snapshot-interval=5s");
         // The view must hold enough pages to matter.
         for (int round = 0; round < 4; round++) {
             for (int i = 0; i < 30; i++) {
@@ -463,7 +463,7 @@ final class BackupWriterSimTest {
         assertNoticed(
                 backups -> BackupMutations.source(backups, (method, arguments, call) -> {
                     var result = call.with(arguments);
-                    return result instanceof Member member ? wrap(Member.class, member, noQuota) : result;
+                    return result instanceof KvorumMember member ? wrap(KvorumMember.class, member, noQuota) : result;
                 }),
                 this::hangingUploadGivesWayBeforeTheQuotaIsReached,
                 "writes continue");
@@ -471,7 +471,7 @@ final class BackupWriterSimTest {
 
     @Test
     void hangingUploadGivesWayToADefragmentation() {
-        start("--backup-image-interval=5s");
+        start("--backup-snapshot-interval=5s");
         var leader = hangUpload();
         var done = leader.maintenance().defragment(Caller.process());
         pass(20);
@@ -491,14 +491,14 @@ final class BackupWriterSimTest {
 
     @Test
     void hangingUploadIsReportedAndRetried() {
-        start("--backup-image-interval=5s");
+        start("--backup-snapshot-interval=5s");
         var leader = hangUpload();
-        var last = status(leader).lastImage();
+        var last = status(leader).lastSnapshot();
         pass(65);
         assertThat(problems(leader)).contains("no progress for a minute");
         pass(140);
         assertThat(problems(leader)).isEmpty();
-        assertThat(status(leader).lastImage()).isNotEqualTo(last);
+        assertThat(status(leader).lastSnapshot()).isNotEqualTo(last);
     }
 
     // ------------------------------------------------------------ health
@@ -543,7 +543,9 @@ final class BackupWriterSimTest {
         start("--backup-to=file:///mnt/backup");
         pass(60);
         assertThat(cluster.members()).allMatch(member -> status(member).writing());
-        assertThat(cluster.members()).map(member -> status(member).lastImage()).doesNotHaveDuplicates();
+        assertThat(cluster.members())
+                .map(member -> status(member).lastSnapshot())
+                .doesNotHaveDuplicates();
     }
 
     @Test
@@ -563,12 +565,12 @@ final class BackupWriterSimTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"/images/", "/log/"})
+    @ValueSource(strings = {"/snapshots/", "/log/"})
     void lossOfTheNewestObjectOfAnIdleClusterIsReportedAndRepaired(String directory) throws IOException {
         start();
         var leader = cluster.leader();
         long revision = work(3, leader);
-        cluster.machineOf(leader).stallLoop("kvorum-backup-image", Duration.ofSeconds(90));
+        cluster.machineOf(leader).stallLoop("kvorum-backup-snapshot", Duration.ofSeconds(90));
         pass(10);
         var newest = objects().stream()
                 .filter(name -> name.contains(directory) && name.endsWith(".zst"))
@@ -599,11 +601,11 @@ final class BackupWriterSimTest {
             revisions.put(clock.instant().minusMillis(500), revision);
         }
         work(6, cluster.leader());
-        assertThat(timelines().get(0).images()).hasSize(1);
+        assertThat(timelines().get(0).snapshots()).hasSize(1);
         for (var each : revisions.entrySet()) {
             var machine = cluster.spare();
             try (var backup = machine.readBackup()) {
-                machine.restore(backup, backup.plan(new Moment.Time(each.getKey()), ""));
+                machine.restore(backup, backup.plan(new RecoveryTarget.Time(each.getKey()), ""));
             }
             var file = Objects.requireNonNull(machine.environment().disk().contentOf(Database.FILE));
             assertThat(new Database(file).state().revision()).isEqualTo(each.getValue());
@@ -612,7 +614,7 @@ final class BackupWriterSimTest {
 
     @Test
     void retentionDeletesNothingByAClockThatHasJumped() {
-        start("--backup-image-interval=10s", "--backup-retention-log=1h", "--backup-retention-age=1h");
+        start("--backup-snapshot-interval=10s", "--backup-retention-log=1h", "--backup-retention-age=1h");
         work(60, cluster.leader());
         var before = objects();
         setClocks(Duration.ofDays(365));

@@ -77,7 +77,7 @@ final class ClusterSimTest {
                                 "stores rebuilt",
                                 "members that replaced themselves",
                                 "disks emptied during a repair",
-                                "repairs while another member is damaged")),
+                                "repairs while another member is corrupt")),
                 Arguments.of(
                         Mixture.backups(Fault.KILL)
                                 .and(Scenario.BACKUP, Scenario.Backup.FAULTY)
@@ -96,7 +96,7 @@ final class ClusterSimTest {
                         List.of("I/O errors", "orderly stops", "forced clusters")),
                 Arguments.of(
                         faults(Fault.WRONG_BYTES, Fault.WRONG_FILE).and(Scenario.DISASTER, Scenario.Disaster.RESTORE),
-                        List.of("restores", "starts refused for damage", "damaged members replaced")));
+                        List.of("restores", "starts refused for corruption", "corrupt members replaced")));
     }
 
     /** A fault that never has its effect would pass all checks. */

@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.kv.RangeResult;
-import org.kvorum.api.member.Member;
+import org.kvorum.api.member.KvorumMember;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.KeyRange;
 import org.kvorum.command.KeyValue;
@@ -148,7 +148,7 @@ final class EngineSwitchSimTest {
             await(() -> machine.member().isPresent());
         }
 
-        private void put(Member member) {
+        private void put(KvorumMember member) {
             var key = "key" + ++lastKey;
             sent.add(key);
             var put = new PutRequest(Bytes.utf8(key), Bytes.utf8("v"), 0, false, false, false);

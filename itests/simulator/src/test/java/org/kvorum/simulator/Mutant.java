@@ -72,23 +72,23 @@ import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.kv.KvStoreFactory;
 import org.kvorum.api.lease.Lessor;
 import org.kvorum.api.lease.LessorFactory;
-import org.kvorum.api.member.Member;
+import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberKeys;
 import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.member.Setting;
-import org.kvorum.api.repair.IdleMember;
-import org.kvorum.api.repair.Recovered;
+import org.kvorum.api.repair.RecoveringMember;
+import org.kvorum.api.repair.RecoveryOutcome;
 import org.kvorum.api.repair.Repair;
 import org.kvorum.api.repair.RepairFactory;
 import org.kvorum.api.snapshot.SnapshotFormat;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.BackendFactory;
 import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.Cursor;
 import org.kvorum.api.storage.StorageEngine;
 import org.kvorum.api.storage.Store;
+import org.kvorum.api.storage.StoreCursor;
 import org.kvorum.api.storage.StoreOptions;
 import org.kvorum.api.storage.StoreView;
 import org.kvorum.api.storage.WriteBatch;
@@ -117,7 +117,7 @@ import org.kvorum.raft.Entry;
 import org.kvorum.raft.EntryType;
 import org.kvorum.raft.HardState;
 import org.kvorum.raft.Message;
-import org.kvorum.server.start.Parts;
+import org.kvorum.server.start.MemberParts;
 
 /** Faults in a store, each of which must be detected. */
 // A mixture is a pure function, and a proxy returns futures as objects.
@@ -126,7 +126,7 @@ enum Mutant implements Sabotage {
     /** The log is never synced. */
     SKIPPED_FSYNC(faults(POWER, BLACKOUT)) {
         @Override
-        public Parts on(Parts parts, String machine) {
+        public MemberParts on(MemberParts parts, String machine) {
             return parts.with(
                     log(parts, (method, arguments, call) -> method.equals("sync") ? null : call.with(arguments)));
         }
@@ -135,7 +135,7 @@ enum Mutant implements Sabotage {
     /** Every third sync does nothing, so its entries are acknowledged before they are durable. */
     UNSYNCED_TAIL_ACKNOWLEDGED(faults(BLACKOUT).and(MEMBERS, 1).and(BATCH_INTERVAL, Duration.ofSeconds(2))) {
         @Override
-        public Parts on(Parts parts, String machine) {
+        public MemberParts on(MemberParts parts, String machine) {
             var syncs = new AtomicInteger();
             return parts.with(log(
                     parts,
@@ -147,7 +147,7 @@ enum Mutant implements Sabotage {
     /** Nobody checks whether a user may read. */
     UNCHECKED_READS(faults().and(USERS, true).and(THINK, Duration.ofMillis(400)).and(FAULTY, Duration.ofSeconds(40))) {
         @Override
-        public Parts on(Parts parts, String machine) {
+        public MemberParts on(MemberParts parts, String machine) {
             return parts.with(wrap(AuthStoreFactory.class, parts.auths(), (method, arguments, call) -> {
                 var result = call.with(arguments);
                 return result instanceof AuthStore store
@@ -163,7 +163,7 @@ enum Mutant implements Sabotage {
     /** Vote and term are not saved, so a member can vote again after a restart. */
     VOTE_TWICE_AFTER_RESTART(faults(KILL, PARTITION).and(PRE_VOTE, false)) {
         @Override
-        public Parts on(Parts parts, String machine) {
+        public MemberParts on(MemberParts parts, String machine) {
             return parts.with(wrap(WalFactory.class, parts.wals(), (method, arguments, call) -> {
                 var result = call.with(arguments);
                 if (result instanceof Wal wal) {
@@ -196,7 +196,7 @@ enum Mutant implements Sabotage {
     /** The leader counts entries as replicated as soon as they are sent. */
     COMMIT_WITHOUT_QUORUM(faults(PARTITION)) {
         @Override
-        public Parts on(Parts parts, String machine) {
+        public MemberParts on(MemberParts parts, String machine) {
             return parts.with(answering(
                     parts,
                     message -> message instanceof Message.Append append
@@ -214,7 +214,7 @@ enum Mutant implements Sabotage {
     STALE_READ_AFTER_PAUSE(
             faults(PARTITION).and(CALM, Duration.ofSeconds(3)).and(CLIENTS, 7).and(FAULTY, Duration.ofSeconds(30))) {
         @Override
-        public Parts on(Parts parts, String machine) {
+        public MemberParts on(MemberParts parts, String machine) {
             return parts.with(answering(parts, Mutant::confirmation));
         }
     },
@@ -222,7 +222,7 @@ enum Mutant implements Sabotage {
     /** A follower answers linearizable reads from its own state. */
     SERIALIZABLE_SERVED_AS_LINEARIZABLE(faults(PARTITION, DELAY)) {
         @Override
-        public Parts on(Parts parts, String machine) {
+        public MemberParts on(MemberParts parts, String machine) {
             var term = new AtomicLong();
             var commit = new AtomicLong();
             var listening = transports(
@@ -249,7 +249,7 @@ enum Mutant implements Sabotage {
     /** Proposals forwarded to the leader are sent twice. */
     FORWARDED_PROPOSAL_TWICE(faults()) {
         @Override
-        public Parts on(Parts parts, String machine) {
+        public MemberParts on(MemberParts parts, String machine) {
             return parts.with(transports(
                     parts,
                     handler -> handler,
@@ -269,7 +269,7 @@ enum Mutant implements Sabotage {
     /** A durable engine returns before its writes are durable. */
     ENGINE_WITHOUT_SYNC(faults(POWER, BLACKOUT).and(SNAPSHOT_COUNT, 15)) {
         @Override
-        public Parts on(Parts parts, String machine) {
+        public MemberParts on(MemberParts parts, String machine) {
             return parts.with(withoutSync(parts.engine()));
         }
     },
@@ -277,7 +277,7 @@ enum Mutant implements Sabotage {
     /** Snapshot files are not durable when the log says that it begins there. */
     SNAPSHOT_NOT_DURABLE(faults(POWER, BLACKOUT).and(SNAPSHOT_COUNT, 15).and(DURABLE_ENGINE, false)) {
         @Override
-        public Parts on(Parts parts, String machine) {
+        public MemberParts on(MemberParts parts, String machine) {
             return disk(parts, (method, arguments, call) -> {
                 if (method.equals("syncDirectory")
                         && arguments[0] instanceof Path path
@@ -287,7 +287,7 @@ enum Mutant implements Sabotage {
                 var result = call.with(arguments);
                 return result instanceof DiskFile file
                                 && arguments[0] instanceof Path path
-                                && List.of(".snap", ".image").stream().anyMatch(path.toString()::contains)
+                                && List.of(".snap", ".snapshot").stream().anyMatch(path.toString()::contains)
                         ? wrap(
                                 DiskFile.class,
                                 file,
@@ -300,7 +300,7 @@ enum Mutant implements Sabotage {
     /** Writes that are committed during an engine switch do not reach the new engine after the copy is complete. */
     COMMIT_FORGOTTEN_BY_AN_ENGINE_SWITCH(faults(ENGINE_SWITCH).and(BATCH_INTERVAL, Duration.ofMillis(5))) {
         @Override
-        public Parts on(Parts parts, String machine) {
+        public MemberParts on(MemberParts parts, String machine) {
             return parts.with(wrap(BackendFactory.class, parts.backends(), (method, arguments, call) -> {
                 var result = call.with(arguments);
                 return result instanceof Backend backend ? wrap(Backend.class, backend, this::migrate) : result;
@@ -338,15 +338,15 @@ enum Mutant implements Sabotage {
         }
     },
 
-    /** The image for a non-durable engine is missing when the member switches to it. */
-    SWITCHED_WITHOUT_AN_IMAGE(faults(ENGINE_SWITCH, KILL).and(SNAPSHOT_COUNT, 40)) {
+    /** The snapshot for a non-durable engine is missing when the member switches to it. */
+    SWITCHED_WITHOUT_A_SNAPSHOT(faults(ENGINE_SWITCH, KILL).and(SNAPSHOT_COUNT, 40)) {
         @Override
-        public Parts on(Parts parts, String machine) {
+        public MemberParts on(MemberParts parts, String machine) {
             return disk(
                     parts,
                     (method, arguments, call) -> method.equals("rename")
                                     && arguments[1] instanceof Path path
-                                    && path.toString().endsWith(".image")
+                                    && path.toString().endsWith(".snapshot")
                             ? null
                             : call.with(arguments));
         }
@@ -355,7 +355,7 @@ enum Mutant implements Sabotage {
     /** The store loses its applied index, so some entries are applied again after a restart. */
     APPLY_TWICE_AFTER_RESTART(faults(KILL)) {
         @Override
-        public Parts on(Parts parts, String machine) {
+        public MemberParts on(MemberParts parts, String machine) {
             return parts.with(wrap(BackendFactory.class, parts.backends(), (method, arguments, call) -> {
                 var result = call.with(arguments);
                 return result instanceof Backend backend
@@ -373,7 +373,7 @@ enum Mutant implements Sabotage {
     /** The hint of the index is taken for one of a later revision, so a start misses records. */
     HINT_OF_AN_OLDER_REVISION(faults(KILL).and(Scenario.HINT_INTERVAL_BYTES, 1)) {
         @Override
-        public Parts on(Parts parts, String machine) {
+        public MemberParts on(MemberParts parts, String machine) {
             return backends(parts, backend -> (method, arguments, call) -> {
                 var stamp = backend.foundStamp();
                 return !method.equals("foundStamp") || stamp.isEmpty()
@@ -388,7 +388,7 @@ enum Mutant implements Sabotage {
     /** One member sometimes skips a put. */
     PUT_NOT_APPLIED_BY_ONE_MEMBER(faults()) {
         @Override
-        public Parts on(Parts parts, String machine) {
+        public MemberParts on(MemberParts parts, String machine) {
             if (!machine.equals("m2")) {
                 return parts;
             }
@@ -408,7 +408,7 @@ enum Mutant implements Sabotage {
     /** Leases expire too early. */
     LEASE_REVOKED_EARLY(faults().and(ASKS, Mixture.LEASES)) {
         @Override
-        public Parts on(Parts parts, String machine) {
+        public MemberParts on(MemberParts parts, String machine) {
             return parts.with(wrap(LessorFactory.class, parts.lessors(), (method, arguments, call) -> {
                 if (method.equals("open")) {
                     arguments = arguments.clone();
@@ -423,7 +423,7 @@ enum Mutant implements Sabotage {
     /** Sometimes a key is not attached to its lease, and remains when the lease ends. */
     LOST_LEASE_ATTACHMENT(faults().and(ASKS, Mixture.LEASES).and(FAULTY, Duration.ofSeconds(6))) {
         @Override
-        public Parts on(Parts parts, String machine) {
+        public MemberParts on(MemberParts parts, String machine) {
             var attached = new AtomicInteger();
             return parts.with(wrap(LessorFactory.class, parts.lessors(), (method, arguments, call) -> {
                 var result = call.with(arguments);
@@ -444,7 +444,7 @@ enum Mutant implements Sabotage {
     /** The leader revokes leases that have not expired, like an old leader that missed their renewal. */
     REVOKE_OF_A_RENEWED_LEASE(faults().and(ASKS, Mixture.LEASES)) {
         @Override
-        public Parts on(Parts parts, String machine) {
+        public MemberParts on(MemberParts parts, String machine) {
             return parts.with(wrap(LessorFactory.class, parts.lessors(), (method, arguments, call) -> {
                 var result = call.with(arguments);
                 return result instanceof Lessor lessor
@@ -462,7 +462,7 @@ enum Mutant implements Sabotage {
     /** A watch that is behind a compaction continues after it, as if no events were missing. */
     WATCH_LOSES_EVENTS_AT_COMPACTION(faults(STALLED_LOOP, KILL).and(WATCHERS, 3).and(FAULTY, Duration.ofSeconds(5))) {
         @Override
-        public Parts on(Parts parts, String machine) {
+        public MemberParts on(MemberParts parts, String machine) {
             return parts.with(hubs(
                     parts,
                     store -> wrap(KvStore.class, store, (method, arguments, call) -> {
@@ -483,7 +483,7 @@ enum Mutant implements Sabotage {
             .and(THINK, Duration.ofMillis(400))
             .and(FAULTY, Duration.ofSeconds(40))) {
         @Override
-        public Parts on(Parts parts, String machine) {
+        public MemberParts on(MemberParts parts, String machine) {
             return parts.with(wrap(WatchHubFactory.class, parts.watches(), (method, arguments, call) -> {
                 arguments = arguments.clone();
                 for (int i = 0; i < arguments.length; i++) {
@@ -517,7 +517,7 @@ enum Mutant implements Sabotage {
      */
     WATCH_REFUSED_FOR_ANOTHER_ROLE(Mixture.waitingUsers()) {
         @Override
-        public Parts on(Parts parts, String machine) {
+        public MemberParts on(MemberParts parts, String machine) {
             return parts.with(wrap(WatchHubFactory.class, parts.watches(), (method, arguments, call) -> {
                 var result = call.with(arguments);
                 if (!(result instanceof WatchHub hub) || !(arguments[3] instanceof EventLoop loop)) {
@@ -544,7 +544,7 @@ enum Mutant implements Sabotage {
     /** A watch that should start after the last revision starts at the last one. */
     WATCH_FORGETS_A_FUTURE_REVISION(faults(PARTITION, KILL).and(WATCHERS, 3)) {
         @Override
-        public Parts on(Parts parts, String machine) {
+        public MemberParts on(MemberParts parts, String machine) {
             var store = new KvStore[1];
             return parts.with(hubs(
                     parts,
@@ -567,7 +567,7 @@ enum Mutant implements Sabotage {
     /** A message ends in the middle of a revision. */
     TXN_NOT_ATOMIC_IN_WATCH(brief()) {
         @Override
-        public Parts on(Parts parts, String machine) {
+        public MemberParts on(MemberParts parts, String machine) {
             return parts.with(hubs(
                     parts,
                     store -> store,
@@ -592,7 +592,7 @@ enum Mutant implements Sabotage {
     /** A progress message is sent before the events that it confirms. */
     PROGRESS_BEFORE_ITS_EVENTS(brief()) {
         @Override
-        public Parts on(Parts parts, String machine) {
+        public MemberParts on(MemberParts parts, String machine) {
             return parts.with(hubs(
                     parts,
                     store -> store,
@@ -611,7 +611,7 @@ enum Mutant implements Sabotage {
     /** An event contains the wrong previous pair, an older one. */
     WRONG_PREVIOUS_PAIR(brief().and(WATCHERS, 3)) {
         @Override
-        public Parts on(Parts parts, String machine) {
+        public MemberParts on(MemberParts parts, String machine) {
             Map<Bytes, Bytes> last = new HashMap<>();
             return parts.with(hubs(
                     parts,
@@ -637,7 +637,7 @@ enum Mutant implements Sabotage {
     /** The engine writes its meta page without syncing the pages first. */
     NO_SYNC_BEFORE_THE_META_PAGE(faults(POWER_AT_SYNC).and(BATCH_INTERVAL, Duration.ofMillis(5))) {
         @Override
-        public Parts on(Parts parts, String machine) {
+        public MemberParts on(MemberParts parts, String machine) {
             return database(parts, file -> {
                 var pagesLast = new AtomicBoolean();
                 return wrap(DiskFile.class, file, (method, arguments, call) -> {
@@ -653,7 +653,7 @@ enum Mutant implements Sabotage {
     /** A start takes what it reads from the page cache as durable. */
     START_TRUSTS_THE_PAGE_CACHE(faults(KILL_AT_SYNC).and(BATCH_INTERVAL, Duration.ofMillis(5))) {
         @Override
-        public Parts on(Parts parts, String machine) {
+        public MemberParts on(MemberParts parts, String machine) {
             return disk(parts, (method, arguments, call) -> {
                 var result = call.with(arguments);
                 return method.equals("openForReading") && result instanceof DiskFile file
@@ -669,7 +669,7 @@ enum Mutant implements Sabotage {
     /** The engine does not know of its readers, and reuses their pages. */
     PAGES_REUSED_UNDER_READERS(faults(LONG_READER).and(MEMBERS, 1).and(BATCH_INTERVAL, Duration.ofMillis(5))) {
         @Override
-        public Parts on(Parts parts, String machine) {
+        public MemberParts on(MemberParts parts, String machine) {
             return parts.with(engine(
                     parts.engine(),
                     store -> wrap(Store.class, store, (method, arguments, call) -> {
@@ -693,7 +693,7 @@ enum Mutant implements Sabotage {
             .and(CLIENTS, 7)
             .and(FAULTY, Duration.ofSeconds(30))) {
         @Override
-        public Parts on(Parts parts, String machine) {
+        public MemberParts on(MemberParts parts, String machine) {
             var asked = new AtomicBoolean();
             var listening = transports(
                     parts,
@@ -717,7 +717,7 @@ enum Mutant implements Sabotage {
             .and(STRICT_RECONFIG, false)
             .and(CLIENTS, 7)) {
         @Override
-        public Member on(Member member) {
+        public KvorumMember on(KvorumMember member) {
             // The term in which the member has applied all that was committed before.
             var caughtUp = new AtomicLong();
             var keys = wrap(MemberKeys.class, member.keys(), (method, arguments, call) -> {
@@ -733,7 +733,7 @@ enum Mutant implements Sabotage {
                 return call.with(arguments);
             });
             return wrap(
-                    Member.class,
+                    KvorumMember.class,
                     member,
                     (method, arguments, call) -> method.equals("keys") ? keys : call.with(arguments));
         }
@@ -748,7 +748,7 @@ enum Mutant implements Sabotage {
             .and(FAULTY, Duration.ofSeconds(40))
             .and(THINK, Duration.ofMillis(400))) {
         @Override
-        public Parts on(Parts parts, String machine) {
+        public MemberParts on(MemberParts parts, String machine) {
             return parts.with(wrap(WalFactory.class, parts.wals(), (method, arguments, call) -> {
                 var result = call.with(arguments);
                 return result instanceof WalRecovery log
@@ -770,7 +770,7 @@ enum Mutant implements Sabotage {
             .and(FAULTY, Duration.ofSeconds(45))
             .and(THINK, Duration.ofMillis(400))) {
         @Override
-        public Parts on(Parts parts, String machine) {
+        public MemberParts on(MemberParts parts, String machine) {
             int checksumAt = 80;
             return database(
                     parts,
@@ -792,10 +792,10 @@ enum Mutant implements Sabotage {
         public RepairFactory on(RepairFactory repairs) {
             return recoveries(
                     repairs,
-                    (idle, repair) -> idle.damage().isPresent()
+                    (idle, repair) -> idle.corruption().isPresent()
                             ? repair.recover(idle)
-                            : idle.founders()
-                                    .thenApply(any -> new Recovered.Found(1, any.clusterId()))
+                            : idle.initialMembers()
+                                    .thenApply(any -> new RecoveryOutcome.Found(1, any.clusterId()))
                                     .toCompletableFuture());
         }
     },
@@ -857,11 +857,11 @@ enum Mutant implements Sabotage {
         }
     },
 
-    /** A founder that does not answer counts as one without data. */
-    FOUNDED_BESIDE_A_SILENT_MEMBER(repairs(Fault.MISPLACED_DISKS)) {
+    /** An initial member that does not answer counts as one without data. */
+    BOOTSTRAPPED_BESIDE_A_SILENT_MEMBER(repairs(Fault.MISPLACED_DISKS)) {
         @Override
         public RepairFactory on(RepairFactory repairs) {
-            var empty = Optional.of(RepairReport.idle(RepairReport.State.FOUNDING, "", true));
+            var empty = Optional.of(RepairReport.idle(RepairReport.State.BOOTSTRAP, "", true));
             return answers(
                     repairs,
                     (method, answer) ->
@@ -876,14 +876,14 @@ enum Mutant implements Sabotage {
             return recoveries(
                     repairs,
                     (idle, repair) -> repair.recover(wrap(
-                            IdleMember.class,
+                            RecoveringMember.class,
                             idle,
                             (method, arguments, call) ->
                                     method.equals("hasChanged") ? (Object) false : call.with(arguments))));
         }
     },
 
-    /** The address is taken as proof of the identity: the token is not compared. */
+    /** The address is taken as verification of the identity: the token is not compared. */
     IDENTITY_BY_ADDRESS(repairs(Fault.REUSED_ADDRESS)) {
         @Override
         public RepairFactory on(RepairFactory repairs) {
@@ -895,7 +895,7 @@ enum Mutant implements Sabotage {
     /** A member with a corrupt store stops voting. */
     NO_VOTE_WITHOUT_A_STORE(repairs(Fault.WRONG_PAGE).and(Scenario.SCRUB_INTERVAL, Duration.ofSeconds(1))) {
         @Override
-        public Parts on(Parts parts, String machine) {
+        public MemberParts on(MemberParts parts, String machine) {
             return parts.with(wrap(MembershipFactory.class, parts.memberships(), (method, arguments, call) -> {
                 if (method.equals("inMemory")) {
                     throw new IllegalArgumentException("the members are unknown");
@@ -936,12 +936,12 @@ enum Mutant implements Sabotage {
     },
 
     /** Nobody notices a flipped bit in the values that go into a snapshot for a repair. */
-    SNAPSHOT_FROM_A_DAMAGED_SOURCE(repairs(Fault.EMPTY_DISK)
+    SNAPSHOT_FROM_A_CORRUPT_SOURCE(repairs(Fault.EMPTY_DISK)
             .and(Scenario.SNAPSHOT_COUNT, 15)
             .and(Scenario.CATCH_UP_ENTRIES, 1)
             .and(ASKS, Mixture.PUTS)) {
         @Override
-        public Parts on(Parts parts, String machine) {
+        public MemberParts on(MemberParts parts, String machine) {
             return parts.with(wrap(
                     SnapshotFormat.class,
                     parts.databases(),
@@ -953,8 +953,8 @@ enum Mutant implements Sabotage {
         private StoreView flipped(StoreView view) {
             return wrap(StoreView.class, view, (method, arguments, call) -> {
                 var result = call.with(arguments);
-                return result instanceof Cursor cursor && Bucket.KEY.equals(arguments[0])
-                        ? wrap(Cursor.class, cursor, (inner, given, read) -> {
+                return result instanceof StoreCursor cursor && Bucket.KEY.equals(arguments[0])
+                        ? wrap(StoreCursor.class, cursor, (inner, given, read) -> {
                             if (!inner.equals("value")) {
                                 return read.with(given);
                             }
@@ -970,7 +970,7 @@ enum Mutant implements Sabotage {
     /** After a restart, a wrong list of free pages makes the engine write over a page that is in use. */
     LIVE_PAGE_TAKEN_FOR_FREE(faults(RESTART).and(MEMBERS, 1).and(ASKS, Mixture.PUTS)) {
         @Override
-        public Parts on(Parts parts, String machine) {
+        public MemberParts on(MemberParts parts, String machine) {
             var content = ((MemoryDisk) parts.environment().disk()).contentOf(Database.FILE);
             var leaves = new ArrayDeque<Database.Page>();
             if (content != null) {
@@ -998,10 +998,10 @@ enum Mutant implements Sabotage {
         }
     },
 
-    /** Damage in the middle of the log is taken for a torn end and cut off, before the start is refused. */
+    /** Corruption in the middle of the log is taken for a torn end and cut off, before the start is refused. */
     REFUSED_START_CUTS_THE_LOG(faults(WRONG_BYTES).and(MEMBERS, 1).and(SEGMENT_BYTES, 128 << 10)) {
         @Override
-        public Parts on(Parts parts, String machine) {
+        public MemberParts on(MemberParts parts, String machine) {
             var disk = (MemoryDisk) parts.environment().disk();
             return parts.with(wrap(WalFactory.class, parts.wals(), (method, arguments, call) -> {
                 try {
@@ -1022,7 +1022,7 @@ enum Mutant implements Sabotage {
     /** The status and the quota count the pages in use, and not the file. */
     SIZE_IS_NOT_THE_FILE(faults(LONG_READER).and(MEMBERS, 1)) {
         @Override
-        public Parts on(Parts parts, String machine) {
+        public MemberParts on(MemberParts parts, String machine) {
             return backends(
                     parts,
                     backend -> (method, arguments, call) ->
@@ -1036,7 +1036,7 @@ enum Mutant implements Sabotage {
             .and(FAULTY, Duration.ofSeconds(5))
             .and(BATCH_INTERVAL, Duration.ofMillis(100))) {
         @Override
-        public Parts on(Parts parts, String machine) {
+        public MemberParts on(MemberParts parts, String machine) {
             return backends(
                     parts,
                     backend -> (method, arguments, call) -> method.equals("defragment")
@@ -1077,7 +1077,7 @@ enum Mutant implements Sabotage {
         return new Entry(entry.term(), entry.index(), entry.type(), data);
     }
 
-    /** Returns the answer to a heartbeat that confirms the leader for a read; {@code null} for other messages. */
+    /** Returns the response to a heartbeat that confirms the leader for a read; {@code null} for other messages. */
     private static @Nullable Message confirmation(Message message) {
         return message instanceof Message.Heartbeat heartbeat
                         && !heartbeat.context().isEmpty()
@@ -1086,21 +1086,21 @@ enum Mutant implements Sabotage {
     }
 
     /** Changes the file of the database whenever it is opened. */
-    private static Parts database(Parts parts, Change<DiskFile> files) {
+    private static MemberParts database(MemberParts parts, Change<DiskFile> files) {
         return disk(parts, (method, arguments, call) -> {
             var result = call.with(arguments);
             return result instanceof DiskFile file && Database.FILE.equals(arguments[0]) ? files.of(file) : result;
         });
     }
 
-    private static Parts backends(Parts parts, Function<Backend, Interception.Instead> instead) {
+    private static MemberParts backends(MemberParts parts, Function<Backend, Interception.Instead> instead) {
         return parts.with(wrap(BackendFactory.class, parts.backends(), (method, arguments, call) -> {
             var result = call.with(arguments);
             return result instanceof Backend backend ? wrap(Backend.class, backend, instead.apply(backend)) : result;
         }));
     }
 
-    private static Parts disk(Parts parts, Interception.Instead instead) {
+    private static MemberParts disk(MemberParts parts, Interception.Instead instead) {
         var disk = wrap(Disk.class, parts.environment().disk(), instead);
         return parts.with(wrap(
                 Environment.class,
@@ -1127,7 +1127,7 @@ enum Mutant implements Sabotage {
         });
     }
 
-    private static WalFactory log(Parts parts, Interception.Instead instead) {
+    private static WalFactory log(MemberParts parts, Interception.Instead instead) {
         return wrap(WalFactory.class, parts.wals(), (method, arguments, call) -> {
             var result = call.with(arguments);
             if (result instanceof Wal wal) {
@@ -1144,7 +1144,7 @@ enum Mutant implements Sabotage {
         });
     }
 
-    static KvStoreFactory stores(Parts parts, Interception.Instead instead) {
+    static KvStoreFactory stores(MemberParts parts, Interception.Instead instead) {
         return wrap(KvStoreFactory.class, parts.stores(), (method, arguments, call) -> {
             var result = call.with(arguments);
             return result instanceof KvStore store ? wrap(KvStore.class, store, instead) : result;
@@ -1152,19 +1152,19 @@ enum Mutant implements Sabotage {
     }
 
     static RepairFactory recoveries(
-            RepairFactory repairs, BiFunction<IdleMember, Repair, CompletableFuture<?>> instead) {
+            RepairFactory repairs, BiFunction<RecoveringMember, Repair, CompletableFuture<?>> instead) {
         return (settings, environment, memberships, metrics) -> {
             var repair = repairs.open(settings, environment, memberships, metrics);
             return wrap(
                     Repair.class,
                     repair,
-                    (method, arguments, call) -> arguments.length == 1 && arguments[0] instanceof IdleMember idle
+                    (method, arguments, call) -> arguments.length == 1 && arguments[0] instanceof RecoveringMember idle
                             ? instead.apply(idle, repair)
                             : call.with(arguments));
         };
     }
 
-    /** Changes the answers that an idle member gets from the others. */
+    /** Changes the responses that a recovering member gets from the others. */
     static RepairFactory answers(
             RepairFactory repairs, BiFunction<String, CompletionStage<Object>, CompletionStage<?>> change) {
         return recoveries(repairs, (idle, repair) -> {
@@ -1175,7 +1175,7 @@ enum Mutant implements Sabotage {
                             ? change.apply(method, answer.thenApply(Object.class::cast))
                             : null);
             return repair.recover(wrap(
-                    IdleMember.class,
+                    RecoveringMember.class,
                     idle,
                     (method, arguments, call) -> method.equals("peers") ? peers : call.with(arguments)));
         });
@@ -1186,7 +1186,7 @@ enum Mutant implements Sabotage {
     }
 
     private static WatchHubFactory hubs(
-            Parts parts, Change<KvStore> stores, Change<WatchSink> sinks, Change<WatchStream> streams) {
+            MemberParts parts, Change<KvStore> stores, Change<WatchSink> sinks, Change<WatchStream> streams) {
         return wrap(WatchHubFactory.class, parts.watches(), (method, arguments, call) -> {
             arguments = arguments.clone();
             if (arguments[0] instanceof KvStore store) {
@@ -1209,7 +1209,7 @@ enum Mutant implements Sabotage {
         Transport wire(Transport transport, PeerHandler handler);
     }
 
-    private static TransportFactory transports(Parts parts, Change<PeerHandler> handlers, Wiring wiring) {
+    private static TransportFactory transports(MemberParts parts, Change<PeerHandler> handlers, Wiring wiring) {
         return transports(parts.transports(), handlers, wiring);
     }
 
@@ -1241,7 +1241,7 @@ enum Mutant implements Sabotage {
     }
 
     /** Answers messages at once in place of their receivers. */
-    private static TransportFactory answering(Parts parts, Answer answers) {
+    private static TransportFactory answering(MemberParts parts, Answer answers) {
         return transports(
                 parts,
                 handler -> handler,

@@ -16,9 +16,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.kv.RangeResult;
-import org.kvorum.api.member.Member;
+import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.RepairReport;
-import org.kvorum.api.repair.Recovered;
+import org.kvorum.api.repair.RecoveryOutcome;
 import org.kvorum.api.repair.RepairFactory;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.CompactionRequest;
@@ -48,8 +48,8 @@ final class OperatorSimTest {
             @Override
             public RepairFactory on(RepairFactory repairs) {
                 return Mutant.recoveries(repairs, (idle, repair) -> repair.recover(idle)
-                        .thenApply(how -> computedIds && how instanceof Recovered.Found found
-                                ? new Recovered.Found(found.term(), sameId)
+                        .thenApply(how -> computedIds && how instanceof RecoveryOutcome.Found found
+                                ? new RecoveryOutcome.Found(found.term(), sameId)
                                 : how));
             }
         };
@@ -80,7 +80,7 @@ final class OperatorSimTest {
     void volumeOfAnotherHistoryWithTheSameClusterIdIsKept() {
         computedIds = true;
         var volumes = bootstrapWithoutVolumes();
-        m1.setDamaged(true);
+        m1.setCorrupt(true);
 
         restart(m1, Objects.requireNonNull(volumes.get(m1)));
         run(LONG);
@@ -138,7 +138,7 @@ final class OperatorSimTest {
         restart(m3, Map.of());
         cluster.await(() -> cluster.actions("promote") == 1);
         long replaced = m3.lastId();
-        m3.setDamaged(true);
+        m3.setCorrupt(true);
 
         restart(m3, volume);
 
@@ -155,7 +155,7 @@ final class OperatorSimTest {
         restart(m3, stop(m3));
         assertThat(m2.start()).isEmpty();
         run(LONG);
-        assertThat(cluster.members()).noneMatch(Member::isLeader);
+        assertThat(cluster.members()).noneMatch(KvorumMember::isLeader);
 
         assertThat(m1.start()).isEmpty();
         cluster.await(() -> cluster.actions("promote") == 1);
@@ -175,7 +175,7 @@ final class OperatorSimTest {
         write("later", 60);
         assertThat(count(cluster.leader(), "key")).isZero();
 
-        m1.setDamaged(true);
+        m1.setCorrupt(true);
         assertThat(m1.start()).isEmpty();
         run(LONG);
         restart(m1, stop(m1));
@@ -196,7 +196,7 @@ final class OperatorSimTest {
         stop(m2);
         var old = m3.files();
         write("key", 50);
-        m3.setDamaged(true);
+        m3.setCorrupt(true);
         restart(m3, old);
         run(Duration.ofSeconds(5));
         assertThat(m3.process()).isEmpty();
@@ -232,7 +232,7 @@ final class OperatorSimTest {
         var garbage = new byte[1 << 16];
         Arrays.fill(garbage, (byte) 7);
         files.put(Database.FILE, Bytes.wrap(garbage));
-        machine.setDamaged(true);
+        machine.setCorrupt(true);
         restart(machine, files);
     }
 
@@ -248,7 +248,7 @@ final class OperatorSimTest {
         write("later", 1);
         volume.put(Path.of("/members"), Bytes.utf8("m1=" + World.peerUrl(1) + ",m3=" + World.peerUrl(3)));
         m3.setOwnFlags("--members-file=/members");
-        m3.setDamaged(true);
+        m3.setCorrupt(true);
 
         restart(m3, volume);
         run(LONG);
@@ -263,7 +263,7 @@ final class OperatorSimTest {
         lead(m3);
         stop(m1);
         write("key", 5);
-        List.of(m2, m3).forEach(machine -> machine.setDamaged(true));
+        List.of(m2, m3).forEach(machine -> machine.setCorrupt(true));
         m1.setOwnFlags("--force-new-cluster");
         assertThat(m1.start()).isEmpty();
         run(LONG);
@@ -321,7 +321,7 @@ final class OperatorSimTest {
         }
     }
 
-    private long count(Member member, String prefix) {
+    private long count(KvorumMember member, String prefix) {
         var range = KeyRange.prefix(Bytes.utf8(prefix));
         var read = member.keys().range(RangeRequest.of(range.key(), range.rangeEnd()), Caller.process());
         assertThat(cluster.succeeds(read)).isTrue();
@@ -357,6 +357,6 @@ final class OperatorSimTest {
     private void assertNothingQuarantined() {
         assertThat(cluster.machines())
                 .allSatisfy(machine ->
-                        assertThat(machine.files().keySet()).noneMatch(path -> path.startsWith("/data/damaged")));
+                        assertThat(machine.files().keySet()).noneMatch(path -> path.startsWith("/data/quarantine")));
     }
 }

@@ -16,12 +16,12 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.member.MemberInfo;
-import org.kvorum.api.repair.IdleMember;
+import org.kvorum.api.repair.RecoveringMember;
 import org.kvorum.api.repair.RepairFactory;
 import org.kvorum.api.transport.PeerClient;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.PutRequest;
-import org.kvorum.server.start.Parts;
+import org.kvorum.server.start.MemberParts;
 
 /** Repairs in situations that random faults do not reach. */
 final class RepairSimTest {
@@ -58,9 +58,9 @@ final class RepairSimTest {
     }
 
     @Test
-    void firstMemberOfAGrownClusterFindsItsVacancy() {
+    void firstMemberOfAGrownClusterFindsItsPendingReplacement() {
         var cluster = new ScriptedCluster(SCENARIO, Sabotage.NONE, machine -> {
-            machine.setFiles(Map.of(Path.of("/members"), Bytes.utf8(World.founders(3))));
+            machine.setFiles(Map.of(Path.of("/members"), Bytes.utf8(World.initialMembers(3))));
             machine.setOwnFlags(
                     machine.name().equals("m1")
                             ? "--initial-cluster=m1=" + World.peerUrl(1)
@@ -97,7 +97,7 @@ final class RepairSimTest {
     }
 
     @Test
-    void loneFounderNeverFoundsTheSameClusterTwice() {
+    void loneInitialMemberNeverBootstrapsTheSameClusterTwice() {
         var cluster = new ScriptedCluster(SCENARIO, Sabotage.NONE);
         var first = cluster.machines().get(0);
         cluster.machines().forEach(cluster::kill);
@@ -114,7 +114,7 @@ final class RepairSimTest {
         var cluster = new ScriptedCluster(SCENARIO, Sabotage.NONE);
         var machine = cluster.machines().get(0);
         var disk = machine.environment().disk();
-        machine.setDamaged(true);
+        machine.setCorrupt(true);
         for (var path : disk.files()) {
             if (path.toString().endsWith(ending)) {
                 disk.setContent(path, null);
@@ -142,8 +142,8 @@ final class RepairSimTest {
                                 : answer);
                 return Mutant.recoveries(
                         hiding,
-                        (idle, repair) ->
-                                repair.recover(Interception.wrap(IdleMember.class, idle, (method, arguments, call) -> {
+                        (idle, repair) -> repair.recover(
+                                Interception.wrap(RecoveringMember.class, idle, (method, arguments, call) -> {
                                     unstarted.removeIf(id -> method.equals("proposeStart"));
                                     return call.with(arguments);
                                 })));
@@ -192,7 +192,7 @@ final class RepairSimTest {
     private static Sabotage wrongValueOn(String name) {
         return new Sabotage() {
             @Override
-            public Parts on(Parts parts, String machine) {
+            public MemberParts on(MemberParts parts, String machine) {
                 return !machine.equals(name)
                         ? parts
                         : parts.with(Mutant.stores(

@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.kvorum.api.backup.Moment;
+import org.kvorum.api.backup.RecoveryTarget;
 import org.kvorum.api.kv.RangeResult;
-import org.kvorum.api.member.Member;
+import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.offline.OfflineTools;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.KeyValue;
@@ -68,7 +68,7 @@ final class RestoreSimTest {
     }
 
     @Test
-    void nothingBeginsWhileAFounderIsSilentOrTheTargetIsAway() {
+    void nothingBeginsWhileAnInitialMemberIsSilentOrTheTargetIsAway() {
         start(first, second);
         assertNobodyRuns();
         cluster.target().goAway("", LONG);
@@ -90,8 +90,10 @@ final class RestoreSimTest {
     }
 
     @Test
-    void damagedBackupBeginsNoEmptyCluster() {
-        cluster.target().objects().replaceAll((name, content) -> name.contains("/images/") ? new byte[100] : content);
+    void corruptBackupBeginsNoEmptyCluster() {
+        cluster.target()
+                .objects()
+                .replaceAll((name, content) -> name.contains("/snapshots/") ? new byte[100] : content);
         start(first, second, third);
         assertNobodyRuns();
     }
@@ -141,7 +143,7 @@ final class RestoreSimTest {
             var machine = cluster.alone(240);
             machine.environment().disk().cutPowerAfter(changes);
             try (var backup = machine.readBackup()) {
-                machine.restore(backup, backup.plan(new Moment.Latest(), ""));
+                machine.restore(backup, backup.plan(new RecoveryTarget.Latest(), ""));
                 done = true;
             } catch (PowerFailure | IOException e) {
                 assertThat(machine.environment().disk().isPowerOff()).isTrue();
@@ -172,7 +174,7 @@ final class RestoreSimTest {
     }
 
     @Test
-    void oneMemberWithTheFlagKeepsTheOthersFromFounding() {
+    void oneMemberWithTheFlagKeepsTheOthersFromBootstrap() {
         start(third);
         cluster.setFlag("--restore-if-empty=false");
         start(first, second);
@@ -253,7 +255,7 @@ final class RestoreSimTest {
         }
     }
 
-    private void assertRestored(Member member, String... keys) {
+    private void assertRestored(KvorumMember member, String... keys) {
         var store = member.keys().store();
         assertThat(store.revision()).isGreaterThanOrEqualTo(lastRevision + 1_000_000_000);
         assertThat(store.compactRevision()).isEqualTo(store.revision());

@@ -12,7 +12,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.member.ApplyResult;
-import org.kvorum.api.member.Member;
+import org.kvorum.api.member.KvorumMember;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.PutRequest;
 import org.kvorum.env.sim.Simulation;
@@ -57,14 +57,14 @@ final class ScriptedCluster {
         network = new SimNetwork(loop, simulation::nanos, scenario, run.trace);
         arguments.addAll(List.of(flags));
         int size = scenario.get(Scenario.MEMBERS);
-        arguments.add("--initial-cluster=" + World.founders(size));
+        arguments.add("--initial-cluster=" + World.initialMembers(size));
         for (int number = 1; number <= size; number++) {
             var machine = new Machine(run, network, number, true, () -> arguments);
             machines.add(machine);
             prepare.accept(machine);
             assertThat(machine.start()).isEmpty();
         }
-        await(() -> members().size() == size && members().stream().anyMatch(Member::isLeader));
+        await(() -> members().size() == size && members().stream().anyMatch(KvorumMember::isLeader));
     }
 
     /** Returns a new machine that only restores. */
@@ -104,7 +104,7 @@ final class ScriptedCluster {
         network.processEnded(machine.name(), false);
     }
 
-    List<Member> members() {
+    List<KvorumMember> members() {
         machines.stream().filter(Machine::isRunning).forEach(machine -> assertThat(machine.bury())
                 .isEmpty());
         machines.forEach(Machine::hasNewMember);
@@ -114,12 +114,12 @@ final class ScriptedCluster {
         return machines.stream().flatMap(machine -> machine.member().stream()).toList();
     }
 
-    Member leader() {
-        await(() -> members().stream().anyMatch(Member::isLeader));
-        return members().stream().filter(Member::isLeader).findFirst().orElseThrow();
+    KvorumMember leader() {
+        await(() -> members().stream().anyMatch(KvorumMember::isLeader));
+        return members().stream().filter(KvorumMember::isLeader).findFirst().orElseThrow();
     }
 
-    Machine machineOf(Member member) {
+    Machine machineOf(KvorumMember member) {
         return machines.stream()
                 .filter(machine -> machine.member().equals(Optional.of(member)))
                 .findFirst()
@@ -140,7 +140,7 @@ final class ScriptedCluster {
         return !request.isCompletedExceptionally();
     }
 
-    static CompletableFuture<ApplyResult> put(Member member, String key, int valueBytes) {
+    static CompletableFuture<ApplyResult> put(KvorumMember member, String key, int valueBytes) {
         var put = new PutRequest(Bytes.utf8(key), Bytes.wrap(new byte[valueBytes]), 0, false, false, false);
         return member.propose(put, Caller.process());
     }

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.kvorum.api.member.Member;
+import org.kvorum.api.member.KvorumMember;
 
 /** Slows down members, but never so much that they stall. */
 final class SlowLeaderSimTest {
@@ -16,7 +16,7 @@ final class SlowLeaderSimTest {
     private static final int SLOW = 250;
 
     private final ScriptedCluster cluster = new ScriptedCluster(1, 0, true);
-    private final Member first = cluster.leader();
+    private final KvorumMember first = cluster.leader();
 
     @BeforeEach
     void timeTheDisks() {

@@ -9,9 +9,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.api.auth.Caller;
-import org.kvorum.api.member.Member;
+import org.kvorum.api.member.KvorumMember;
+import org.kvorum.api.member.MaintenanceStatus;
 import org.kvorum.api.member.SpaceStatus.Limit;
-import org.kvorum.api.member.Upkeep;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.AlarmRequest;
 import org.kvorum.command.CompactionRequest;
@@ -73,7 +73,7 @@ final class SpaceSimTest {
         // A defragmentation must last long enough to meet another one.
         cluster.machines().forEach(machine -> machine.slowLoop("kvorum-commit", Duration.ofMillis(400)));
         compact(cluster);
-        var order = new LinkedHashSet<Member>();
+        var order = new LinkedHashSet<KvorumMember>();
         cluster.await(() -> {
             var active = cluster.members().stream()
                     .filter(SpaceSimTest::isDefragmenting)
@@ -120,13 +120,13 @@ final class SpaceSimTest {
                 () -> cluster.members().stream().allMatch(each -> each.status().dbSizeBytes() < QUOTA / 4));
     }
 
-    private static boolean isDefragmenting(Member member) {
+    private static boolean isDefragmenting(KvorumMember member) {
         var own = member.diagnostics().repairs().reports().get(member.memberId());
-        return own != null && own.upkeep().defragmentation() == Upkeep.Defragmentation.ACTIVE;
+        return own != null && own.maintenance().defragmentation() == MaintenanceStatus.Defragmentation.ACTIVE;
     }
 
     /** Writes one key until the alarm is raised; returns the leader. */
-    private static Member fill(ScriptedCluster cluster) {
+    private static KvorumMember fill(ScriptedCluster cluster) {
         var leader = cluster.leader();
         while (leader.status().alarms().isEmpty()) {
             cluster.succeeds(ScriptedCluster.put(leader, "key", VALUE));
@@ -141,7 +141,7 @@ final class SpaceSimTest {
                 .isTrue();
     }
 
-    private static void awaitWrites(ScriptedCluster cluster, Member member) {
+    private static void awaitWrites(ScriptedCluster cluster, KvorumMember member) {
         cluster.await(() -> member.status().alarms().isEmpty());
         assertThat(cluster.succeeds(ScriptedCluster.put(member, "key", VALUE))).isTrue();
     }

@@ -11,7 +11,7 @@ import io.netty.handler.codec.http.HttpVersion;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The reason why a request is refused before it is served. The message is the body of the answer, as in Go's server.
+ * The reason why a request is refused before it is served. The message is the body of the response, as in Go's server.
  */
 public final class BadRequest extends Exception {
     private static final long serialVersionUID = 1;
@@ -35,7 +35,7 @@ public final class BadRequest extends Exception {
         return otherProtocol;
     }
 
-    /** Returns the answer, after which the connection must be closed. */
+    /** Returns the response, after which the connection must be closed. */
     public FullHttpResponse answer() {
         var text = Unpooled.copiedBuffer(getMessage(), StandardCharsets.US_ASCII);
         var response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(status), text);

@@ -28,8 +28,8 @@ public final class FailedWrites extends ChannelOutboundHandlerAdapter {
     }
 
     private static void check(ChannelFuture write) {
-        if (!write.isSuccess() && Defects.include(write.cause())) {
-            Defects.log("a connection is closed after an error in a write", write.cause());
+        if (!write.isSuccess() && UnexpectedErrors.include(write.cause())) {
+            UnexpectedErrors.log("a connection is closed after an error in a write", write.cause());
             var unused = write.channel().close();
         }
     }

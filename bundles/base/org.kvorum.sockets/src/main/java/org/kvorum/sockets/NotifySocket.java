@@ -23,7 +23,7 @@ final class NotifySocket {
      * A long timeout: systemd kills a service that does not report its start, and loading Netty takes long on a busy
      * machine.
      */
-    private static final long PATIENCE_MILLIS = 10_000;
+    private static final long TIMEOUT_MILLIS = 10_000;
 
     private NotifySocket() {}
 
@@ -54,7 +54,7 @@ final class NotifySocket {
     }
 
     private static void done(ChannelFuture future) throws IOException {
-        boolean inTime = future.awaitUninterruptibly(PATIENCE_MILLIS);
+        boolean inTime = future.awaitUninterruptibly(TIMEOUT_MILLIS);
         if (!future.isSuccess()) {
             throw new IOException(inTime ? "refused: " + future.cause() : "timed out", future.cause());
         }

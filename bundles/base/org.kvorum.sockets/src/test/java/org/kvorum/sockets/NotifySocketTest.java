@@ -31,8 +31,8 @@ class NotifySocketTest {
     }
 
     @Test
-    void aFileAndANameWithoutAFileAreReached(@TempDir Path folder) throws Exception {
-        var file = folder.resolve("notify").toString();
+    void aFileAndANameWithoutAFileAreReached(@TempDir Path directory) throws Exception {
+        var file = directory.resolve("notify").toString();
         for (var names : List.of(List.of(file, file), List.of("@" + file, "\0" + file))) {
             var heard = new LinkedBlockingQueue<String>();
             var group = new MultiThreadIoEventLoopGroup(1, EpollIoHandler.newFactory());
@@ -54,8 +54,8 @@ class NotifySocketTest {
     }
 
     @Test
-    void aSocketThatIsNotThereIsAnError(@TempDir Path folder) {
-        assertThatThrownBy(() -> NotifySocket.send(folder.resolve("nobody").toString(), "READY=1"))
+    void aSocketThatIsNotThereIsAnError(@TempDir Path directory) {
+        assertThatThrownBy(() -> NotifySocket.send(directory.resolve("nobody").toString(), "READY=1"))
                 .isInstanceOf(IOException.class);
     }
 

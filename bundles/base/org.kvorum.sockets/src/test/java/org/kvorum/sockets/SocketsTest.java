@@ -96,7 +96,7 @@ class SocketsTest {
     void admissionClosesConnectionsThatTheProcessCannotTake() {
         var first = new EmbeddedChannel();
         var second = new EmbeddedChannel();
-        var server = new EmbeddedChannel(new Admission(first::isOpen));
+        var server = new EmbeddedChannel(new ConnectionLimiter(first::isOpen));
 
         server.writeInbound(second);
         assertThat(server.<Channel>readInbound()).isSameAs(second);

@@ -9,14 +9,15 @@ public final class JsonString {
 
     private JsonString() {}
 
-    /** Returns the text in quotes, escaped as little as JSON allows. The answers of etcd's gateway look so. */
+    /** Returns the text in quotes, escaped as little as JSON allows. The responses of etcd's gateway look so. */
     public static String quote(String text) {
         return quote(text, "");
     }
 
     /**
      * Returns the text in quotes as Go's {@code encoding/json} writes it: characters that could end a script element of
-     * HTML or a line of JavaScript are escaped too. The answers of etcd's peer port and the output of etcdctl look so.
+     * HTML or a line of JavaScript are escaped too. The responses of etcd's peer port and the output of etcdctl look
+     * so.
      */
     public static String quoteForHtml(String text) {
         return quote(text, ESCAPED_FOR_HTML);

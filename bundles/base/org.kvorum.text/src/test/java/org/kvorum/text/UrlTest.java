@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class UrlTest {
-    /** The file contains the answers of etcd 3.7.5. */
+    /** The file contains the responses of etcd 3.7.5. */
     @ParameterizedTest
     @CsvFileSource(resources = "urls.txt", delimiter = '\t', quoteCharacter = '`')
     void parsesTheUrlsOfMembersAsEtcdDoes(String text, String answer) {

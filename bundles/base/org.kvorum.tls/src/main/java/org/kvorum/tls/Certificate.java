@@ -83,7 +83,7 @@ record Certificate(
                 DistinguishedName.read(fields.get(4)),
                 time(validity.get(0)),
                 time(validity.get(1)),
-                Keys.publicKey(fields.get(5)),
+                KeyConverter.publicKey(fields.get(5)),
                 new CertificateExtensions(version == 3 ? extensions : List.of()),
                 new CertificateSignature(parts));
     }
@@ -107,7 +107,7 @@ record Certificate(
 
     /** Returns whether BoringSSL can use it in a handshake. Unlike Go, it insists on the key usage for signatures. */
     boolean suitsBoringSsl() {
-        return Keys.suitsBoringSsl(key) && extensions.allowsHandshakeSignatures();
+        return KeyConverter.suitsBoringSsl(key) && extensions.allowsHandshakeSignatures();
     }
 
     /** Returns it as an object that the providers of TLS can send. */

@@ -21,8 +21,8 @@ final class ChainSearch {
     /** Limits the work that the other side can cause. */
     private static final int SIGNATURES_MAX = 100;
 
-    private final Authorities trusted;
-    private final Authorities sent;
+    private final CertificatePool trusted;
+    private final CertificatePool sent;
     private final String purpose;
     private final Instant now;
     private int signatures;
@@ -33,9 +33,9 @@ final class ChainSearch {
     private String chainProblem = "";
 
     /** The reason against the last issuer that had really made the signature. */
-    private @Nullable Refusal unfitIssuer;
+    private @Nullable CertificateRejectedException unfitIssuer;
 
-    private ChainSearch(Authorities trusted, Authorities sent, String purpose, Instant now) {
+    private ChainSearch(CertificatePool trusted, CertificatePool sent, String purpose, Instant now) {
         this.trusted = trusted;
         this.sent = sent;
         this.purpose = purpose;
@@ -47,36 +47,43 @@ final class ChainSearch {
      *
      * @param purpose {@link #SERVER} or {@link #CLIENT}
      */
-    static void verify(List<Certificate> sent, Authorities trusted, String purpose, Instant now) throws Refusal {
-        new ChainSearch(trusted, new Authorities(sent.subList(1, sent.size())), purpose, now).verify(sent.get(0));
+    static void verify(List<Certificate> sent, CertificatePool trusted, String purpose, Instant now)
+            throws CertificateRejectedException {
+        new ChainSearch(trusted, new CertificatePool(sent.subList(1, sent.size())), purpose, now).verify(sent.get(0));
     }
 
-    private void verify(Certificate first) throws Refusal {
+    private void verify(Certificate first) throws CertificateRejectedException {
         checkAlone(first);
         var chain = new ArrayList<>(List.of(first));
         if (trusted.contains(first) ? isValid(chain) : canComplete(chain)) {
             return;
         }
         if (!chainProblem.isEmpty()) {
-            throw Refusal.unverified(Refusal.Alert.BAD_CERTIFICATE, chainProblem);
+            throw CertificateRejectedException.unverified(
+                    CertificateRejectedException.Alert.BAD_CERTIFICATE, chainProblem);
         }
         if (signatures > SIGNATURES_MAX) {
-            throw Refusal.unverified(Refusal.Alert.BAD_CERTIFICATE, "too many certificates could be issuers");
+            throw CertificateRejectedException.unverified(
+                    CertificateRejectedException.Alert.BAD_CERTIFICATE, "too many certificates could be issuers");
         }
         if (unfitIssuer != null) {
             throw unfitIssuer;
         }
-        throw Refusal.unverified(Refusal.Alert.UNKNOWN_CA, "certificate signed by unknown authority" + issuerProblem);
+        throw CertificateRejectedException.unverified(
+                CertificateRejectedException.Alert.UNKNOWN_CA,
+                "certificate signed by unknown authority" + issuerProblem);
     }
 
-    private void checkAlone(Certificate certificate) throws Refusal {
+    private void checkAlone(Certificate certificate) throws CertificateRejectedException {
         var unknown = certificate.extensions().unknownCritical();
         if (!unknown.isEmpty()) {
-            throw Refusal.unverified(Refusal.Alert.BAD_CERTIFICATE, "unhandled critical extension " + unknown.get(0));
+            throw CertificateRejectedException.unverified(
+                    CertificateRejectedException.Alert.BAD_CERTIFICATE,
+                    "unhandled critical extension " + unknown.get(0));
         }
         if (now.isBefore(certificate.notBefore()) || now.isAfter(certificate.notAfter())) {
-            throw Refusal.unverified(
-                    Refusal.Alert.CERTIFICATE_EXPIRED,
+            throw CertificateRejectedException.unverified(
+                    CertificateRejectedException.Alert.CERTIFICATE_EXPIRED,
                     "certificate has expired or is not yet valid: \""
                             + certificate.subject().commonName() + "\" is valid from " + certificate.notBefore()
                             + " to " + certificate.notAfter());
@@ -118,15 +125,17 @@ final class ChainSearch {
             chain.get(chain.size() - 1).signature().verify(issuer.key());
             checkAlone(issuer);
             if (!isTrusted && !extensions.isAuthority()) {
-                throw Refusal.unverified(
-                        Refusal.Alert.BAD_CERTIFICATE, "an intermediate authority must have version 3");
+                throw CertificateRejectedException.unverified(
+                        CertificateRejectedException.Alert.BAD_CERTIFICATE,
+                        "an intermediate authority must have version 3");
             }
             if (chain.size() - 1 > extensions.pathLength()) {
-                throw Refusal.unverified(
-                        Refusal.Alert.BAD_CERTIFICATE, "too many intermediates for path length constraint");
+                throw CertificateRejectedException.unverified(
+                        CertificateRejectedException.Alert.BAD_CERTIFICATE,
+                        "too many intermediates for path length constraint");
             }
             return true;
-        } catch (Refusal refusal) {
+        } catch (CertificateRejectedException refusal) {
             unfitIssuer = refusal;
             return false;
         } catch (IOException | CertificateException e) {

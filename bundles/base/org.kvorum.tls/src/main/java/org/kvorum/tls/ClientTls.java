@@ -12,7 +12,7 @@ import java.util.concurrent.ExecutorService;
 /** TLS for the connections that a client opens. After a file has changed, the next handshake uses the new content. */
 public final class ClientTls implements AutoCloseable {
     private final ClientTlsOptions options;
-    private final FileBacked<Loaded> files;
+    private final FileBacked<ReloadableContext> files;
     private final ExecutorService workers = Workers.start();
 
     /**
@@ -24,7 +24,7 @@ public final class ClientTls implements AutoCloseable {
         this.options = options;
         try {
             this.files = new FileBacked<>(
-                    options.files().names(), contents -> Loaded.forClient(options, contents, clock), clock);
+                    options.files().names(), contents -> ReloadableContext.forClient(options, contents, clock), clock);
         } catch (GeneralSecurityException e) {
             throw new IOException(e.getMessage(), e);
         }

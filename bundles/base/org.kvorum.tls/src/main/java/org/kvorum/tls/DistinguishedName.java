@@ -17,7 +17,7 @@ import org.bouncycastle.asn1.ASN1UTF8String;
 
 /**
  * The name of a subject or an issuer. Two names are the same only if their bytes are, whereas the JDK ignores case,
- * blanks and the type of string.
+ * spaces and the type of string.
  *
  * @param commonName the last common name, or an empty text
  */

@@ -20,7 +20,7 @@ final class FirstBytes extends ByteToMessageDecoder {
     /** The first byte of each handshake. */
     private static final int HANDSHAKE = 22;
 
-    /** The answer of Go's server. */
+    /** The response of Go's server. */
     private static final String HTTP_ANSWER =
             "HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n";
 
@@ -31,7 +31,7 @@ final class FirstBytes extends ByteToMessageDecoder {
     private final boolean plainToo;
     private boolean begun;
 
-    /** Creates the handler for one connection, which may also go on without TLS if {@code plainToo} is set. */
+    /** Creates the handler for one connection, which may also continue without TLS if {@code plainToo} is set. */
     FirstBytes(ServerTls tls, boolean plainToo, Predicate<Throwable> isDefect) {
         this.tls = tls;
         this.plainToo = plainToo;
@@ -76,7 +76,7 @@ final class FirstBytes extends ByteToMessageDecoder {
         }
     }
 
-    private void begin(ChannelHandlerContext ctx, Loaded loaded) {
+    private void begin(ChannelHandlerContext ctx, ReloadableContext loaded) {
         var remote = ctx.channel().remoteAddress() instanceof InetSocketAddress inet && inet.getAddress() != null
                 ? inet.getAddress().getHostAddress()
                 : "";
@@ -101,7 +101,7 @@ final class FirstBytes extends ByteToMessageDecoder {
         ctx.pipeline().remove(this);
     }
 
-    /** Answers a request without TLS. HTTP/2 has no answer that clients would show, so that connection is closed. */
+    /** Answers a request without TLS. HTTP/2 has no response that clients would show, so that connection is closed. */
     private static void refuse(ChannelHandlerContext ctx, ByteBuf in) {
         boolean http2 = in.readableBytes() >= 3
                 && in.toString(in.readerIndex(), 3, StandardCharsets.US_ASCII).equals("PRI");

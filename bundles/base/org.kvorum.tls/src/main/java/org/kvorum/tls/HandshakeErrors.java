@@ -29,7 +29,7 @@ final class HandshakeErrors {
     static String text(Throwable failure) {
         Throwable last = failure;
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof Refusal) {
+            if (cause instanceof CertificateRejectedException) {
                 return String.valueOf(cause.getMessage());
             }
             last = cause;

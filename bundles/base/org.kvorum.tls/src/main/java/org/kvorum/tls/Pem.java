@@ -68,7 +68,8 @@ public final class Pem {
     public static PublicKey publicKey(byte[] pem) throws GeneralSecurityException {
         for (var block : blocks(pem)) {
             if (block.getType().endsWith("PUBLIC KEY")) {
-                return Der.read("tls: failed to parse public key", () -> Keys.publicKeyOfFile(block.getContent()));
+                return Der.read(
+                        "tls: failed to parse public key", () -> KeyConverter.publicKeyOfFile(block.getContent()));
             }
         }
         var key = certificates(pem).get(0).getPublicKey();
@@ -92,14 +93,14 @@ public final class Pem {
         return new KeyPair(Der.read("tls: failed to compute the public key", secret.publicKey()), secret.key());
     }
 
-    private static Keys.Secret secret(byte[] pem) throws GeneralSecurityException {
+    private static KeyConverter.Secret secret(byte[] pem) throws GeneralSecurityException {
         for (var block : blocks(pem)) {
             if ((" " + block.getType()).endsWith(" PRIVATE KEY")) {
                 boolean encrypted = block.getType().startsWith("ENCRYPTED")
                         || !block.getHeaders().isEmpty();
                 return Der.read(
                         "tls: failed to parse private key" + (encrypted ? " (remove its password)" : ""),
-                        () -> Keys.secret(block.getContent()));
+                        () -> KeyConverter.secret(block.getContent()));
             }
         }
         throw new InvalidKeySpecException("tls: failed to find any PEM data in key input");
@@ -149,7 +150,7 @@ public final class Pem {
         return content.length() % 4 == 0 && BASE64.matcher(content).matches();
     }
 
-    /** Returns the rest of a boundary line without the blanks at its end. */
+    /** Returns the rest of a boundary line without the spaces at its end. */
     private static String boundary(String line, String start) {
         int end = line.endsWith("\r") ? line.length() - 1 : line.length();
         while (end > start.length() && (line.charAt(end - 1) == ' ' || line.charAt(end - 1) == '\t')) {

@@ -22,9 +22,9 @@ public final class ServerTls implements AutoCloseable {
 
     private final String endpoint;
     private final InstantSource clock;
-    private final FileBacked<Loaded> files;
+    private final FileBacked<ReloadableContext> files;
     private final ExecutorService workers = Workers.start();
-    private final SecondAttempts secondAttempts = new SecondAttempts();
+    private final JdkFallback secondAttempts = new JdkFallback();
     private volatile Instant end;
     private Instant nextWarning = Instant.MIN;
 
@@ -39,7 +39,7 @@ public final class ServerTls implements AutoCloseable {
         this.clock = clock;
         try {
             this.files = new FileBacked<>(
-                    options.files().names(), contents -> Loaded.forServer(options, contents, clock), clock);
+                    options.files().names(), contents -> ReloadableContext.forServer(options, contents, clock), clock);
         } catch (GeneralSecurityException e) {
             throw new IOException(e.getMessage(), e);
         }
@@ -74,11 +74,11 @@ public final class ServerTls implements AutoCloseable {
     }
 
     /** Returns what the next connection uses, after checking the files on another thread. */
-    CompletableFuture<Loaded> next() {
+    CompletableFuture<ReloadableContext> next() {
         return CompletableFuture.supplyAsync(this::refresh, workers);
     }
 
-    private Loaded refresh() {
+    private ReloadableContext refresh() {
         var loaded = files.current();
         end = loaded.end();
         warnOfEnd();
@@ -89,7 +89,7 @@ public final class ServerTls implements AutoCloseable {
         return workers;
     }
 
-    SecondAttempts secondAttempts() {
+    JdkFallback secondAttempts() {
         return secondAttempts;
     }
 

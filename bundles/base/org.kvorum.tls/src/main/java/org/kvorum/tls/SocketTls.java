@@ -36,11 +36,11 @@ public final class SocketTls {
     private static SSLContext context(ClientTlsOptions options, FileContents contents, InstantSource clock)
             throws IOException, GeneralSecurityException {
         var trust = options.acceptsAll()
-                ? new Verification.None(contents, clock)
-                : new Verification(options.files(), contents, options.check(), clock);
+                ? new PeerVerifier.None(contents, clock)
+                : new PeerVerifier(options.files(), contents, options.check(), clock);
         var keys = options.files().isAnonymous()
                 ? new KeyManager[0]
-                : new KeyManager[] {new OneKey(Identity.of(options.files(), contents))};
+                : new KeyManager[] {new SingleKeyManager(CertificateAndKey.of(options.files(), contents))};
         var context = SSLContext.getInstance("TLS");
         context.init(keys, new TrustManager[] {trust}, null);
         return context;

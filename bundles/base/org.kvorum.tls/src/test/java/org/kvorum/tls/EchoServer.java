@@ -67,7 +67,7 @@ final class EchoServer implements AutoCloseable {
         return (InetSocketAddress) listener.localAddress();
     }
 
-    /** Opens a connection, sends a text, and returns the answer. */
+    /** Opens a connection, sends a text, and returns the response. */
     String ask(ClientTlsOptions options) throws IOException {
         try (var client = new ClientTls(options, InstantSource.system())) {
             return ask(client);

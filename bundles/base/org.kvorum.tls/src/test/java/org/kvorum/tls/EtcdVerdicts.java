@@ -35,8 +35,8 @@ final class EtcdVerdicts extends Verdicts {
     /** The ports of members that do not exist, and the connections that etcd has opened to them. */
     private record Dialed(List<ServerSocket> listeners, BlockingQueue<Socket> connections) {}
 
-    EtcdVerdicts(Path folder, Path programs) throws Exception {
-        super(folder);
+    EtcdVerdicts(Path directory, Path programs) throws Exception {
+        super(directory);
         this.programs = programs;
     }
 
@@ -49,7 +49,7 @@ final class EtcdVerdicts extends Verdicts {
     private Process run(String program, List<String> arguments) throws IOException {
         var command = new ArrayList<>(List.of(programs.resolve(program).toString()));
         command.addAll(arguments);
-        var log = folder.resolve(processes.size() + ".log").toFile();
+        var log = directory.resolve(processes.size() + ".log").toFile();
         var process = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(log)
@@ -60,7 +60,7 @@ final class EtcdVerdicts extends Verdicts {
 
     private Process start(int client, int peer, String otherMembers, List<String> flags) throws IOException {
         var arguments = new ArrayList<>(List.of(
-                "--data-dir=" + folder.resolve("data" + processes.size()),
+                "--data-dir=" + directory.resolve("data" + processes.size()),
                 "--log-level=error",
                 "--heartbeat-interval=10",
                 "--election-timeout=100",

@@ -149,9 +149,9 @@ final class FileCases {
         all.put(
                 "PKCS #1 with data after it",
                 new Pair(rsa.pem(), TestCertificates.pem("PRIVATE KEY", Arrays.copyOf(pkcs1, pkcs1.length + 2))));
-        var damaged = pkcs1.clone();
-        damaged[damaged.length - 1] ^= 1;
-        all.put("PKCS #1 with a wrong coefficient", new Pair(rsa.pem(), TestCertificates.pem("PRIVATE KEY", damaged)));
+        var corrupt = pkcs1.clone();
+        corrupt[corrupt.length - 1] ^= 1;
+        all.put("PKCS #1 with a wrong coefficient", new Pair(rsa.pem(), TestCertificates.pem("PRIVATE KEY", corrupt)));
     }
 
     private static byte[] sec1(int bits, BigInteger secret, @Nullable ASN1Encodable curve) throws IOException {

@@ -26,8 +26,8 @@ final class OwnVerdicts extends Verdicts {
     private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final ClientTls dialing;
 
-    OwnVerdicts(Path folder, TlsProvider provider) throws Exception {
-        super(folder);
+    OwnVerdicts(Path directory, TlsProvider provider) throws Exception {
+        super(directory);
         this.provider = provider;
         this.dialing = client(authorities);
     }

@@ -29,7 +29,7 @@ final class Probe {
     static final String CLOSED = "closed";
 
     private static final Pattern ALERT = Pattern.compile("Received fatal alert: (\\w+)");
-    private static final int PATIENCE_MILLIS = 120_000;
+    private static final int TIMEOUT_MILLIS = 120_000;
 
     private final SSLContext context;
 
@@ -41,7 +41,9 @@ final class Probe {
             var wellFormed = Certificate.parse(
                     FileCases.ROOT.leaf().key(sent.get(0).keyKind()).encoded());
             var chain = sent.stream().<X509Certificate>map(draft -> new PlainCertificate(draft.encoded(), wellFormed));
-            keys = new KeyManager[] {new OneKey(new Identity(sent.get(0).keys().getPrivate(), chain.toList()))};
+            keys = new KeyManager[] {
+                new SingleKeyManager(new CertificateAndKey(sent.get(0).keys().getPrivate(), chain.toList()))
+            };
         }
         context.init(keys, InsecureTrustManagerFactory.INSTANCE.getTrustManagers(), null);
     }
@@ -74,7 +76,7 @@ final class Probe {
     }
 
     private static String outcome(SSLSocket socket, String request) throws IOException {
-        socket.setSoTimeout(PATIENCE_MILLIS);
+        socket.setSoTimeout(TIMEOUT_MILLIS);
         try {
             socket.startHandshake();
             if (request.isEmpty()) {
@@ -126,7 +128,7 @@ final class Probe {
                 return socket;
             }
         };
-        server.setSoTimeout(PATIENCE_MILLIS);
+        server.setSoTimeout(TIMEOUT_MILLIS);
         return server;
     }
 }

@@ -30,7 +30,7 @@ final class SameVerdictTest {
     private static final String INVISIBLE = "leaf: data after it | ";
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     /** Reads lines of the form {@code case | column: verdict | column: verdict}. */
     private static Map<String, String> table() throws IOException {
@@ -77,7 +77,7 @@ final class SameVerdictTest {
 
     @Test
     void byDefault() throws Exception {
-        try (var own = new OwnVerdicts(folder, TlsProvider.AUTO)) {
+        try (var own = new OwnVerdicts(directory, TlsProvider.AUTO)) {
             own.ofClients();
             own.ofOwnFiles();
             var verdicts = own.ofPeersAndServers();
@@ -89,7 +89,7 @@ final class SameVerdictTest {
     @ParameterizedTest
     @EnumSource(names = {"JDK", "BORINGSSL"})
     void onTheClientPortWith(TlsProvider provider) throws Exception {
-        try (var own = new OwnVerdicts(folder, provider)) {
+        try (var own = new OwnVerdicts(directory, provider)) {
             // Only the part in which the default selects the other provider.
             var verdicts = provider == TlsProvider.JDK ? own.ofOwnFiles() : own.ofClients();
             assertThat(differences(verdicts, SameVerdictTest::isSame)).isEmpty();
@@ -100,10 +100,10 @@ final class SameVerdictTest {
     @EnabledIfEnvironmentVariable(
             named = "KVORUM_ETCDS",
             matches = ".+",
-            disabledReason = "needs etcd: set KVORUM_ETCDS to the folder that itests/mixed/build-etcd prints")
+            disabledReason = "needs etcd: set KVORUM_ETCDS to the directory that itests/mixed/build-etcd prints")
     void theTableIsTrue() throws Exception {
         try (var releases = Files.newDirectoryStream(Path.of(System.getenv("KVORUM_ETCDS")), "3.7.*");
-                var etcd = new EtcdVerdicts(folder, releases.iterator().next())) {
+                var etcd = new EtcdVerdicts(directory, releases.iterator().next())) {
             etcd.ofClients();
             etcd.ofOwnFiles();
             var verdicts = etcd.ofPeersAndServers();

@@ -41,7 +41,7 @@ abstract class Verdicts implements AutoCloseable {
         OPEN
     }
 
-    final Path folder;
+    final Path directory;
     final Path certificate;
     final Path key;
     final Path authorities;
@@ -52,8 +52,8 @@ abstract class Verdicts implements AutoCloseable {
     /** The verdicts by {@code case | column}. */
     private final Map<String, String> table = new LinkedHashMap<>();
 
-    Verdicts(Path folder) throws Exception {
-        this.folder = folder;
+    Verdicts(Path directory) throws Exception {
+        this.directory = directory;
         certificate = write("own.pem", FileCases.LEAF.pem());
         key = write("own.key", FileCases.LEAF.keyPem());
         changingCertificate = write("changing.pem", FileCases.LEAF.pem());
@@ -65,12 +65,12 @@ abstract class Verdicts implements AutoCloseable {
                 .addCRLEntry(BigInteger.TWO, Date.from(Instant.EPOCH), 0)
                 .build(new JcaContentSignerBuilder("SHA256withRSA")
                         .build(FileCases.LEAF.keys().getPrivate()));
-        revocations = Files.write(folder.resolve("crl.der"), list.getEncoded());
+        revocations = Files.write(directory.resolve("crl.der"), list.getEncoded());
     }
 
     /** Writes a file that is old enough for a server to read it only once. */
     final Path write(String name, String text) throws IOException {
-        return Files.setLastModifiedTime(Files.writeString(folder.resolve(name), text), FileTime.fromMillis(0));
+        return Files.setLastModifiedTime(Files.writeString(directory.resolve(name), text), FileTime.fromMillis(0));
     }
 
     /** Returns the verdict on a caller. */

@@ -24,7 +24,7 @@ final class WithoutLoggingTest {
         public Boolean call() throws Exception {
             var options = new ClientTlsOptions(
                     TlsFiles.NONE, "", false, CertificateCheck.NONE, TlsProtocols.DEFAULT, List.of("h2"));
-            var unused = Authorities.ofSystem(Map.of());
+            var unused = CertificatePool.ofSystem(Map.of());
             var unusedTls = new SocketTls(options, InstantSource.system());
             return true;
         }

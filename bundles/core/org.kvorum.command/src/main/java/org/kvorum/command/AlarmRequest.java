@@ -44,7 +44,7 @@ public record AlarmRequest(int action, long memberId, int alarm) implements Comm
     }
 
     @Override
-    public List<Touch> touches() {
+    public List<KeyAccess> touches() {
         return List.of();
     }
 

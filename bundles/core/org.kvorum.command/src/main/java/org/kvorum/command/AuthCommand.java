@@ -29,7 +29,7 @@ public sealed interface AuthCommand extends Command {
 
     /** A permission names keys, but does not use them. */
     @Override
-    default List<Touch> touches() {
+    default List<KeyAccess> touches() {
         return List.of();
     }
 
@@ -183,7 +183,7 @@ public sealed interface AuthCommand extends Command {
      *
      * @param permission {@code null} if the request contains none
      */
-    record RoleGrantPermission(String role, @Nullable Permission permission) implements AuthCommand {
+    record RoleGrantPermission(String role, @Nullable KeyPermission permission) implements AuthCommand {
         @Override
         public int field() {
             return 1203;
@@ -232,7 +232,7 @@ public sealed interface AuthCommand extends Command {
             case 1203 -> {
                 var permission = WireReader.findMessage(2, message);
                 yield new RoleGrantPermission(
-                        findText(1, message), permission == null ? null : Permission.decode(permission));
+                        findText(1, message), permission == null ? null : KeyPermission.decode(permission));
             }
             case 1204 ->
                 new RoleRevokePermission(

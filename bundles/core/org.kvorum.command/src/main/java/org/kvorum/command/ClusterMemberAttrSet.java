@@ -53,7 +53,7 @@ public record ClusterMemberAttrSet(long memberId, String name, List<String> clie
     }
 
     @Override
-    public List<Touch> touches() {
+    public List<KeyAccess> touches() {
         return List.of();
     }
 

@@ -24,7 +24,7 @@ public record ClusterVersionSet(String version) implements Command {
     }
 
     @Override
-    public List<Touch> touches() {
+    public List<KeyAccess> touches() {
         return List.of();
     }
 

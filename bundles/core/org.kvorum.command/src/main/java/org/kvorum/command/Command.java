@@ -35,7 +35,7 @@ public sealed interface Command
      * Returns every use of keys that the request can make, whichever branch it takes. There is no default, so that no
      * kind of request can leave this out.
      */
-    List<Touch> touches();
+    List<KeyAccess> touches();
 
     /** Writes the fields of the request, in ascending order. */
     void writeTo(WireWriter out);

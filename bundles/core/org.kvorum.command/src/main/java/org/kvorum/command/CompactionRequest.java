@@ -25,7 +25,7 @@ public record CompactionRequest(long revision, boolean physical) implements Comm
     }
 
     @Override
-    public List<Touch> touches() {
+    public List<KeyAccess> touches() {
         return List.of();
     }
 

@@ -45,8 +45,8 @@ public record DeleteRangeRequest(Bytes key, Bytes rangeEnd, boolean prevKv) impl
     }
 
     @Override
-    public List<Touch> touches() {
-        var delete = new Touch(Touch.Kind.DELETE, range(), 0, null);
+    public List<KeyAccess> touches() {
+        var delete = new KeyAccess(KeyAccess.Kind.DELETE, range(), 0, null);
         return prevKv ? List.of(delete, RangeRequest.of(key, rangeEnd).touches().get(0)) : List.of(delete);
     }
 

@@ -26,7 +26,7 @@ public record DowngradeInfoSet(boolean enabled, String version) implements Comma
     }
 
     @Override
-    public List<Touch> touches() {
+    public List<KeyAccess> touches() {
         return List.of();
     }
 

@@ -39,7 +39,7 @@ public record LeaseCheckpointRequest(List<LeaseCheckpoint> checkpoints) implemen
     }
 
     @Override
-    public List<Touch> touches() {
+    public List<KeyAccess> touches() {
         return List.of();
     }
 

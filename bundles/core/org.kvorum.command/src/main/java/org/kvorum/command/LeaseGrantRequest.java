@@ -25,7 +25,7 @@ public record LeaseGrantRequest(long ttlSeconds, long id) implements Command {
     }
 
     @Override
-    public List<Touch> touches() {
+    public List<KeyAccess> touches() {
         return List.of();
     }
 

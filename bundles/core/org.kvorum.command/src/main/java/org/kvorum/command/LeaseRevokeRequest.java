@@ -24,8 +24,8 @@ public record LeaseRevokeRequest(long id) implements Command {
     }
 
     @Override
-    public List<Touch> touches() {
-        return Touch.ofLease(Touch.Kind.DELETE, id);
+    public List<KeyAccess> touches() {
+        return KeyAccess.ofLease(KeyAccess.Kind.DELETE, id);
     }
 
     @Override

@@ -41,7 +41,7 @@ public record LegacyRequest(long requestId, String method, String path, String v
     }
 
     @Override
-    public List<Touch> touches() {
+    public List<KeyAccess> touches() {
         return List.of();
     }
 

@@ -12,7 +12,7 @@ import org.kvorum.bytes.WireWriter;
  */
 public record OtherCommand(int field) implements Command {
     @Override
-    public List<Touch> touches() {
+    public List<KeyAccess> touches() {
         return List.of();
     }
 

@@ -51,17 +51,17 @@ public record PutRequest(Bytes key, Bytes value, long lease, boolean prevKv, boo
     }
 
     @Override
-    public List<Touch> touches() {
-        var put = new Touch(Touch.Kind.PUT, KeyRange.single(key), 0, this);
+    public List<KeyAccess> touches() {
+        var put = new KeyAccess(KeyAccess.Kind.PUT, KeyRange.single(key), 0, this);
         if (lease == 0 && !prevKv) {
             return List.of(put);
         }
-        var all = new ArrayList<Touch>(3);
+        var all = new ArrayList<KeyAccess>(3);
         all.add(put);
         // The key is deleted together with those of the lease, so the caller must be allowed to end that lease.
-        all.addAll(Touch.ofLease(Touch.Kind.KEEP, lease));
+        all.addAll(KeyAccess.ofLease(KeyAccess.Kind.KEEP, lease));
         if (prevKv) {
-            all.add(Touch.read(put.keys()));
+            all.add(KeyAccess.read(put.keys()));
         }
         return all;
     }

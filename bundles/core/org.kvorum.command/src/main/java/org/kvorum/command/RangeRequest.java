@@ -107,8 +107,8 @@ public record RangeRequest(
     }
 
     @Override
-    public List<Touch> touches() {
-        return List.of(new Touch(Touch.Kind.READ, range(), 0, this));
+    public List<KeyAccess> touches() {
+        return List.of(new KeyAccess(KeyAccess.Kind.READ, range(), 0, this));
     }
 
     @Override

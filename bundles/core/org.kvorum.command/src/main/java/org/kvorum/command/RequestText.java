@@ -91,11 +91,11 @@ public final class RequestText {
                 : "";
     }
 
-    private static String type(Permission permission) {
+    private static String type(KeyPermission permission) {
         return switch (permission.type()) {
-            case Permission.READ -> "READ";
-            case Permission.WRITE -> "WRITE";
-            case Permission.READ_WRITE -> "READWRITE";
+            case KeyPermission.READ -> "READ";
+            case KeyPermission.WRITE -> "WRITE";
+            case KeyPermission.READ_WRITE -> "READWRITE";
             default -> Integer.toString(permission.type());
         };
     }

@@ -82,21 +82,21 @@ public record TxnRequest(List<Compare> compare, List<RequestOp> success, List<Re
     }
 
     @Override
-    public List<Touch> touches() {
-        var all = new ArrayList<Touch>();
+    public List<KeyAccess> touches() {
+        var all = new ArrayList<KeyAccess>();
         addTouches(all);
         return all;
     }
 
-    private void addTouches(List<Touch> all) {
+    private void addTouches(List<KeyAccess> all) {
         for (var guard : compare) {
-            all.add(Touch.read(new KeyRange(guard.key(), guard.rangeEnd())));
+            all.add(KeyAccess.read(new KeyRange(guard.key(), guard.rangeEnd())));
         }
         addTouches(success, all);
         addTouches(failure, all);
     }
 
-    private static void addTouches(List<RequestOp> branch, List<Touch> all) {
+    private static void addTouches(List<RequestOp> branch, List<KeyAccess> all) {
         for (var op : branch) {
             if (op instanceof RequestOp.Range range) {
                 all.addAll(range.request().touches());

@@ -70,7 +70,7 @@ class EnvelopeTest {
                 new AuthCommand.RoleAdd("reader"),
                 new AuthCommand.RoleDelete("reader"),
                 new AuthCommand.RoleGrantPermission(
-                        "reader", new Permission(Permission.READ_WRITE, new KeyRange(KEY, Bytes.of((byte) 0)))),
+                        "reader", new KeyPermission(KeyPermission.READ_WRITE, new KeyRange(KEY, Bytes.of((byte) 0)))),
                 new AuthCommand.RoleGrantPermission("reader", null),
                 new AuthCommand.RoleRevokePermission("reader", new KeyRange(KEY, Bytes.EMPTY)),
                 new OtherCommand(1102));
@@ -172,7 +172,7 @@ class EnvelopeTest {
         assertThat(TxnRequest.decode(message.toBytes()).success()).containsExactly(new RequestOp.Put(first));
     }
 
-    /** Joining all parts anew for each one would copy a terabyte. */
+    /** Joining all parts again for each one would copy a terabyte. */
     @Test
     void mergesManyPartsInLinearTime() {
         var large = new PutRequest(KEY, Bytes.wrap(new byte[2 << 20]), 0, true, false, false);
@@ -189,7 +189,7 @@ class EnvelopeTest {
     }
 
     @Test
-    void doesNotTakeADamagedEntryForARequestOfEtcd35() {
+    void doesNotTakeACorruptEntryForARequestOfEtcd35() {
         var message = new WireWriter(16).string(2, "x").toBytes();
 
         assertThatThrownBy(() -> Envelope.decode(message)).isInstanceOf(WireFormatException.class);

@@ -6,7 +6,7 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.raft.quorum.VoteResult;
 
 /** A member that requests votes, or asks in a pre-vote whether it would get them. */
-final class Candidate extends Role {
+final class Candidate extends RoleBehavior {
     private final boolean preVote;
 
     Candidate(Consensus consensus, boolean preVote) {

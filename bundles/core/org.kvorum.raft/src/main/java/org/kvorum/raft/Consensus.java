@@ -4,7 +4,7 @@ package org.kvorum.raft;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
-import org.kvorum.raft.confchange.Configuration;
+import org.kvorum.raft.confchange.RaftMembership;
 import org.kvorum.raft.tracker.Inflights;
 import org.kvorum.raft.tracker.Tracker;
 
@@ -24,16 +24,16 @@ final class Consensus {
     private long vote;
     private long leader;
     private boolean declinesLeadership;
-    private Role role = new Follower(this);
+    private RoleBehavior role = new Follower(this);
     private List<ReadState> readStates = new ArrayList<>();
 
     /** The membership at the last index that the state machine has applied. */
-    private Configuration machineMembership;
+    private RaftMembership machineMembership;
 
     /** Snapshots that this log has installed but the state machine has not applied yet. */
     private final ArrayDeque<Restored> restored = new ArrayDeque<>();
 
-    private record Restored(long index, Configuration membership) {}
+    private record Restored(long index, RaftMembership membership) {}
 
     Consensus(RaftConfig config, RaftStorage storage) {
         this.config = config;
@@ -113,7 +113,7 @@ final class Consensus {
         if (fromEarlierLeader
                 && (config.elections().checkQuorum() || config.elections().preVote())) {
             // The sender leads an older term. With pre-vote or check-quorum, it may never learn of the new term from a
-            // vote request, and this member would ignore it forever. An answer with the new term makes it step down.
+            // vote request, and this member would ignore it forever. A response with the new term makes it step down.
             outbox.sendAfterAppend(new Message.AppendAccepted(message.from(), id(), term, 0));
         } else if (message instanceof Message.VoteRequest request && request.preVote()) {
             outbox.sendAfterAppend(new Message.VoteResponse(message.from(), id(), term, true, false));
@@ -123,7 +123,7 @@ final class Consensus {
 
     // ------------------------------------------------------------ roles
 
-    Role becomeFollower(long newTerm, long newLeader) {
+    RoleBehavior becomeFollower(long newTerm, long newLeader) {
         reset(newTerm);
         leader = newLeader;
         role = new Follower(this);
@@ -191,7 +191,7 @@ final class Consensus {
      * <p>The state machine may still apply entries from before a snapshot that has already replaced the log. Such a
      * change affects only {@code machineMembership}, not the current membership.
      */
-    Configuration changeMembership(ConfChangeV2 change) {
+    RaftMembership changeMembership(ConfChangeV2 change) {
         machineMembership = Memberships.change(machineMembership, change);
         if (restored.isEmpty()) {
             switchTo(machineMembership);
@@ -212,18 +212,18 @@ final class Consensus {
     }
 
     /** Adopts the membership of a snapshot, and resets the progress of all members. */
-    void restoreMembership(long snapshotIndex, Configuration membership) {
+    void restoreMembership(long snapshotIndex, RaftMembership membership) {
         restored.add(new Restored(snapshotIndex, membership));
         startWith(membership);
     }
 
-    private void startWith(Configuration membership) {
+    private void startWith(RaftMembership membership) {
         tracker.switchTo(membership, log.lastIndex() + 1);
         tracker.reset(log.lastIndex() + 1);
     }
 
-    private void switchTo(Configuration membership) {
-        // A new member probably has no entries. Probe one index before the end, so that its answer shows where to
+    private void switchTo(RaftMembership membership) {
+        // A new member probably has no entries. Probe one index before the end, so that its response shows where to
         // start.
         tracker.switchTo(membership, Math.max(log.lastIndex(), 1));
         role.membershipChanged();
@@ -271,7 +271,7 @@ final class Consensus {
         return leader;
     }
 
-    Role role() {
+    RoleBehavior role() {
         return role;
     }
 

@@ -6,7 +6,7 @@ import java.util.List;
 import org.kvorum.bytes.Bytes;
 
 /** A member that follows a leader, or waits for one. */
-final class Follower extends Role {
+final class Follower extends RoleBehavior {
     Follower(Consensus consensus) {
         super(consensus);
     }

@@ -11,7 +11,7 @@ import org.kvorum.raft.tracker.Progress;
 import org.kvorum.raft.tracker.ProgressState;
 
 /** A member that leads. It is created for one term, with the state that only a leader has. */
-final class Leader extends Role {
+final class Leader extends RoleBehavior {
     /**
      * If no voter takes over, the leader works for this many election timeouts before it asks again, because it takes
      * no proposals during a transfer.
@@ -30,7 +30,7 @@ final class Leader extends Role {
     private long transferee;
 
     /**
-     * The voters that this leader has asked to take over because it cannot go on. They may be unable, too, so the
+     * The voters that this leader has asked to take over because it cannot continue. They may be unable, too, so the
      * others are asked first.
      */
     private final Set<Long> askedToSucceed = new HashSet<>();
@@ -398,7 +398,7 @@ final class Leader extends Role {
     public Outcome heartbeatResponse(Message.HeartbeatResponse message) {
         var member = heard(message.from());
         member.resume();
-        // An append may have been lost: a probe has no answer, or a full window does not move.
+        // An append may have been lost: a probe has no response, or a full window does not move.
         if (member.match() < consensus.log().lastIndex() || member.state() == ProgressState.PROBE) {
             replicator.send(message.from(), true);
         }
@@ -442,7 +442,7 @@ final class Leader extends Role {
                 member.snapshotFailed();
             }
             member.becomeProbe();
-            // Wait for its answer; otherwise the next heartbeat retries.
+            // Wait for its response; otherwise the next heartbeat retries.
             member.pause();
         }
     }

@@ -6,15 +6,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import org.kvorum.raft.confchange.Changer;
-import org.kvorum.raft.confchange.Configuration;
-import org.kvorum.raft.confchange.Step;
+import org.kvorum.raft.confchange.MemberChangeStep;
+import org.kvorum.raft.confchange.RaftMembership;
 
-/** Converts between {@link ConfState} and {@link Configuration}. */
+/** Converts between {@link ConfState} and {@link RaftMembership}. */
 final class Memberships {
     private Memberships() {}
 
-    static Configuration of(ConfState state) {
-        return new Configuration(
+    static RaftMembership of(ConfState state) {
+        return new RaftMembership(
                 new TreeSet<>(state.voters()),
                 new TreeSet<>(state.votersOutgoing()),
                 new TreeSet<>(state.learners()),
@@ -22,7 +22,7 @@ final class Memberships {
                 state.autoLeave());
     }
 
-    static ConfState toConfState(Configuration membership) {
+    static ConfState toConfState(RaftMembership membership) {
         return new ConfState(
                 List.copyOf(membership.voters()),
                 List.copyOf(membership.learners()),
@@ -32,7 +32,7 @@ final class Memberships {
     }
 
     /** Returns the membership after the change; throws {@link IllegalArgumentException} if the change is not valid. */
-    static Configuration change(Configuration from, ConfChangeV2 change) {
+    static RaftMembership change(RaftMembership from, ConfChangeV2 change) {
         if (change.leavesJoint()) {
             return Changer.leaveJoint(from);
         }
@@ -51,13 +51,14 @@ final class Memberships {
         };
     }
 
-    private static List<Step> steps(ConfChangeV2 change) {
-        List<Step> steps = new ArrayList<>();
+    private static List<MemberChangeStep> steps(ConfChangeV2 change) {
+        List<MemberChangeStep> steps = new ArrayList<>();
         for (var single : change.changes()) {
             switch (single.type()) {
-                case ADD_NODE -> steps.add(new Step(Step.Kind.VOTER, single.nodeId()));
-                case ADD_LEARNER_NODE -> steps.add(new Step(Step.Kind.LEARNER, single.nodeId()));
-                case REMOVE_NODE -> steps.add(new Step(Step.Kind.REMOVED, single.nodeId()));
+                case ADD_NODE -> steps.add(new MemberChangeStep(MemberChangeStep.Kind.VOTER, single.nodeId()));
+                case ADD_LEARNER_NODE ->
+                    steps.add(new MemberChangeStep(MemberChangeStep.Kind.LEARNER, single.nodeId()));
+                case REMOVE_NODE -> steps.add(new MemberChangeStep(MemberChangeStep.Kind.REMOVED, single.nodeId()));
                 case UPDATE_NODE -> {
                     // The consensus does not use addresses.
                 }

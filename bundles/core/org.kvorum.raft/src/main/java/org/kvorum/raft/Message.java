@@ -51,7 +51,7 @@ public sealed interface Message {
         /** Handles a heartbeat of the leader. */
         R heartbeat(Heartbeat message);
 
-        /** Handles a follower's answer to a heartbeat. */
+        /** Handles a follower's response to a heartbeat. */
         R heartbeatResponse(HeartbeatResponse message);
 
         /** Handles a proposal that was forwarded to the leader. */
@@ -135,7 +135,7 @@ public sealed interface Message {
     }
 
     /**
-     * The answer to a request for a vote ({@code MsgVoteResp}, {@code MsgPreVoteResp}).
+     * The response to a request for a vote ({@code MsgVoteResp}, {@code MsgPreVoteResp}).
      *
      * @param term the candidate's term if granted, the voter's own if refused
      */
@@ -158,7 +158,7 @@ public sealed interface Message {
      * A heartbeat of the leader ({@code MsgHeartbeat}).
      *
      * @param commit the leader's commit index, limited to the entries that the receiver is known to have
-     * @param context must be returned unchanged; it identifies the reads that the answer confirms
+     * @param context must be returned unchanged; it identifies the reads that the response confirms
      */
     record Heartbeat(long to, long from, long term, long commit, Bytes context) implements Message {
         @Override
@@ -167,7 +167,7 @@ public sealed interface Message {
         }
     }
 
-    /** A follower's answer to a heartbeat, with the same context ({@code MsgHeartbeatResp}). */
+    /** A follower's response to a heartbeat, with the same context ({@code MsgHeartbeatResp}). */
     record HeartbeatResponse(long to, long from, long term, Bytes context) implements Message {
         @Override
         public <R> R accept(Handler<R> handler) {
@@ -211,7 +211,7 @@ public sealed interface Message {
         }
     }
 
-    /** A linearizable read forwarded to the leader ({@code MsgReadIndex}); the answer has the same context. */
+    /** A linearizable read forwarded to the leader ({@code MsgReadIndex}); the response has the same context. */
     record ReadIndex(long to, long from, Bytes context) implements Message {
         @Override
         public long term() {

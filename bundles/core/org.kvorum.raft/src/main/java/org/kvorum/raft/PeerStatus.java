@@ -17,7 +17,7 @@ public record PeerStatus(
     public enum Mode {
         /** One append at a time, until the leader knows where the logs agree. */
         PROBE,
-        /** Appends without waiting for answers. */
+        /** Appends without waiting for responses. */
         REPLICATE,
         /** No appends until a snapshot has arrived. */
         SNAPSHOT

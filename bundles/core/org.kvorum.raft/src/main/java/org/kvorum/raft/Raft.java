@@ -46,7 +46,7 @@ public final class Raft {
 
     /**
      * Continues from the state in the storage and from {@link RaftConfig#applied}. A new member has an empty storage,
-     * or a {@link Founding}.
+     * or a {@link BootstrapEntries}.
      */
     public Raft(RaftConfig config, RaftStorage storage) {
         this.consensus = new Consensus(config, storage);
@@ -91,7 +91,7 @@ public final class Raft {
     }
 
     /**
-     * Requests the index for a linearizable read. The answer is a {@link ReadState} with the same context, on this
+     * Requests the index for a linearizable read. The response is a {@link ReadState} with the same context, on this
      * member. It may be lost; then retry with another context.
      */
     public Outcome readIndex(Bytes context) {

@@ -208,7 +208,7 @@ final class RaftLog {
         if (committed < index) {
             if (lastIndex() < index) {
                 throw new LostEntriesError("commit " + index + " beyond the last entry " + lastIndex()
-                        + ": the log is damaged, or an older copy has replaced it");
+                        + ": the log is corrupt, or an older copy has replaced it");
             }
             committed = index;
         }

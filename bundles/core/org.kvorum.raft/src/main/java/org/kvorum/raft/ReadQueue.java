@@ -13,7 +13,7 @@ import org.kvorum.raft.quorum.JointQuorum;
 /**
  * Linearizable reads that wait until a quorum has confirmed the leadership.
  *
- * <p>Each read has a position. A heartbeat carries the position of the latest read, and its answer confirms this read
+ * <p>Each read has a position. A heartbeat carries the position of the latest read, and its response confirms this read
  * and all earlier ones. So one round of heartbeats serves any number of reads.
  */
 final class ReadQueue {

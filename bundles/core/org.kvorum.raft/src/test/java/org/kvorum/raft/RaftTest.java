@@ -147,19 +147,19 @@ class RaftTest {
     }
 
     @Test
-    void foundedClusterAppliesItsMembersFirst() {
-        var founding = Founding.of(List.of(
+    void bootstrappedClusterAppliesItsMembersFirst() {
+        var bootstrap = BootstrapEntries.of(List.of(
                 new ConfChange(0, ConfChangeType.ADD_NODE, 1, Bytes.utf8("one")),
                 new ConfChange(0, ConfChangeType.ADD_NODE, 2, Bytes.utf8("two"))));
-        assertThat(founding.entries()).extracting(Entry::index).containsExactly(1L, 2L);
-        assertThat(founding.hardState()).isEqualTo(new HardState(1, 0, 2));
-        log.append(founding.entries());
-        log.setHardState(founding.hardState());
+        assertThat(bootstrap.entries()).extracting(Entry::index).containsExactly(1L, 2L);
+        assertThat(bootstrap.hardState()).isEqualTo(new HardState(1, 0, 2));
+        log.append(bootstrap.entries());
+        log.setHardState(bootstrap.hardState());
         var raft = new Raft(RaftConfig.of(1, new Random(1)), log);
         assertThat(raft.campaign()).isNotEqualTo(Outcome.ACCEPTED);
 
         var members = raft.ready().committedEntries();
-        assertThat(members).isEqualTo(founding.entries());
+        assertThat(members).isEqualTo(bootstrap.entries());
         for (var entry : members) {
             raft.applyConfChange(RaftCodec.decodeConfChange(entry.data()));
             raft.applied(entry.index());
@@ -223,7 +223,7 @@ class RaftTest {
     }
 
     @Test
-    void logShorterThanItsCommitIndexIsDamaged() {
+    void logShorterThanItsCommitIndexIsCorrupt() {
         log.setHardState(new HardState(2, 2, 5));
         assertThatThrownBy(() -> new Raft(RaftConfig.of(1, new Random(1)), log))
                 .isInstanceOf(AssertionError.class)

@@ -24,7 +24,7 @@ import org.slf4j.LoggerFactory;
  */
 @Component(
         service = ManagedServiceFactory.class,
-        // it remembers its members, so it must not be created anew for each use
+        // it remembers its members, so it must not be created again for each use
         immediate = true,
         property = "service.pid=" + MemberConfigurations.FACTORY_PID)
 public final class MemberConfigurations implements ManagedServiceFactory {
@@ -57,7 +57,7 @@ public final class MemberConfigurations implements ManagedServiceFactory {
 
     @Override
     public synchronized void updated(String pid, Dictionary<String, ?> properties) {
-        var given = new TreeMap<>(GivenSettings.of(properties));
+        var given = new TreeMap<>(ConfigurationProperties.of(properties));
         var name = given.computeIfAbsent("name", key -> nameOf(pid));
         try {
             var before = known.get(pid);

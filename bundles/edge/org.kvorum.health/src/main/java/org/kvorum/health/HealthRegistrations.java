@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import org.apache.felix.hc.api.HealthCheck;
-import org.kvorum.api.member.Member;
+import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MemberCheck;
 import org.osgi.annotation.bundle.Capability;
 import org.osgi.framework.BundleContext;
@@ -30,7 +30,7 @@ import org.osgi.service.component.annotations.ReferencePolicy;
         immediate = true)
 public final class HealthRegistrations {
     private final BundleContext context;
-    private final Map<Member, List<ServiceRegistration<HealthCheck>>> members = new HashMap<>();
+    private final Map<KvorumMember, List<ServiceRegistration<HealthCheck>>> members = new HashMap<>();
 
     /** Creates the component; members are bound afterwards. */
     @Activate
@@ -40,8 +40,8 @@ public final class HealthRegistrations {
 
     /** Registers the checks of a member. */
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC)
-    public synchronized void addMember(Member member, Map<String, Object> properties) {
-        var name = Objects.toString(properties.get(Member.NAME), "");
+    public synchronized void addMember(KvorumMember member, Map<String, Object> properties) {
+        var name = Objects.toString(properties.get(KvorumMember.NAME), "");
         members.put(
                 member,
                 Arrays.stream(MemberCheck.values())
@@ -53,7 +53,7 @@ public final class HealthRegistrations {
     }
 
     /** Unregisters the checks of a member. */
-    public synchronized void removeMember(Member member) {
+    public synchronized void removeMember(KvorumMember member) {
         var gone = members.remove(member);
         if (gone != null) {
             gone.forEach(ServiceRegistration::unregister);
@@ -68,7 +68,7 @@ public final class HealthRegistrations {
         properties.put(HealthCheck.MBEAN_NAME, "kvorum " + check.id() + suffix);
         properties.put(HealthCheck.TAGS, tags(check).toArray(String[]::new));
         if (!member.isEmpty()) {
-            properties.put(Member.NAME, member);
+            properties.put(KvorumMember.NAME, member);
         }
         return properties;
     }

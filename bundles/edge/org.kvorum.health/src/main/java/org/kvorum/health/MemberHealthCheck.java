@@ -7,18 +7,18 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.apache.felix.hc.api.HealthCheck;
 import org.apache.felix.hc.api.Result;
-import org.kvorum.api.member.Member;
+import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MemberCheck;
 
 /** One health check of one member. Blocks until the member has answered. */
 final class MemberHealthCheck implements HealthCheck {
     /** Longer than the timeout of a read. Executors with a shorter timeout report it themselves. */
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    private final Member member;
+    private final KvorumMember member;
     private final MemberCheck check;
 
-    MemberHealthCheck(Member member, MemberCheck check) {
+    MemberHealthCheck(KvorumMember member, MemberCheck check) {
         this.member = member;
         this.check = check;
     }
@@ -27,14 +27,14 @@ final class MemberHealthCheck implements HealthCheck {
     public Result execute() {
         try {
             return check.ask(member)
-                    .get(PATIENCE.toSeconds(), TimeUnit.SECONDS)
+                    .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                     .map(wrong -> new Result(Result.Status.CRITICAL, wrong))
                     .orElseGet(() -> new Result(Result.Status.OK, check.id() + " ok"));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return new Result(Result.Status.HEALTH_CHECK_ERROR, "interrupted while checking the member", e);
         } catch (TimeoutException e) {
-            return new Result(Result.Status.CRITICAL, "no answer within " + PATIENCE.toSeconds() + " s");
+            return new Result(Result.Status.CRITICAL, "no answer within " + TIMEOUT.toSeconds() + " s");
         } catch (ExecutionException e) {
             return new Result(Result.Status.HEALTH_CHECK_ERROR, "the check could not run", e);
         }

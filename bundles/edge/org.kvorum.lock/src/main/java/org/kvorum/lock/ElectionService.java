@@ -3,10 +3,10 @@ package org.kvorum.lock;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.kvorum.api.auth.Access;
+import org.kvorum.api.auth.MethodAccess;
 import org.kvorum.api.env.Environment;
-import org.kvorum.api.member.Member;
-import org.kvorum.api.member.Method;
+import org.kvorum.api.member.ApiMethod;
+import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.client.rpc.Messages;
@@ -16,7 +16,7 @@ import org.kvorum.client.spi.LockQueue;
 /** {@code v3electionpb.Election}: the oldest key below the name leads, and its value is what the leader proclaims. */
 public final class ElectionService extends QueueService {
     /** Creates the service. */
-    public ElectionService(Member member, Environment environment) {
+    public ElectionService(KvorumMember member, Environment environment) {
         super(member, environment);
     }
 
@@ -28,21 +28,21 @@ public final class ElectionService extends QueueService {
     @Override
     public List<RpcMethod> methods() {
         return List.of(
-                unary(Method.CAMPAIGN, ElectionService::campaign),
-                unary(Method.PROCLAIM, ElectionService::proclaim),
-                unary(Method.LEADER, ElectionService::leader),
+                unary(ApiMethod.CAMPAIGN, ElectionService::campaign),
+                unary(ApiMethod.PROCLAIM, ElectionService::proclaim),
+                unary(ApiMethod.LEADER, ElectionService::leader),
                 new RpcMethod.ServerStreaming(
-                        Method.OBSERVE.name(),
-                        Access.CHECKED_BY_METHOD,
+                        ApiMethod.OBSERVE.name(),
+                        MethodAccess.CHECKED_BY_METHOD,
                         (context, responses) -> new Observer(client(context), responses)),
-                unary(Method.RESIGN, ElectionService::resign));
+                unary(ApiMethod.RESIGN, ElectionService::resign));
     }
 
     private static CompletableFuture<Bytes> campaign(Bytes message, LocalClient client) {
         var request = NameLeaseValue.decode(message);
         return client.session(request.lease())
                 .thenCompose(lease -> client.queue().enter(request.name(), lease, request.value()))
-                .thenCompose(contender -> proclaimAnew(contender, request.value(), client))
+                .thenCompose(contender -> proclaimAgain(contender, request.value(), client))
                 .thenCompose(contender -> win(contender, client))
                 .thenApply(contender -> {
                     var leader = new LeaderKey(
@@ -54,7 +54,7 @@ public final class ElectionService extends QueueService {
     }
 
     /** Updates the value if the lease was in the queue already. */
-    private static CompletableFuture<Contender> proclaimAnew(Contender contender, Bytes value, LocalClient client) {
+    private static CompletableFuture<Contender> proclaimAgain(Contender contender, Bytes value, LocalClient client) {
         if (contender.value().equals(value)) {
             return CompletableFuture.completedFuture(contender);
         }

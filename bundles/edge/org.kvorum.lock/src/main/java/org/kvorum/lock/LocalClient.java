@@ -3,8 +3,8 @@ package org.kvorum.lock;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.random.RandomGenerator;
-import org.kvorum.api.client.KeyValue;
-import org.kvorum.api.member.Member;
+import org.kvorum.api.client.KvClient;
+import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.bytes.WireWriter;
 import org.kvorum.client.rpc.WatchSource;
@@ -18,15 +18,15 @@ import org.kvorum.local.LocalKeyValue;
 final class LocalClient {
     private static final long SESSION_TTL_SECONDS = 60;
 
-    private final Member member;
+    private final KvorumMember member;
     private final RandomGenerator random;
     private final RpcContext call;
-    private final KeyValue keyValue;
+    private final KvClient keyValue;
     private final WatchSource watches;
     private final LockQueue queue;
 
     /** Creates the client. It asks for the caller at each request, because a client may wait long for a lock. */
-    LocalClient(Member member, RandomGenerator random, RpcContext call) {
+    LocalClient(KvorumMember member, RandomGenerator random, RpcContext call) {
         this.member = member;
         this.random = random;
         this.call = call;
@@ -64,7 +64,7 @@ final class LocalClient {
         return result;
     }
 
-    KeyValue keyValue() {
+    KvClient keyValue() {
         return keyValue;
     }
 

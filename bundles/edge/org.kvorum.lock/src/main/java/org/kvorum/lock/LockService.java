@@ -7,8 +7,8 @@ import java.util.concurrent.CompletableFuture;
 import org.kvorum.api.client.Delete;
 import org.kvorum.api.client.DeleteResult;
 import org.kvorum.api.env.Environment;
-import org.kvorum.api.member.Member;
-import org.kvorum.api.member.Method;
+import org.kvorum.api.member.ApiMethod;
+import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.bytes.Bytes;
@@ -18,7 +18,7 @@ import org.kvorum.command.KeyRange;
 /** {@code v3lockpb.Lock}: the oldest key below the name holds the lock. */
 public final class LockService extends QueueService {
     /** Creates the service. */
-    public LockService(Member member, Environment environment) {
+    public LockService(KvorumMember member, Environment environment) {
         super(member, environment);
     }
 
@@ -29,7 +29,7 @@ public final class LockService extends QueueService {
 
     @Override
     public List<RpcMethod> methods() {
-        return List.of(unary(Method.LOCK, LockService::lock), unary(Method.UNLOCK, LockService::unlock));
+        return List.of(unary(ApiMethod.LOCK, LockService::lock), unary(ApiMethod.UNLOCK, LockService::unlock));
     }
 
     private static CompletableFuture<Bytes> lock(Bytes message, LocalClient client) {
@@ -50,8 +50,8 @@ public final class LockService extends QueueService {
     }
 
     /**
-     * Completes with the revision of the answer's header. A contender that had to wait is read again, because its lease
-     * may have ended meanwhile; the result is empty then.
+     * Completes with the revision of the response's header. A contender that had to wait is read again, because its
+     * lease may have ended meanwhile; the result is empty then.
      */
     private static CompletableFuture<Optional<Long>> confirm(Contender contender, LocalClient client) {
         if (contender.first()) {

@@ -3,7 +3,7 @@ package org.kvorum.lock;
 
 import java.util.List;
 import org.kvorum.api.env.Environment;
-import org.kvorum.api.member.Member;
+import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.rpc.RpcService;
 import org.kvorum.api.rpc.RpcServiceFactory;
 import org.osgi.service.component.annotations.Component;
@@ -15,7 +15,7 @@ public final class LockServices implements RpcServiceFactory {
     public LockServices() {}
 
     @Override
-    public List<RpcService> create(Member member, Environment environment) {
+    public List<RpcService> create(KvorumMember member, Environment environment) {
         return List.of(new LockService(member, environment), new ElectionService(member, environment));
     }
 }

@@ -3,7 +3,7 @@ package org.kvorum.lock;
 
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.client.Entry;
+import org.kvorum.api.client.KvEntry;
 import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.rpc.RequestStream;
 import org.kvorum.api.rpc.ResponseStream;
@@ -59,7 +59,7 @@ final class Observer implements RequestStream, ResumingWatch.Listener {
 
     @Override
     public void halfClosed() {
-        // The client has sent its only request. The answers continue.
+        // The client has sent its only request. The responses continue.
     }
 
     @Override
@@ -96,7 +96,7 @@ final class Observer implements RequestStream, ResumingWatch.Listener {
                 }));
     }
 
-    private void follow(Entry leader, long revision) {
+    private void follow(KvEntry leader, long revision) {
         tell(leader, revision);
         following = true;
         watch(KeyRange.single(leader.key()), revision + 1);
@@ -118,7 +118,7 @@ final class Observer implements RequestStream, ResumingWatch.Listener {
         }
     }
 
-    private void tell(Entry leader, long revision) {
+    private void tell(KvEntry leader, long revision) {
         responses.send(
                 client.header(revision).bytesPresent(2, Messages.encode(leader)).toBytes());
     }

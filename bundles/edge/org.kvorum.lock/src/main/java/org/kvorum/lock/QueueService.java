@@ -3,10 +3,10 @@ package org.kvorum.lock;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
-import org.kvorum.api.auth.Access;
+import org.kvorum.api.auth.MethodAccess;
 import org.kvorum.api.env.Environment;
-import org.kvorum.api.member.Member;
-import org.kvorum.api.member.Method;
+import org.kvorum.api.member.ApiMethod;
+import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.RpcService;
@@ -15,10 +15,10 @@ import org.kvorum.bytes.WireFormatException;
 
 /** The base of the services for locks and elections. Each call acts as a client of the member. */
 abstract class QueueService implements RpcService {
-    private final Member member;
+    private final KvorumMember member;
     private final Environment environment;
 
-    QueueService(Member member, Environment environment) {
+    QueueService(KvorumMember member, Environment environment) {
         this.member = member;
         this.environment = environment;
     }
@@ -28,8 +28,8 @@ abstract class QueueService implements RpcService {
     }
 
     /** Returns a unary method whose handler completes with the response. */
-    final RpcMethod unary(Method method, BiFunction<Bytes, LocalClient, CompletableFuture<Bytes>> handler) {
-        return new RpcMethod.Unary(method.name(), Access.CHECKED_BY_METHOD, (context, request, reply) -> {
+    final RpcMethod unary(ApiMethod method, BiFunction<Bytes, LocalClient, CompletableFuture<Bytes>> handler) {
+        return new RpcMethod.Unary(method.name(), MethodAccess.CHECKED_BY_METHOD, (context, request, reply) -> {
             CompletableFuture<Bytes> answer;
             try {
                 answer = handler.apply(request, client(context));

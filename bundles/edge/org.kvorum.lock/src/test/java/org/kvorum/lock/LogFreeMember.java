@@ -17,9 +17,10 @@ import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.kv.WriteResult;
 import org.kvorum.api.lease.Lessor;
 import org.kvorum.api.lease.LessorOptions;
+import org.kvorum.api.member.AdmissionRequest;
 import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.member.BackupRange;
-import org.kvorum.api.member.Member;
+import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MemberCluster;
 import org.kvorum.api.member.MemberDiagnostics;
 import org.kvorum.api.member.MemberFault;
@@ -28,7 +29,6 @@ import org.kvorum.api.member.MemberLeases;
 import org.kvorum.api.member.MemberMaintenance;
 import org.kvorum.api.member.MemberStatus;
 import org.kvorum.api.member.MemberUsers;
-import org.kvorum.api.member.Request;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.api.member.RevisionTimes;
 import org.kvorum.api.storage.BackendOptions;
@@ -50,7 +50,7 @@ import org.kvorum.storage.memory.MemoryEngine;
 import org.kvorum.watch.LoopWatchHubFactory;
 
 /** A member with real parts but without a log. Proposals are applied at once. */
-final class LogFreeMember implements Member, MemberKeys {
+final class LogFreeMember implements KvorumMember, MemberKeys {
     private final KvStore store;
     private final Lessor lessor;
     private final SpareHub hub;
@@ -67,7 +67,7 @@ final class LogFreeMember implements Member, MemberKeys {
                 .open(store, new WatchOptions(Duration.ofMinutes(10), 1 << 20), environment, new InlineEventLoop()));
     }
 
-    /** Delays the answers to reads and writes until the future completes. They still run at once. */
+    /** Delays the responses to reads and writes until the future completes. They still run at once. */
     void holdAnswers(CompletableFuture<Void> until) {
         gate = until;
     }
@@ -177,7 +177,8 @@ final class LogFreeMember implements Member, MemberKeys {
     }
 
     @Override
-    public <T> CompletableFuture<T> admit(Request request, Caller caller, Supplier<CompletableFuture<T>> action) {
+    public <T> CompletableFuture<T> admit(
+            AdmissionRequest request, Caller caller, Supplier<CompletableFuture<T>> action) {
         return CompletableFuture.completedFuture(caller).thenCompose(admitted -> action.get());
     }
 

@@ -10,7 +10,7 @@ import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.env.MemoryBudget.Share;
 import org.kvorum.api.env.Origin;
-import org.kvorum.api.member.Member;
+import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.Setting;
 import org.kvorum.api.rpc.ClientEdgeFactory;
@@ -23,7 +23,7 @@ import org.kvorum.http.EventLoops;
 import org.kvorum.http.HttpServer;
 import org.kvorum.http.call.GrpcLimits;
 import org.kvorum.http.grpc.GrpcMethods;
-import org.kvorum.http.grpc.LongAnswers;
+import org.kvorum.http.grpc.LargeMessageSender;
 import org.kvorum.http.grpc.Mounts;
 import org.kvorum.http.web.HttpRouter;
 import org.kvorum.http.web.Profiles;
@@ -31,7 +31,7 @@ import org.kvorum.rpc.call.MemberGate;
 import org.kvorum.rpc.call.SlowCalls;
 import org.kvorum.rpc.endpoints.HttpEndpoints;
 import org.kvorum.rpc.endpoints.PageMounts;
-import org.kvorum.rpc.gateway.Gateway;
+import org.kvorum.rpc.gateway.JsonGateway;
 import org.kvorum.rpc.service.AuthService;
 import org.kvorum.rpc.service.ClusterService;
 import org.kvorum.rpc.service.HealthService;
@@ -39,7 +39,7 @@ import org.kvorum.rpc.service.InspectionService;
 import org.kvorum.rpc.service.KvService;
 import org.kvorum.rpc.service.LeaseService;
 import org.kvorum.rpc.service.MaintenanceService;
-import org.kvorum.rpc.service.WatchService;
+import org.kvorum.rpc.service.WatchRpcService;
 import org.kvorum.rpc.service.WatchTimes;
 import org.kvorum.sockets.AddressText;
 import org.slf4j.Logger;
@@ -58,7 +58,7 @@ final class ClientEdge implements ClientEdgeFactory.Edge {
     private final EventLoop scrapes;
 
     private final CompletableFuture<Void> ready;
-    private final LongAnswers longAnswers;
+    private final LargeMessageSender longAnswers;
     private final MemberGate gate;
     private final GrpcMethods methods;
     private final @Nullable Profiles profiles;
@@ -72,7 +72,7 @@ final class ClientEdge implements ClientEdgeFactory.Edge {
      * @throws java.io.UncheckedIOException if it cannot listen on an address; everything is closed again then
      */
     ClientEdge(
-            Member member,
+            KvorumMember member,
             MemberSettings settings,
             Environment environment,
             Metrics metrics,
@@ -82,7 +82,7 @@ final class ClientEdge implements ClientEdgeFactory.Edge {
             EventLoops loops) {
         var options = ClientPortOptions.of(settings);
         int messageBytesMax = options.limits().messageBytesMax();
-        this.longAnswers = new LongAnswers(environment.memory().part(Share.LONG_ANSWERS), MemberGate.ERRORS);
+        this.longAnswers = new LargeMessageSender(environment.memory().part(Share.LONG_ANSWERS), MemberGate.ERRORS);
         this.profiles = settings.get(Setting.ENABLE_PPROF) ? new Profiles(environment) : null;
         this.loop = environment.newEventLoop("client-edge", failure -> LOG.error("client edge failed", failure));
         this.scrapes = environment.newEventLoop("metrics-page", failure -> LOG.error("metrics page failed", failure));
@@ -100,7 +100,7 @@ final class ClientEdge implements ClientEdgeFactory.Edge {
                 member,
                 metrics,
                 exposition,
-                () -> new Gateway(mounts, gate, longAnswers, messageBytesMax),
+                () -> new JsonGateway(mounts, gate, longAnswers, messageBytesMax),
                 new HttpEndpoints.Options(
                         settings.get(Setting.ENABLE_GRPC_GATEWAY),
                         settings.get(Setting.CORS),
@@ -209,13 +209,13 @@ final class ClientEdge implements ClientEdgeFactory.Edge {
     }
 
     private List<RpcService> services(
-            Member member, MemberSettings settings, Environment environment, Metrics metrics) {
+            KvorumMember member, MemberSettings settings, Environment environment, Metrics metrics) {
         int txnOpsMax = (int) Math.min(settings.get(Setting.MAX_TXN_OPS), Integer.MAX_VALUE);
         int requestBytesMax =
                 GrpcLimits.withOverhead(settings.get(Setting.MAX_REQUEST_BYTES)) - GrpcLimits.OVERHEAD_BYTES;
         return List.of(
                 new KvService(member, txnOpsMax, requestBytesMax, environment.failPoints()),
-                new WatchService(member, new WatchTimes(metrics, environment.ticker()), environment.failPoints()),
+                new WatchRpcService(member, new WatchTimes(metrics, environment.ticker()), environment.failPoints()),
                 new LeaseService(member, environment.random()),
                 new ClusterService(member),
                 new MaintenanceService(member),

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Environment;
-import org.kvorum.api.member.Member;
+import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.rpc.RpcService;
 import org.kvorum.api.rpc.RpcServiceFactory;
 import org.kvorum.api.web.WebPages;
@@ -27,11 +27,11 @@ import org.osgi.util.tracker.ServiceTrackerCustomizer;
 @Component(
         service = {},
         immediate = true)
-public final class ClientEndpoints implements ServiceTrackerCustomizer<Member, ServedMember> {
+public final class ClientEndpoints implements ServiceTrackerCustomizer<KvorumMember, ServedMember> {
     private final BundleContext context;
     private final Environment environment;
     private final ClientLoops loops;
-    private final ServiceTracker<Member, ServedMember> members;
+    private final ServiceTracker<KvorumMember, ServedMember> members;
 
     /** The services of other bundles by their registration, and the members that offer them. Guarded by this object. */
     private final Map<ServiceReference<?>, ServiceSource> sources = new LinkedHashMap<>();
@@ -48,7 +48,7 @@ public final class ClientEndpoints implements ServiceTrackerCustomizer<Member, S
         this.context = context;
         this.environment = environment;
         this.loops = loops;
-        this.members = new ServiceTracker<>(context, Member.class, this);
+        this.members = new ServiceTracker<>(context, KvorumMember.class, this);
     }
 
     /** Opens the listeners of all members. Services that are registered already are available from the start. */
@@ -70,7 +70,7 @@ public final class ClientEndpoints implements ServiceTrackerCustomizer<Member, S
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC, unbind = "unmount")
     void mount(ServiceReference<RpcService> reference, RpcService service) {
-        addSource(reference, new ServiceSource.Service(service, reference.getProperty(Member.NAME)));
+        addSource(reference, new ServiceSource.Service(service, reference.getProperty(KvorumMember.NAME)));
     }
 
     void unmount(ServiceReference<RpcService> reference) {
@@ -102,7 +102,7 @@ public final class ClientEndpoints implements ServiceTrackerCustomizer<Member, S
     }
 
     private static void mount(ServedMember member, ServiceReference<WebPages> reference, WebPages added) {
-        var only = reference.getProperty(Member.NAME);
+        var only = reference.getProperty(KvorumMember.NAME);
         if (only == null || only.equals(member.name())) {
             member.pages().mount(String.valueOf(reference.getProperty(WebPages.PATH)), added);
         }
@@ -136,13 +136,13 @@ public final class ClientEndpoints implements ServiceTrackerCustomizer<Member, S
     }
 
     @Override
-    public @Nullable ServedMember addingService(ServiceReference<Member> reference) {
+    public @Nullable ServedMember addingService(ServiceReference<KvorumMember> reference) {
         var member = context.getService(reference);
         if (member == null) {
             // The service has disappeared again.
             return null;
         }
-        var name = String.valueOf(reference.getProperty(Member.NAME));
+        var name = String.valueOf(reference.getProperty(KvorumMember.NAME));
         var opened = new ServedMember(context, name, member, environment);
         synchronized (this) {
             sources.values().forEach(opened::mount);
@@ -166,10 +166,10 @@ public final class ClientEndpoints implements ServiceTrackerCustomizer<Member, S
     }
 
     @Override
-    public void modifiedService(ServiceReference<Member> reference, ServedMember member) {}
+    public void modifiedService(ServiceReference<KvorumMember> reference, ServedMember member) {}
 
     @Override
-    public void removedService(ServiceReference<Member> reference, ServedMember member) {
+    public void removedService(ServiceReference<KvorumMember> reference, ServedMember member) {
         synchronized (this) {
             served.remove(member);
         }

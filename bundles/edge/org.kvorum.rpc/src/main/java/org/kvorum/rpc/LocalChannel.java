@@ -22,8 +22,8 @@ import org.kvorum.api.rpc.RpcException;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.http.call.CallEvents;
 import org.kvorum.http.call.CallHandler;
-import org.kvorum.http.call.Exchange;
-import org.kvorum.http.call.Request;
+import org.kvorum.http.call.CallTransport;
+import org.kvorum.http.call.InboundMessage;
 
 /**
  * A channel to the member's services without a socket, for other bundles. Its calls may do everything, unless they are
@@ -73,7 +73,7 @@ final class LocalChannel implements RpcChannel, CallerChannels, AutoCloseable {
     }
 
     /** Both ends of a call. It runs until it is removed from {@link #calls}. */
-    private final class Call implements Exchange, RequestStream {
+    private final class Call implements CallTransport, RequestStream {
         private final String method;
         private final Map<String, String> metadata;
         private final ResponseStream responses;
@@ -107,7 +107,7 @@ final class LocalChannel implements RpcChannel, CallerChannels, AutoCloseable {
                 for (var target = events; target != null && calls.contains(this); ) {
                     if (wanted > 0 && !requests.isEmpty()) {
                         wanted--;
-                        target.onMessage(Request.of(requests.remove()));
+                        target.onMessage(InboundMessage.of(requests.remove()));
                     } else if (halfClosed && requests.isEmpty()) {
                         halfClosed = false;
                         target.onHalfClose();

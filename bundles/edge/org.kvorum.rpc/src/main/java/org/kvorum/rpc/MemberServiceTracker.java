@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.member.FilterValue;
-import org.kvorum.api.member.Member;
+import org.kvorum.api.member.KvorumMember;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Filter;
 import org.osgi.framework.InvalidSyntaxException;
@@ -30,7 +30,11 @@ final class MemberServiceTracker<T> extends ServiceTracker<T, T> {
     private static Filter filter(BundleContext context, Class<?> type, String member) {
         try {
             return context.createFilter(String.format(
-                    Locale.ROOT, "(&(objectClass=%s)(%s=%s))", type.getName(), Member.NAME, FilterValue.of(member)));
+                    Locale.ROOT,
+                    "(&(objectClass=%s)(%s=%s))",
+                    type.getName(),
+                    KvorumMember.NAME,
+                    FilterValue.of(member)));
         } catch (InvalidSyntaxException e) {
             throw new IllegalStateException(e);
         }

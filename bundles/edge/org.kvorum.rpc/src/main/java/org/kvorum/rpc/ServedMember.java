@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Environment;
-import org.kvorum.api.member.Member;
+import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MemberDefinition;
 import org.kvorum.api.rpc.CallerChannels;
 import org.kvorum.api.rpc.ClientEndpointReady;
@@ -38,7 +38,7 @@ final class ServedMember implements AutoCloseable {
 
     private final BundleContext context;
     private final String name;
-    private final Member member;
+    private final KvorumMember member;
     private final Environment environment;
     private final Metrics metrics;
     private final Mounts mounts;
@@ -56,7 +56,7 @@ final class ServedMember implements AutoCloseable {
     private final Deque<ServiceRegistration<?>> registrations = new ArrayDeque<>();
 
     /** Creates the edge without listeners. */
-    ServedMember(BundleContext context, String name, Member member, Environment environment) {
+    ServedMember(BundleContext context, String name, KvorumMember member, Environment environment) {
         this.context = context;
         this.name = name;
         this.member = member;
@@ -126,7 +126,7 @@ final class ServedMember implements AutoCloseable {
                 // The settings may have changed while the edge was being opened, and there is no other notification.
                 opened.reconfigure(definition.current());
             }
-            var properties = FrameworkUtil.asDictionary(Map.of(Member.NAME, name));
+            var properties = FrameworkUtil.asDictionary(Map.of(KvorumMember.NAME, name));
             var unused = opened.ready()
                     .thenRun(() -> ready = context.registerService(
                             ClientEndpointReady.class, new ClientEndpointReady() {}, properties));

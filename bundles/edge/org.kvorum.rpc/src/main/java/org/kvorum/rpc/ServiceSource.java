@@ -4,7 +4,7 @@ package org.kvorum.rpc;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Environment;
-import org.kvorum.api.member.Member;
+import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.rpc.RpcService;
 import org.kvorum.api.rpc.RpcServiceFactory;
 
@@ -14,7 +14,7 @@ sealed interface ServiceSource {
     Object registered();
 
     /** Returns the services for a member; none if they are not for it. */
-    List<RpcService> of(String name, Member member, Environment environment);
+    List<RpcService> of(String name, KvorumMember member, Environment environment);
 
     /**
      * A registered gRPC service.
@@ -23,7 +23,7 @@ sealed interface ServiceSource {
      */
     record Service(RpcService registered, @Nullable Object member) implements ServiceSource {
         @Override
-        public List<RpcService> of(String name, Member served, Environment environment) {
+        public List<RpcService> of(String name, KvorumMember served, Environment environment) {
             return member == null || member.equals(name) ? List.of(registered) : List.of();
         }
     }
@@ -31,7 +31,7 @@ sealed interface ServiceSource {
     /** A factory that creates services for each member. */
     record Factory(RpcServiceFactory registered) implements ServiceSource {
         @Override
-        public List<RpcService> of(String name, Member served, Environment environment) {
+        public List<RpcService> of(String name, KvorumMember served, Environment environment) {
             return registered.create(served, environment);
         }
     }

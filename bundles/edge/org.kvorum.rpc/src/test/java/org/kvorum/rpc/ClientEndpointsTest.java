@@ -12,12 +12,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.kvorum.api.auth.Access;
+import org.kvorum.api.auth.MethodAccess;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.kv.StatusCode;
-import org.kvorum.api.member.Member;
+import org.kvorum.api.member.ApiMethod;
+import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MemberDefinition;
-import org.kvorum.api.member.Method;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.RpcService;
@@ -28,9 +28,9 @@ import org.osgi.framework.ServiceReference;
 
 final class ClientEndpointsTest {
     private final OneService settings = new OneService(MemberDefinition.class, () -> EdgeFixture.config(Map.of()));
-    private final ServiceReference<Member> member = registered("n1");
+    private final ServiceReference<KvorumMember> member = registered("n1");
     private final AtomicInteger released = new AtomicInteger();
-    private @Nullable Member there = new FakeMember();
+    private @Nullable KvorumMember there = new FakeMember();
 
     @Test
     void aServiceWithTwoRegistrationsStaysUntilBothAreGone() {
@@ -79,7 +79,7 @@ final class ClientEndpointsTest {
     }
 
     private String lock() {
-        return LocalCall.of(settings.channel(), Method.LOCK, List.of(LockRequest.getDefaultInstance()))
+        return LocalCall.of(settings.channel(), ApiMethod.LOCK, List.of(LockRequest.getDefaultInstance()))
                 .end
                 .join();
     }
@@ -99,7 +99,7 @@ final class ClientEndpointsTest {
     @SuppressWarnings("unchecked")
     private static <T> ServiceReference<T> registered(@Nullable String member) {
         return OneService.fake(
-                ServiceReference.class, (name, arguments) -> arguments[0].equals(Member.NAME) ? member : null);
+                ServiceReference.class, (name, arguments) -> arguments[0].equals(KvorumMember.NAME) ? member : null);
     }
 
     private record Lock() implements RpcService {
@@ -112,7 +112,7 @@ final class ClientEndpointsTest {
         public List<RpcMethod> methods() {
             return List.of(new RpcMethod.Unary(
                     "Lock",
-                    Access.EVERYBODY,
+                    MethodAccess.EVERYBODY,
                     (context, request, reply) ->
                             reply.fail(new RpcException(StatusCode.UNKNOWN, "mutex: session is expired"))));
         }

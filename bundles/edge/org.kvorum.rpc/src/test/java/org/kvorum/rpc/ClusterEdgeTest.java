@@ -220,23 +220,23 @@ final class ClusterEdgeTest {
         assertThat(Arrays.copyOf(bytes, size)).isEqualTo(database);
         assertThat(Arrays.copyOfRange(bytes, size, bytes.length))
                 .isEqualTo(MessageDigest.getInstance("SHA-256").digest(database));
-        assertThat(fixture.member.openImages()).isZero();
+        assertThat(fixture.member.openSnapshots()).isZero();
     }
 
     @Test
-    void closesTheImageWhenTheClientDisconnects() throws Exception {
+    void closesTheSnapshotWhenTheClientDisconnects() throws Exception {
         fixture.member.database(new byte[20 << 20]);
         var context = io.grpc.Context.current().withCancellation();
         context.run(
                 () -> maintenance.snapshot(SnapshotRequest.getDefaultInstance()).next());
-        assertThat(fixture.member.openImages()).isOne();
+        assertThat(fixture.member.openSnapshots()).isOne();
 
         context.cancel(null);
 
-        for (int i = 0; i < 100_000 && fixture.member.openImages() != 0; i++) {
+        for (int i = 0; i < 100_000 && fixture.member.openSnapshots() != 0; i++) {
             LockSupport.parkNanos(1_000_000);
         }
-        assertThat(fixture.member.openImages()).isZero();
+        assertThat(fixture.member.openSnapshots()).isZero();
     }
 
     @Test

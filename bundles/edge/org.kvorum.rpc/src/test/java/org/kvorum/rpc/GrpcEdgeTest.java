@@ -26,7 +26,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.kv.ErrorCode;
-import org.kvorum.api.member.Method;
+import org.kvorum.api.member.ApiMethod;
 import org.kvorum.proto.etcdserverpb.*;
 import org.kvorum.rpc.fake.FakeMember;
 
@@ -252,7 +252,7 @@ final class GrpcEdgeTest {
 
         var local = LocalCall.of(
                 fixture.edge.localChannel(),
-                Method.LEASE_KEEP_ALIVE,
+                ApiMethod.LEASE_KEEP_ALIVE,
                 Collections.nCopies(
                         many, LeaseKeepAliveRequest.newBuilder().setID(1).build()));
         assertThat(local.end.get()).isEqualTo("OK");
@@ -506,7 +506,7 @@ final class GrpcEdgeTest {
         requests.onNext(SnapshotRequest.getDefaultInstance());
         requests.onNext(SnapshotRequest.getDefaultInstance());
         assertThat(two.end()).isEqualTo("INTERNAL: grpc: more than one request came");
-        await(() -> fixture.member.openImages() == 0);
+        await(() -> fixture.member.openSnapshots() == 0);
     }
 
     @Test

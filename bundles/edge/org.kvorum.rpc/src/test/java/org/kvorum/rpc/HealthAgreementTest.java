@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.kv.ErrorCode;
-import org.kvorum.api.member.Member;
+import org.kvorum.api.member.KvorumMember;
 import org.kvorum.command.AlarmRequest;
 import org.kvorum.health.HealthRegistrations;
 import org.kvorum.rpc.fake.FakeMember;
@@ -45,7 +45,7 @@ final class HealthAgreementTest {
 
     @BeforeEach
     void bind() {
-        registrations.addMember(fixture.member, Map.of(Member.NAME, "m1"));
+        registrations.addMember(fixture.member, Map.of(KvorumMember.NAME, "m1"));
     }
 
     @AfterEach
@@ -103,7 +103,7 @@ final class HealthAgreementTest {
 
     @Test
     void namesChecksAfterTheirMemberAndUnregistersThem() {
-        registrations.addMember(new FakeMember(), Map.of(Member.NAME, "m2"));
+        registrations.addMember(new FakeMember(), Map.of(KvorumMember.NAME, "m2"));
         assertThat(registered)
                 .hasSize(8)
                 .extracting(each -> each.properties().get(HealthCheck.NAME))
@@ -111,7 +111,7 @@ final class HealthAgreementTest {
                 .contains("kvorum linearizable_read m1", "kvorum linearizable_read m2");
         registrations.removeMember(fixture.member);
         assertThat(registered).hasSize(4).allSatisfy(each -> assertThat(each.properties())
-                .containsEntry(Member.NAME, "m2"));
+                .containsEntry(KvorumMember.NAME, "m2"));
     }
 
     private void raise(int alarm) {

@@ -35,8 +35,8 @@ import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.kvorum.api.auth.Access;
 import org.kvorum.api.auth.Caller;
+import org.kvorum.api.auth.MethodAccess;
 import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.rpc.RequestStream;
@@ -283,7 +283,7 @@ final class HttpEdgeTest {
         var two = post("/v3/maintenance/snapshot", "{} {}");
 
         assertThat(two.body()).isEqualTo(one.body());
-        assertThat(fixture.member.openImages()).isZero();
+        assertThat(fixture.member.openSnapshots()).isZero();
     }
 
     @Test
@@ -324,7 +324,7 @@ final class HttpEdgeTest {
             @Override
             public java.util.List<RpcMethod> methods() {
                 return java.util.List.of(
-                        new RpcMethod.Bidirectional("Watch", Access.EVERYBODY, (context, responses) -> {
+                        new RpcMethod.Bidirectional("Watch", MethodAccess.EVERYBODY, (context, responses) -> {
                             fixture.member.leadBy(0);
                             for (int i = 0; i < 100_000 && !context.isCancelled(); i++) {
                                 java.util.concurrent.locks.LockSupport.parkNanos(1_000_000);
@@ -502,7 +502,7 @@ final class HttpEdgeTest {
             public java.util.List<RpcMethod> methods() {
                 return java.util.List.of(new RpcMethod.Unary(
                         "Lock",
-                        Access.EVERYBODY,
+                        MethodAccess.EVERYBODY,
                         (context, request, reply) ->
                                 reply.fail(new RpcException(StatusCode.UNKNOWN, "mutex: session is expired"))));
             }
@@ -561,8 +561,8 @@ final class HttpEdgeTest {
     }
 
     @Test
-    void servesSocketFiles(@TempDir Path folder) throws Exception {
-        var file = folder.resolve("localhost:0");
+    void servesSocketFiles(@TempDir Path directory) throws Exception {
+        var file = directory.resolve("localhost:0");
         fixture.close();
         fixture = new EdgeFixture(new FakeMember(), Map.of("listen-client-urls", "http://127.0.0.1:0,unix://" + file));
 
@@ -581,8 +581,8 @@ final class HttpEdgeTest {
     }
 
     @Test
-    void closesDespiteASocketFileThatCannotBeDeleted(@TempDir Path folder) throws Exception {
-        var file = folder.resolve("localhost:0");
+    void closesDespiteASocketFileThatCannotBeDeleted(@TempDir Path directory) throws Exception {
+        var file = directory.resolve("localhost:0");
         fixture.close();
         fixture = new EdgeFixture(new FakeMember(), Map.of("listen-client-urls", "http://127.0.0.1:0,unix://" + file));
         Files.delete(file);

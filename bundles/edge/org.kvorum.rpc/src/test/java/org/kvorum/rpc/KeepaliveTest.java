@@ -47,7 +47,7 @@ final class KeepaliveTest {
         out.flush();
     }
 
-    /** Returns the type of the next frame that could be the answer to a ping. */
+    /** Returns the type of the next frame that could be the response to a ping. */
     private static int answer(DataInputStream in) throws IOException {
         while (true) {
             int length = in.readUnsignedByte() << 16 | in.readUnsignedShort();

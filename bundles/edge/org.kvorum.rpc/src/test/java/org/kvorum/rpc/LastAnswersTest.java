@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.kvorum.api.auth.Access;
+import org.kvorum.api.auth.MethodAccess;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.RpcService;
 import org.kvorum.api.rpc.UnaryReply;
@@ -25,7 +25,7 @@ final class LastAnswersTest {
     private static final int PIECE_BYTES = 64 * 1024;
     private static final byte[] WINDOW_UPDATE = {0, 0, 4, 8, 0, 0, 0, 0, 0, 0, 0, 1, 0};
 
-    /** Each window update that arrives at a closed socket would make the system discard the rest of the answer. */
+    /** Each window update that arrives at a closed socket would make the system discard the rest of the response. */
     @Test
     void anAnswerArrivesWhileTheServerStops() throws Exception {
         var fixture = new EdgeFixture();
@@ -72,7 +72,7 @@ final class LastAnswersTest {
             @Override
             public List<RpcMethod> methods() {
                 return List.of(new RpcMethod.Unary(
-                        method, Access.EVERYBODY, (context, request, reply) -> called.complete(reply)));
+                        method, MethodAccess.EVERYBODY, (context, request, reply) -> called.complete(reply)));
             }
         };
     }

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.kvorum.api.member.Method;
+import org.kvorum.api.member.ApiMethod;
 import org.kvorum.api.rpc.ResponseStream;
 import org.kvorum.api.rpc.RpcChannel;
 import org.kvorum.api.rpc.RpcException;
@@ -17,7 +17,7 @@ final class LocalCall implements ResponseStream {
     final AtomicInteger responses = new AtomicInteger();
     final CompletableFuture<String> end = new CompletableFuture<>();
 
-    static LocalCall of(RpcChannel channel, Method method, List<? extends MessageLite> requests) {
+    static LocalCall of(RpcChannel channel, ApiMethod method, List<? extends MessageLite> requests) {
         var call = new LocalCall();
         var stream = channel.open(method.path(), Map.of(), call);
         requests.forEach(request -> stream.next(Bytes.wrap(request.toByteArray())));

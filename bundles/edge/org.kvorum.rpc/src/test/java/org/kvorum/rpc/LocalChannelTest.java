@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.kvorum.api.member.Method;
+import org.kvorum.api.member.ApiMethod;
 
 final class LocalChannelTest {
     @Test
@@ -18,7 +18,7 @@ final class LocalChannelTest {
 
         local.close();
 
-        assertThat(LocalCall.of(local, Method.PUT, List.of()).end)
+        assertThat(LocalCall.of(local, ApiMethod.PUT, List.of()).end)
                 .isCompletedWithValue("UNAVAILABLE: etcdserver: server stopped");
     }
 }

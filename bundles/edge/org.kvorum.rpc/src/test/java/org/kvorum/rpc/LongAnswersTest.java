@@ -23,8 +23,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.kvorum.api.auth.Access;
-import org.kvorum.api.rpc.LongMessage;
+import org.kvorum.api.auth.MethodAccess;
+import org.kvorum.api.rpc.LargeMessage;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.RpcService;
 import org.kvorum.bytes.Bytes;
@@ -130,7 +130,8 @@ final class LongAnswersTest {
     /** Answers ranges with the given number of pairs. */
     private Source serve(int pairs) {
         var source = new Source(pairs);
-        var method = new RpcMethod.Unary("Range", Access.EVERYBODY, (context, request, reply) -> reply.send(source));
+        var method =
+                new RpcMethod.Unary("Range", MethodAccess.EVERYBODY, (context, request, reply) -> reply.send(source));
         // The last mounted service is used.
         fixture.mounts.mount(new RpcService() {
             @Override
@@ -146,7 +147,7 @@ final class LongAnswersTest {
         return source;
     }
 
-    private static final class Source implements LongMessage {
+    private static final class Source implements LargeMessage {
         private final Bytes pair = new WireWriter(PAIR_BYTES + 16)
                 .message(2, kv -> kv.bytes(5, Bytes.wrap(new byte[PAIR_BYTES])))
                 .toBytes();

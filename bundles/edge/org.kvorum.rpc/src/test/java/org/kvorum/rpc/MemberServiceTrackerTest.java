@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.kvorum.api.member.Member;
+import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.telemetry.Metrics;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Filter;
@@ -27,7 +27,7 @@ final class MemberServiceTrackerTest {
     }
 
     private static Map<String, Object> service(String member) {
-        return Map.of("objectClass", new String[] {Metrics.class.getName()}, Member.NAME, member);
+        return Map.of("objectClass", new String[] {Metrics.class.getName()}, KvorumMember.NAME, member);
     }
 
     private static BundleContext framework(List<Filter> made) {

@@ -96,7 +96,7 @@ final class MemberStatesTest {
             assertThat(status(fixture).getErrorsList()).containsExactly("the disk hangs");
             assertThat(get(fixture, "/readyz/data_corruption").statusCode()).isEqualTo(200);
 
-            member.suffer(new MemberFault(true, "page 7 is damaged"));
+            member.suffer(new MemberFault(true, "page 7 is corrupt"));
             assertThat(get(fixture, "/readyz/data_corruption").statusCode()).isEqualTo(503);
         }
     }

@@ -26,7 +26,7 @@ import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.kvorum.api.auth.Access;
+import org.kvorum.api.auth.MethodAccess;
 import org.kvorum.api.env.MemoryBudget;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.RpcService;
@@ -154,7 +154,7 @@ final class MemoryEdgeTest {
         assertThat(pool.used()).isBetween(0L, (long) IDLE_BYTES);
     }
 
-    /** A service that leaves its answers to the test. */
+    /** A service that leaves its responses to the test. */
     private record Waiting(BlockingQueue<UnaryReply> replies) implements RpcService {
         @Override
         public String name() {
@@ -163,8 +163,8 @@ final class MemoryEdgeTest {
 
         @Override
         public List<RpcMethod> methods() {
-            return List.of(
-                    new RpcMethod.Unary("Wait", Access.EVERYBODY, (context, request, reply) -> replies.add(reply)));
+            return List.of(new RpcMethod.Unary(
+                    "Wait", MethodAccess.EVERYBODY, (context, request, reply) -> replies.add(reply)));
         }
     }
 

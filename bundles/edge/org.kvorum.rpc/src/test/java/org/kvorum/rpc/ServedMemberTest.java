@@ -15,8 +15,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.member.ApiMethod;
 import org.kvorum.api.member.MemberDefinition;
-import org.kvorum.api.member.Method;
 import org.kvorum.http.EventLoops;
 import org.kvorum.proto.etcdserverpb.PutRequest;
 import org.kvorum.rpc.fake.FakeMember;
@@ -67,12 +67,12 @@ final class ServedMemberTest {
             member.serve(loops, status -> {});
             var put =
                     PutRequest.newBuilder().setKey(ByteString.copyFromUtf8("a")).build();
-            assertThat(LocalCall.of(framework.channel(), Method.PUT, List.of(put))
+            assertThat(LocalCall.of(framework.channel(), ApiMethod.PUT, List.of(put))
                             .end
                             .join())
                     .isEqualTo("OK");
             // The warning follows the response.
-            assertThat(LocalCall.of(framework.channel(), Method.PUT, List.of(put))
+            assertThat(LocalCall.of(framework.channel(), ApiMethod.PUT, List.of(put))
                             .end
                             .join())
                     .isEqualTo("OK");

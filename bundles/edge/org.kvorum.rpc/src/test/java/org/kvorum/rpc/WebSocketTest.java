@@ -21,7 +21,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.kvorum.api.auth.Access;
+import org.kvorum.api.auth.MethodAccess;
 import org.kvorum.api.rpc.RequestStream;
 import org.kvorum.api.rpc.ResponseStream;
 import org.kvorum.api.rpc.RpcContext;
@@ -162,7 +162,7 @@ final class WebSocketTest {
 
         @Override
         public List<RpcMethod> methods() {
-            return List.of(new RpcMethod.ServerStreaming("Observe", Access.EVERYBODY, Answer::new));
+            return List.of(new RpcMethod.ServerStreaming("Observe", MethodAccess.EVERYBODY, Answer::new));
         }
     }
 

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.Bucket;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.command.Permission;
+import org.kvorum.command.KeyPermission;
 
 /**
  * All users and roles, in memory and in the backend. The rights of a user are computed at its first request after a
@@ -130,20 +130,20 @@ final class AuthState {
                 .filter(role -> role != null)
                 .flatMap(role -> role.permissions().stream())
                 .toList();
-        var computed =
-                new Rights(current, user.isRoot(), keys(granted, Permission.READ), keys(granted, Permission.WRITE));
+        var computed = new Rights(
+                current, user.isRoot(), keys(granted, KeyPermission.READ), keys(granted, KeyPermission.WRITE));
         rights.put(username, computed);
         return computed;
     }
 
     /**
-     * Returns the keys of all permissions of a type, including {@link Permission#READ_WRITE}. Unknown types permit
+     * Returns the keys of all permissions of a type, including {@link KeyPermission#READ_WRITE}. Unknown types permit
      * nothing.
      */
-    private static KeySet keys(List<Permission> permissions, int type) {
+    private static KeySet keys(List<KeyPermission> permissions, int type) {
         return KeySet.of(permissions.stream()
-                .filter(permission -> permission.type() == type || permission.type() == Permission.READ_WRITE)
-                .map(Permission::keys)
+                .filter(permission -> permission.type() == type || permission.type() == KeyPermission.READ_WRITE)
+                .map(KeyPermission::keys)
                 .toList());
     }
 

@@ -10,8 +10,8 @@ import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.AuthCommand;
+import org.kvorum.command.KeyPermission;
 import org.kvorum.command.KeyRange;
-import org.kvorum.command.Permission;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -23,8 +23,8 @@ final class BackendAuthStore implements AuthStore {
     private static final Logger LOG = LoggerFactory.getLogger(BackendAuthStore.class);
 
     /** The permission that the role {@code root} shows, whether it has others or not. */
-    private static final Permission EVERYTHING =
-            new Permission(Permission.READ_WRITE, new KeyRange(Bytes.EMPTY, Bytes.of((byte) 0)));
+    private static final KeyPermission EVERYTHING =
+            new KeyPermission(KeyPermission.READ_WRITE, new KeyRange(Bytes.EMPTY, Bytes.of((byte) 0)));
 
     private final AuthState state;
     private final AuthChanges changes;
@@ -214,7 +214,7 @@ final class BackendAuthStore implements AuthStore {
     }
 
     @Override
-    public Optional<List<Permission>> permissionsOf(String role) {
+    public Optional<List<KeyPermission>> permissionsOf(String role) {
         return Optional.ofNullable(state.role(role))
                 .map(found -> role.equals(ROOT) ? List.of(EVERYTHING) : found.permissions());
     }

@@ -11,8 +11,8 @@ import java.util.List;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
+import org.kvorum.command.KeyPermission;
 import org.kvorum.command.KeyRange;
-import org.kvorum.command.Permission;
 
 /**
  * A role ({@code authpb.Role}).
@@ -20,19 +20,19 @@ import org.kvorum.command.Permission;
  * @param name the name
  * @param permissions its permissions, sorted by key
  */
-record Role(String name, List<Permission> permissions) {
+record Role(String name, List<KeyPermission> permissions) {
     Role {
         permissions = List.copyOf(permissions);
     }
 
     static Role decode(Bytes message) {
         String name = "";
-        var permissions = new ArrayList<Permission>();
+        var permissions = new ArrayList<KeyPermission>();
         var in = new WireReader(message);
         while (in.next()) {
             switch (in.tag()) {
                 case BYTES + NAME_FIELD_NUMBER -> name = in.bytes().toStringUtf8();
-                case BYTES + KEYPERMISSION_FIELD_NUMBER -> permissions.add(Permission.decode(in.bytes()));
+                case BYTES + KEYPERMISSION_FIELD_NUMBER -> permissions.add(KeyPermission.decode(in.bytes()));
                 default -> in.skip();
             }
         }
@@ -50,7 +50,7 @@ record Role(String name, List<Permission> permissions) {
      * role may have two permissions for the same keys, and both count. All members of a mixed cluster must decide
      * alike.
      */
-    Role with(Permission added) {
+    Role with(KeyPermission added) {
         var more = new ArrayList<>(permissions);
         int at = 0;
         while (at < more.size()

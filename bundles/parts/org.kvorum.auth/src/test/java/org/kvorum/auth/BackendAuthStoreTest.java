@@ -20,8 +20,8 @@ import org.kvorum.api.storage.BackendOptions;
 import org.kvorum.api.storage.StoreOptions;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.AuthCommand;
+import org.kvorum.command.KeyPermission;
 import org.kvorum.command.KeyRange;
-import org.kvorum.command.Permission;
 import org.kvorum.env.sim.InlineEventLoop;
 import org.kvorum.env.sim.Simulation;
 import org.kvorum.storage.BufferedBackendFactory;
@@ -63,16 +63,16 @@ final class BackendAuthStoreTest {
     }
 
     private void grant(String role, int type, String key, Bytes end) {
-        var permission = new Permission(type, new KeyRange(Bytes.utf8(key), end));
+        var permission = new KeyPermission(type, new KeyRange(Bytes.utf8(key), end));
         assertThat(apply(new AuthCommand.RoleGrantPermission(role, permission))).isNull();
     }
 
     /** Adds a user who may read [a, m), write [k, z) and do both with "x", and enables authentication. */
     private Caller alice() {
         apply(new AuthCommand.RoleAdd("mixed"));
-        grant("mixed", Permission.READ, "a", Bytes.utf8("m"));
-        grant("mixed", Permission.WRITE, "k", Bytes.utf8("z"));
-        grant("mixed", Permission.READ_WRITE, "x", Bytes.EMPTY);
+        grant("mixed", KeyPermission.READ, "a", Bytes.utf8("m"));
+        grant("mixed", KeyPermission.WRITE, "k", Bytes.utf8("z"));
+        grant("mixed", KeyPermission.READ_WRITE, "x", Bytes.EMPTY);
         addUser("alice", "mixed");
         addUser("root", "root");
         assertThat(apply(new AuthCommand.Enable())).isNull();
@@ -170,7 +170,7 @@ final class BackendAuthStoreTest {
         assertThat(apply(new AuthCommand.RoleAdd(""))).isEqualTo(ErrorCode.ROLE_EMPTY);
         assertThat(apply(new AuthCommand.RoleDelete("x"))).isEqualTo(ErrorCode.ROLE_NOT_FOUND);
         assertThat(apply(new AuthCommand.RoleGrantPermission("x", null))).isEqualTo(ErrorCode.PERMISSION_NOT_GIVEN);
-        assertThat(apply(new AuthCommand.RoleGrantPermission("x", new Permission(0, range("b", "a")))))
+        assertThat(apply(new AuthCommand.RoleGrantPermission("x", new KeyPermission(0, range("b", "a")))))
                 .isEqualTo(ErrorCode.INVALID_AUTH_MANAGEMENT);
         assertThat(store.revision())
                 .as("nothing has changed since the first user")

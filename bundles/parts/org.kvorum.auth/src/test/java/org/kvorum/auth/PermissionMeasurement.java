@@ -10,8 +10,8 @@ import org.kvorum.api.storage.BackendOptions;
 import org.kvorum.api.storage.StoreOptions;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.AuthCommand;
+import org.kvorum.command.KeyPermission;
 import org.kvorum.command.KeyRange;
-import org.kvorum.command.Permission;
 import org.kvorum.env.sim.InlineEventLoop;
 import org.kvorum.env.sim.Simulation;
 import org.kvorum.storage.BufferedBackendFactory;
@@ -46,7 +46,8 @@ final class PermissionMeasurement {
         for (int i = 0; i < ranges; i++) {
             var keys = KeyRange.prefix(Bytes.utf8("tenant-%06d/".formatted(i)));
             store.apply(
-                    new AuthCommand.RoleGrantPermission("role", new Permission(Permission.READ_WRITE, keys)), ++index);
+                    new AuthCommand.RoleGrantPermission("role", new KeyPermission(KeyPermission.READ_WRITE, keys)),
+                    ++index);
         }
         for (var user : List.of("alice", "root")) {
             store.apply(new AuthCommand.UserAdd(user, false, store.hash("secret")), ++index);

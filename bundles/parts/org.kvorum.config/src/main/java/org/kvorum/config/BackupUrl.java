@@ -10,7 +10,7 @@ import org.kvorum.text.Url;
  * in the list of processes, so it must have no secret.
  */
 final class BackupUrl {
-    /** A password may have slashes, so any {@code @} counts, except in the path of a folder. */
+    /** A password may have slashes, so any {@code @} counts, except in the path of a directory. */
     private static final Pattern SECRET = Pattern.compile(
             "(?is)(?!file:///).*(@|%40).*|.*[?&][^=&]*(secret|passw|token|access.?key|signature)[^=&]*=.*");
 

@@ -40,13 +40,13 @@ final class Derivation {
     }
 
     /** Returns the given settings, which are normalized, with the defaults of all others. */
-    static MemberSettings complete(Map<String, String> given, Host host, List<Notice> notices) {
+    static MemberSettings complete(Map<String, String> given, HostSystem host, List<Notice> notices) {
         var derivation = new Derivation(new MemberSettings(given));
         derivation.apply(given.keySet(), host, notices);
         return derivation.settings;
     }
 
-    private void apply(Set<String> given, Host host, List<Notice> notices) {
+    private void apply(Set<String> given, HostSystem host, List<Notice> notices) {
         for (var timeout : List.of(RAFT_READ_TIMEOUT, RAFT_WRITE_TIMEOUT)) {
             if (settings.get(timeout).compareTo(timeout.byDefault()) < 0) {
                 notices.add(Notice.info(
@@ -78,7 +78,7 @@ final class Derivation {
     }
 
     /** If a member listens on a wildcard address, advertises the address that others can most likely reach. */
-    private void advertise(Setting<List<String>> listen, Setting<List<String>> advertise, Host host) {
+    private void advertise(Setting<List<String>> listen, Setting<List<String>> advertise, HostSystem host) {
         if (isEmpty(listen) || !isDefault(advertise)) {
             return;
         }

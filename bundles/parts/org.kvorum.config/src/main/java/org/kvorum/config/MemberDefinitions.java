@@ -10,7 +10,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.member.Member;
+import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MemberDefinition;
 import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.Setting;
@@ -137,7 +137,7 @@ public final class MemberDefinitions {
     }
 
     private Dictionary<String, ?> properties(String name) {
-        return FrameworkUtil.asDictionary(Map.of(Member.NAME, name, MemberDefinition.MAIN, name.equals(main)));
+        return FrameworkUtil.asDictionary(Map.of(KvorumMember.NAME, name, MemberDefinition.MAIN, name.equals(main)));
     }
 
     /** Returns the names of all members, sorted. */
@@ -157,7 +157,7 @@ public final class MemberDefinitions {
      * @return the settings with which it would run
      * @throws IllegalArgumentException if they contradict each other or are out of bounds
      */
-    public Outcome.Run check(Map<String, String> given) {
+    public CommandLineAction.Run check(Map<String, String> given) {
         if (given.getOrDefault(Setting.NAME.flag(), "").isEmpty()) {
             throw new IllegalArgumentException("a member of a framework needs a name");
         }
@@ -174,7 +174,7 @@ public final class MemberDefinitions {
      */
     public List<Notice> define(Map<String, String> given) {
         var name = given.getOrDefault(Setting.NAME.flag(), "");
-        Outcome.Run run;
+        CommandLineAction.Run run;
         Entry entry;
         synchronized (this) {
             if (members.containsKey(name)) {
@@ -221,7 +221,7 @@ public final class MemberDefinitions {
         }
         if (!change.applied().isEmpty()) {
             if (name.equals(main)) {
-                LogLevel.set(entry.current.get(Setting.LOG_LEVEL));
+                LogLevelSwitch.set(entry.current.get(Setting.LOG_LEVEL));
             }
             entry.tell(properties(name));
         }

@@ -13,13 +13,13 @@ import org.kvorum.text.FileFailure;
 
 /**
  * Reads settings with etcd's precedence: first the flag, then the environment variable, then the default. With a
- * configuration file, only the file counts. Accesses the system only through the {@link Host}.
+ * configuration file, only the file counts. Accesses the system only through the {@link HostSystem}.
  */
 public final class SettingsReader {
-    private final Host host;
+    private final HostSystem host;
 
     /** Creates a reader. */
-    public SettingsReader(Host host) {
+    public SettingsReader(HostSystem host) {
         this.host = host;
     }
 
@@ -29,18 +29,18 @@ public final class SettingsReader {
      * @param args the arguments after the program's name
      * @param environment the environment variables
      */
-    public Outcome read(List<String> args, Map<String, String> environment) {
+    public CommandLineAction read(List<String> args, Map<String, String> environment) {
         CommandLine line;
         try {
             line = CommandLine.parse(args);
         } catch (IllegalArgumentException e) {
-            return new Outcome.Misuse(String.valueOf(e.getMessage()));
+            return new CommandLineAction.Misuse(String.valueOf(e.getMessage()));
         }
         if (line.help()) {
-            return new Outcome.Help();
+            return new CommandLineAction.Help();
         }
         if (Boolean.parseBoolean(line.given().get(Setting.VERSION.flag()))) {
-            return new Outcome.Version();
+            return new CommandLineAction.Version();
         }
         var notices = new ArrayList<Notice>();
         try {
@@ -56,11 +56,12 @@ public final class SettingsReader {
             return settings(line.given(), environment, notices);
         } catch (IllegalArgumentException e) {
             notices.add(Notice.warn("failed to verify flags", Map.of("error", String.valueOf(e.getMessage()))));
-            return new Outcome.Refusal(notices);
+            return new CommandLineAction.Refusal(notices);
         }
     }
 
-    private Outcome settings(Map<String, String> line, Map<String, String> environment, List<Notice> notices) {
+    private CommandLineAction settings(
+            Map<String, String> line, Map<String, String> environment, List<Notice> notices) {
         var file = line.getOrDefault(Setting.CONFIG_FILE.flag(), environment.getOrDefault("ETCD_CONFIG_FILE", ""));
         if (!file.isEmpty()) {
             notices.add(Notice.info(
@@ -76,7 +77,7 @@ public final class SettingsReader {
             notices.add(Notice.fatal(
                     "conflicting environment variable is shadowed by corresponding command-line flag (either unset environment variable or disable flag))",
                     Map.of("environment-variable", shadowed)));
-            return new Outcome.Refusal(notices);
+            return new CommandLineAction.Refusal(notices);
         }
         return run(given, false, notices);
     }
@@ -95,7 +96,7 @@ public final class SettingsReader {
      * @param given flags with values as on a command line
      * @throws IllegalArgumentException if they contradict each other or are out of bounds
      */
-    public Outcome.Run read(Map<String, String> given) {
+    public CommandLineAction.Run read(Map<String, String> given) {
         return run(normalized(given), true, new ArrayList<>());
     }
 
@@ -120,11 +121,11 @@ public final class SettingsReader {
         return values;
     }
 
-    private Outcome.Run run(Map<String, String> given, boolean file, List<Notice> notices) {
+    private CommandLineAction.Run run(Map<String, String> given, boolean file, List<Notice> notices) {
         var settings = Derivation.complete(given, host, notices);
         Validation.check(settings, given.keySet(), file);
         notices.addAll(Validation.warnings(given));
-        return new Outcome.Run(settings, notices);
+        return new CommandLineAction.Run(settings, notices);
     }
 
     /** Returns the settings as fields of a log line: by the names of flags, typed, without secrets. */

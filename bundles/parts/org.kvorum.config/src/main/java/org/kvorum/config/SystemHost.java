@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 
 /** The machine this process runs on. */
-public final class SystemHost implements Host {
+public final class SystemHost implements HostSystem {
     /**
      * An address that no network uses. Connecting a datagram socket to it sends nothing, but makes the kernel select a
      * route.

@@ -17,19 +17,19 @@ final class BackupUrlTest {
     @ValueSource(
             strings = {"file:///var/lib/kvorum@m1", "s3://b/p?endpoint=http://127.0.0.1:9000&region=r", "my+store://x"})
     void accepts(String url) {
-        assertThat(reader.read(List.of("--backup-to", url), Map.of())).isInstanceOf(Outcome.Run.class);
+        assertThat(reader.read(List.of("--backup-to", url), Map.of())).isInstanceOf(CommandLineAction.Run.class);
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"/mnt/backup", "file:/mnt", "s3://", "s3://b/%zz"})
     void refusesWhatIsNoUrl(String url) {
-        assertThat(reader.read(List.of("--backup-to", url), Map.of())).isInstanceOf(Outcome.Refusal.class);
+        assertThat(reader.read(List.of("--backup-to", url), Map.of())).isInstanceOf(CommandLineAction.Refusal.class);
     }
 
     @Test
     void refusesAPrivateKeyWithoutLoggingIt() {
         assertThat(reader.read(List.of("--backup-recipients", "age1a,AGE-SECRET-KEY-1HUNTER2"), Map.of()))
-                .isInstanceOf(Outcome.Refusal.class)
+                .isInstanceOf(CommandLineAction.Refusal.class)
                 .asString()
                 .contains("takes public keys")
                 .doesNotContain("HUNTER2");
@@ -49,7 +49,7 @@ final class BackupUrlTest {
                         reader.read(List.of("--backup-to", url), Map.of()),
                         reader.read(List.of(), Map.of("ETCD_BACKUP_TO", url))))
                 .allSatisfy(outcome -> assertThat(outcome)
-                        .isInstanceOf(Outcome.Refusal.class)
+                        .isInstanceOf(CommandLineAction.Refusal.class)
                         .asString()
                         .contains("must not contain credentials")
                         .doesNotContain("hunter2"));

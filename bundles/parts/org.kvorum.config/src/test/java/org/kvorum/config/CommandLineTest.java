@@ -76,15 +76,15 @@ class CommandLineTest {
                 "--feature-gates=Nope=true|invalid value \"Nope=true\" for flag -feature-gates: unrecognized feature gate: Nope"
             })
     void errorsHaveEtcdsTexts(String arg, String reason) {
-        assertThat(read(Map.of(), arg)).isEqualTo(new Outcome.Misuse(reason));
+        assertThat(read(Map.of(), arg)).isEqualTo(new CommandLineAction.Misuse(reason));
     }
 
     @Test
     void helpAndVersionOverrideLaterArguments() {
-        assertThat(read(Map.of(), "-h")).isEqualTo(new Outcome.Help());
-        assertThat(read(Map.of(), "--name", "a", "--help", "--frob")).isEqualTo(new Outcome.Help());
-        assertThat(read(Map.of(), "--version")).isEqualTo(new Outcome.Version());
-        assertThat(read(Map.of(), "--version=false")).isInstanceOf(Outcome.Run.class);
+        assertThat(read(Map.of(), "-h")).isEqualTo(new CommandLineAction.Help());
+        assertThat(read(Map.of(), "--name", "a", "--help", "--frob")).isEqualTo(new CommandLineAction.Help());
+        assertThat(read(Map.of(), "--version")).isEqualTo(new CommandLineAction.Version());
+        assertThat(read(Map.of(), "--version=false")).isInstanceOf(CommandLineAction.Run.class);
     }
 
     @Test

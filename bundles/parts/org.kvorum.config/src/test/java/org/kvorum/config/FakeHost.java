@@ -11,7 +11,7 @@ import java.util.Optional;
 import org.kvorum.api.member.MemberSettings;
 
 /** A host with the files of a test, and the address 10.1.2.3. */
-record FakeHost(Map<String, String> files) implements Host {
+record FakeHost(Map<String, String> files) implements HostSystem {
     @Override
     public String read(Path file) throws IOException {
         var text = files.get(file.toString());
@@ -26,7 +26,7 @@ record FakeHost(Map<String, String> files) implements Host {
         return Optional.of("10.1.2.3");
     }
 
-    static Outcome read(Map<String, String> environment, String... args) {
+    static CommandLineAction read(Map<String, String> environment, String... args) {
         return new SettingsReader(new FakeHost(Map.of())).read(List.of(args), environment);
     }
 
@@ -34,8 +34,8 @@ record FakeHost(Map<String, String> files) implements Host {
         return settings(read(Map.of(), args));
     }
 
-    static MemberSettings settings(Outcome outcome) {
-        if (outcome instanceof Outcome.Run run) {
+    static MemberSettings settings(CommandLineAction outcome) {
+        if (outcome instanceof CommandLineAction.Run run) {
             return run.settings();
         }
         throw new UncheckedIOException(new IOException("does not run: " + outcome));
@@ -45,21 +45,21 @@ record FakeHost(Map<String, String> files) implements Host {
         return settings(yamlOutcome(text));
     }
 
-    static Outcome yamlOutcome(String text) {
+    static CommandLineAction yamlOutcome(String text) {
         return new SettingsReader(new FakeHost(Map.of("/etc/etcd.yml", text)))
                 .read(List.of("--config-file", "/etc/etcd.yml", "--name", "unheard"), Map.of("ETCD_MAX_WALS", "9"));
     }
 
-    static String refusal(Outcome outcome) {
-        if (outcome instanceof Outcome.Refusal refusal) {
+    static String refusal(CommandLineAction outcome) {
+        if (outcome instanceof CommandLineAction.Refusal refusal) {
             var last = refusal.notices().get(refusal.notices().size() - 1);
             return String.valueOf(last.fields().getOrDefault("error", last.message()));
         }
         return outcome.toString();
     }
 
-    static List<String> warnings(Outcome outcome) {
-        if (outcome instanceof Outcome.Run run) {
+    static List<String> warnings(CommandLineAction outcome) {
+        if (outcome instanceof CommandLineAction.Run run) {
             return run.notices().stream()
                     .filter(notice -> notice.level() == Notice.Level.WARN)
                     .map(notice -> notice.message() + notice.fields())

@@ -57,8 +57,8 @@ class RecordedSettingsTest {
                 .isEqualTo(expected);
     }
 
-    private static String meaning(Outcome outcome, String expected) {
-        if (!(outcome instanceof Outcome.Run run)) {
+    private static String meaning(CommandLineAction outcome, String expected) {
+        if (!(outcome instanceof CommandLineAction.Run run)) {
             return "refused";
         }
         var dump = READER.dump(run.settings());

@@ -38,7 +38,7 @@ final class Compactor {
     private static final int SLICES_AHEAD = 16;
 
     /**
-     * How many times a compaction checks whether large answers still need its records, before it deletes them anyway.
+     * How many times a compaction checks whether large responses still need its records, before it deletes them anyway.
      */
     private static final int OPEN_READS_WAITS = 300;
 

@@ -66,7 +66,7 @@ final class MvccStore implements KvStore {
     /**
      * Opens the store.
      *
-     * @param pairsBytesMax pairs above this total size are read only when the answer is sent
+     * @param pairsBytesMax pairs above this total size are read only when the response is sent
      */
     MvccStore(
             Backend backend,
@@ -177,7 +177,7 @@ final class MvccStore implements KvStore {
                 return TxnRun.reading(records, reads, now, series).run(request, options.txnAnswerBytesMax());
             } catch (RecordGoneException gone) {
                 if (published().compactRevision() == now.compactRevision()) {
-                    throw backend.damaged(gone.lost());
+                    throw backend.corrupt(gone.lost());
                 }
             }
         }
@@ -437,7 +437,7 @@ final class MvccStore implements KvStore {
 
     private void requireCompacted(long revision, RecordGoneException gone) {
         if (revision >= published().compactRevision()) {
-            throw backend.damaged(gone.lost());
+            throw backend.corrupt(gone.lost());
         }
     }
 }

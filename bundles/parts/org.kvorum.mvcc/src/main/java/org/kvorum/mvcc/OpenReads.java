@@ -4,7 +4,7 @@ package org.kvorum.mvcc;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** The revisions of large answers that are being read. Compactions wait for them for a while. Thread-safe. */
+/** The revisions of large responses that are being read. Compactions wait for them for a while. Thread-safe. */
 final class OpenReads {
     private final Set<Hold> holds = ConcurrentHashMap.newKeySet();
 

@@ -41,7 +41,7 @@ final class RangeReads {
     /**
      * Reads an interval.
      *
-     * @param snapshot the index; its revision goes into the header of the answer
+     * @param snapshot the index; its revision goes into the header of the response
      * @param at the revision to read at
      * @param open whether later operations of a transaction can still add changes to that revision
      * @throws RecordGoneException if a compaction deleted a record meanwhile

@@ -2,7 +2,7 @@
 package org.kvorum.mvcc;
 
 import java.io.Serial;
-import org.kvorum.api.storage.DamagedStoreException;
+import org.kvorum.api.storage.CorruptStoreException;
 
 /**
  * A record in the index is missing in the backend: a compaction has deleted it during the read, or the engine has lost
@@ -17,7 +17,7 @@ final class RecordGoneException extends RuntimeException {
     }
 
     /** Returns the exception for the case that no compaction has deleted the record. */
-    DamagedStoreException lost() {
-        return new DamagedStoreException(getMessage() + ": the engine has lost it", this);
+    CorruptStoreException lost() {
+        return new CorruptStoreException(getMessage() + ": the engine has lost it", this);
     }
 }

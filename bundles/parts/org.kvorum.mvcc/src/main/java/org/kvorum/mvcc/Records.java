@@ -38,7 +38,7 @@ final class Records {
      * Creates the records.
      *
      * @param compactRevision the published compact revision
-     * @param pairsBytesMax pairs above this total size are read only when the answer is sent
+     * @param pairsBytesMax pairs above this total size are read only when the response is sent
      */
     Records(
             Backend backend,
@@ -54,7 +54,7 @@ final class Records {
         this.pairsBytesMax = pairsBytesMax;
     }
 
-    /** Returns whether pairs of this total size are read only when the answer is sent. */
+    /** Returns whether pairs of this total size are read only when the response is sent. */
     boolean isLarge(long bytes) {
         return bytes > pairsBytesMax;
     }
@@ -158,7 +158,7 @@ final class Records {
             reader.read(rows, receiver);
         } catch (RecordGoneException gone) {
             long compacted = compactRevision.getAsLong();
-            throw kept < compacted ? new CompactedException(compacted) : backend.damaged(gone.lost());
+            throw kept < compacted ? new CompactedException(compacted) : backend.corrupt(gone.lost());
         }
     }
 

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.kv.KvStore.LeaseBook;
 import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.DamagedStoreException;
+import org.kvorum.api.storage.CorruptStoreException;
 import org.kvorum.api.storage.Hints;
 import org.kvorum.api.storage.StorageException;
 import org.kvorum.api.storage.StoreView;
@@ -191,7 +191,7 @@ final class Restorer {
                 }
             }
         } catch (WireFormatException e) {
-            throw new DamagedStoreException("a record of the keys cannot be decoded: " + e.getMessage(), e);
+            throw new CorruptStoreException("a record of the keys cannot be decoded: " + e.getMessage(), e);
         }
         addAll(batch);
     }

@@ -4,7 +4,7 @@ package org.kvorum.mvcc;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
-import org.kvorum.api.storage.DamagedStoreException;
+import org.kvorum.api.storage.CorruptStoreException;
 import org.kvorum.bytes.Bytes;
 
 /**
@@ -25,7 +25,7 @@ record RevisionKey(long main, int sub, boolean tombstone) {
 
     static RevisionKey decode(Bytes encoded) {
         if (encoded.length() < LENGTH || LENGTH + 1 < encoded.length()) {
-            throw new DamagedStoreException("a record has the key 0x" + encoded.toHex() + ", which is not a revision");
+            throw new CorruptStoreException("a record has the key 0x" + encoded.toHex() + ", which is not a revision");
         }
         return new RevisionKey(main(encoded), (int) encoded.longAt(Long.BYTES + 1), encoded.length() > LENGTH);
     }

@@ -84,7 +84,7 @@ final class TxnRun {
     }
 
     /**
-     * Runs the transaction; the caller closes the writer's revision. If the answer is too large, the writes are made
+     * Runs the transaction; the caller closes the writer's revision. If the response is too large, the writes are made
      * nevertheless, as on all other members.
      */
     WriteResult run(TxnRequest txn, long answerBytesMax) {
@@ -246,8 +246,8 @@ final class TxnRun {
     }
 
     /**
-     * Returns whether the answer has no room for the pairs of the next result. Then it is incomplete, and the run ends
-     * with an error.
+     * Returns whether the response has no room for the pairs of the next result. Then it is incomplete, and the run
+     * ends with an error.
      */
     private boolean dropsPairs() {
         answerTooLarge |= answerBytesLeft < 0;

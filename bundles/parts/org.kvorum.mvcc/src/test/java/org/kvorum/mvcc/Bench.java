@@ -37,7 +37,7 @@ final class Bench {
         this(backend, compactionBatchLimit, 64 << 10, existingLeases);
     }
 
-    /** Opens the store. Pairs above {@code pairsBytesMax} are read only when the answer is used. */
+    /** Opens the store. Pairs above {@code pairsBytesMax} are read only when the response is used. */
     Bench(BenchBackend backend, int compactionBatchLimit, long pairsBytesMax, long[] existingLeases) {
         this.backend = backend;
         for (long lease : existingLeases) {

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.BackendOptions;
 import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.DamagedStoreException;
+import org.kvorum.api.storage.CorruptStoreException;
 import org.kvorum.api.storage.Hints;
 import org.kvorum.api.storage.ScrubPass;
 import org.kvorum.api.storage.Store;
@@ -157,8 +157,8 @@ final class BenchBackend implements Backend {
     }
 
     @Override
-    public DamagedStoreException damaged(DamagedStoreException damage) {
-        return backend.damaged(damage);
+    public CorruptStoreException corrupt(CorruptStoreException corruption) {
+        return backend.corrupt(corruption);
     }
 
     @Override

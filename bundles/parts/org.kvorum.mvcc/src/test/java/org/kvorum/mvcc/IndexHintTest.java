@@ -18,15 +18,15 @@ import org.kvorum.env.sim.MemoryDisk;
 
 /** An index from a hint must equal the one from all records, and a hint that is not proved must not be used. */
 final class IndexHintTest {
-    private static final Path FOLDER = Path.of("/hints");
+    private static final Path DIRECTORY = Path.of("/hints");
 
     private final MemoryDisk disk = new MemoryDisk();
     private final BenchBackend backend = new BenchBackend();
     private Bench bench;
 
     IndexHintTest() throws IOException {
-        disk.createDirectories(FOLDER);
-        backend.hints = Hints.in(disk, FOLDER, 1);
+        disk.createDirectories(DIRECTORY);
+        backend.hints = Hints.in(disk, DIRECTORY, 1);
         bench = new Bench(backend, 10, 1, 2);
     }
 
@@ -92,7 +92,7 @@ final class IndexHintTest {
         bench = bench.reopened();
         bench.delete("a", "");
         bench.compactFully(bench.put("b", "v"));
-        backend.hints = Hints.in(disk, FOLDER, 1);
+        backend.hints = Hints.in(disk, DIRECTORY, 1);
 
         assertThat(restore().hint()).isNull();
         assertThat(bench.reopened().store.keys()).isEqualTo(1);

@@ -107,7 +107,7 @@ final class KeyHistoryTest {
         assertThat(reader.join()).isPositive();
     }
 
-    /** A damaged database may have lost records; then the others still have the revisions that are in them. */
+    /** A corrupt database may have lost records; then the others still have the revisions that are in them. */
     @Test
     void aGapInTheVersionsIsKept() {
         var entry =

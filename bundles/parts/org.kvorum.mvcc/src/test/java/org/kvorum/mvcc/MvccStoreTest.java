@@ -56,7 +56,7 @@ final class MvccStoreTest {
     }
 
     @Test
-    void aDeletedKeyStartsAnewWhenItIsPutAgain() {
+    void aDeletedKeyStartsAgainWhenItIsPutAgain() {
         bench.put("a", "1");
         bench.put("a", "2");
         assertThat(bench.delete("a", "").revision()).isEqualTo(4);

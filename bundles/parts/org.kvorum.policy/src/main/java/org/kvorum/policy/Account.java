@@ -9,9 +9,9 @@ import java.util.function.Supplier;
 import org.kvorum.api.env.Ticker;
 import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.kv.KeyUsage;
-import org.kvorum.api.member.Method;
+import org.kvorum.api.member.ApiMethod;
 import org.kvorum.api.member.RequestException;
-import org.kvorum.api.policy.Policy;
+import org.kvorum.api.policy.RequestPolicy;
 import org.kvorum.text.GoDuration;
 
 /**
@@ -19,7 +19,7 @@ import org.kvorum.text.GoDuration;
  * {@link RequestException} if a limit is reached. Running requests count as if they had succeeded, so that many at once
  * cannot pass a limit. Thread-safe.
  */
-final class Account implements Policy.WatchCount {
+final class Account implements RequestPolicy.WatchCount {
     private static final long MILLISECOND_NANOS = 1_000_000;
 
     private final String owner;
@@ -59,10 +59,10 @@ final class Account implements Policy.WatchCount {
      * Counts a call, unless it comes too early. Renewals have a rate of their own, so that other requests cannot make a
      * lease expire.
      */
-    void call(Ticker ticker, Method method) {
+    void call(Ticker ticker, ApiMethod method) {
         var current = limit;
         if (current.isPaced()) {
-            boolean renewal = method.equals(Method.LEASE_KEEP_ALIVE);
+            boolean renewal = method.equals(ApiMethod.LEASE_KEEP_ALIVE);
             synchronized (this) {
                 long now = ticker.nanos();
                 var pace = renewal ? renewalPace : requestPace;

@@ -21,19 +21,19 @@ import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.kv.WriteResult;
 import org.kvorum.api.lease.Lessor;
+import org.kvorum.api.member.AdmissionRequest;
+import org.kvorum.api.member.ApiMethod;
 import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.member.MemberChange;
-import org.kvorum.api.member.Method;
-import org.kvorum.api.member.Request;
 import org.kvorum.api.member.RequestException;
-import org.kvorum.api.policy.Policy;
+import org.kvorum.api.policy.RequestPolicy;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.telemetry.Metrics.Counter.CounterSeries;
+import org.kvorum.command.KeyAccess;
 import org.kvorum.command.KeyRange;
 import org.kvorum.command.RequestOp;
 import org.kvorum.command.RequestText;
-import org.kvorum.command.Touch;
 import org.kvorum.command.TxnRequest;
 import org.kvorum.text.GoDuration;
 import org.kvorum.text.JsonString;
@@ -99,13 +99,13 @@ final class AuditLog implements AutoCloseable {
     /**
      * Begins the line of a request. This must come before the request runs, because a revoked lease no longer has keys.
      */
-    Entry begin(Request request, Caller caller) {
+    Entry begin(AdmissionRequest request, Caller caller) {
         return new Entry(request, caller);
     }
 
     /** A request that runs. */
-    final class Entry implements Policy.Completion {
-        private final Request request;
+    final class Entry implements RequestPolicy.Completion {
+        private final AdmissionRequest request;
         private final Caller caller;
         private final long begunNanos = ticker.nanos();
 
@@ -117,12 +117,12 @@ final class AuditLog implements AutoCloseable {
 
         private final boolean included;
 
-        private Entry(Request request, Caller caller) {
+        private Entry(AdmissionRequest request, Caller caller) {
             this.request = request;
             this.caller = caller;
             boolean changes = select(true);
             boolean hasKeys = select(false) || changes;
-            boolean writes = request.method().writes() && !request.method().equals(Method.TXN);
+            boolean writes = request.method().writes() && !request.method().equals(ApiMethod.TXN);
             this.included = hasKeys ? !reasons.isEmpty() : policy.includes(caller.clientName(), writes);
         }
 
@@ -130,7 +130,7 @@ final class AuditLog implements AutoCloseable {
         private boolean select(boolean changed) {
             boolean any = false;
             for (var touch : request.touches()) {
-                if (touch.changes() == changed && touch.kind() != Touch.Kind.KEEP) {
+                if (touch.changes() == changed && touch.kind() != KeyAccess.Kind.KEEP) {
                     for (var keys : keys(touch)) {
                         any = true;
                         var rule = policy.including(caller.clientName(), keys, changed);
@@ -143,7 +143,7 @@ final class AuditLog implements AutoCloseable {
             return any;
         }
 
-        private List<KeyRange> keys(Touch touch) {
+        private List<KeyRange> keys(KeyAccess touch) {
             boolean worthwhile = touch.lease() == 0 || (policy.hasPrefixes() && auth.checkUser(caller) == null);
             return worthwhile ? lessor.keysOf(touch) : List.of();
         }
@@ -157,9 +157,9 @@ final class AuditLog implements AutoCloseable {
             if (!included && !denied) {
                 return;
             }
-            boolean login = failure == null && request.method().equals(Method.AUTHENTICATE);
+            boolean login = failure == null && request.method().equals(ApiMethod.AUTHENTICATE);
             boolean cheap = denied || code == ErrorCode.LIMIT_REACHED || (auth.checkUser(caller) != null && !login);
-            if (!cheap || floods.allows(cut(Accounts.client(caller), FIELD_CHARS_MAX))) {
+            if (!cheap || floods.allows(cut(UsageAccounts.client(caller), FIELD_CHARS_MAX))) {
                 add(line(answer, failure == null ? null : RpcException.of(failure), cheap));
             }
             if (request.command() instanceof TxnRequest txn

@@ -10,13 +10,13 @@ import org.kvorum.api.auth.Caller;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.lease.Lessor;
+import org.kvorum.api.member.AdmissionRequest;
 import org.kvorum.api.member.MemberSettings;
-import org.kvorum.api.member.Request;
 import org.kvorum.api.member.Setting;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.member.Usage;
-import org.kvorum.api.policy.Policy;
 import org.kvorum.api.policy.PolicyFactory;
+import org.kvorum.api.policy.RequestPolicy;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.text.FileFailure;
 import org.osgi.service.component.annotations.Component;
@@ -28,14 +28,14 @@ public final class FilePolicyFactory implements PolicyFactory {
     public FilePolicyFactory() {}
 
     @Override
-    public Policy open(
+    public RequestPolicy open(
             KvStore store,
             Lessor lessor,
             AuthStore auth,
             MemberSettings settings,
             Environment environment,
             Metrics metrics) {
-        var accounts = new Accounts(
+        var accounts = new UsageAccounts(
                 auth, lessor, store, environment.ticker(), metrics, settings.get(Setting.METRICS_WITH_NAMES));
         var limits = new LimitsFile(accounts::limit, environment);
         var file = settings.get(Setting.AUDIT_LOG);
@@ -57,14 +57,16 @@ public final class FilePolicyFactory implements PolicyFactory {
     }
 
     private record FilePolicy(
-            Accounts accounts, LimitsFile limits, @Nullable AuditLog log) implements Policy {
+            UsageAccounts accounts,
+            LimitsFile limits,
+            @Nullable AuditLog log) implements RequestPolicy {
         @Override
-        public @Nullable Completion audit(Request request, Caller caller) {
+        public @Nullable Completion audit(AdmissionRequest request, Caller caller) {
             return log == null ? null : log.begin(request, caller);
         }
 
         @Override
-        public @Nullable Completion charge(Request request, Caller caller) {
+        public @Nullable Completion charge(AdmissionRequest request, Caller caller) {
             return accounts.charge(request, caller);
         }
 

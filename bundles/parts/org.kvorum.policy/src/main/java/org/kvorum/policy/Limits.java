@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.command.KeyAccess;
 import org.kvorum.command.KeyRange;
-import org.kvorum.command.Touch;
 
 /**
  * The content of a file with limits. Every user and every prefix has limits of its own, also if a rule names several.
@@ -104,11 +104,11 @@ record Limits(Map<String, Limit> users, Map<Bytes, Limit> prefixes) {
     }
 
     /** Returns the limited prefixes that count for any of the keys. For each key, that is the longest one. */
-    List<Bytes> touched(List<Touch> touches) {
+    List<Bytes> touched(List<KeyAccess> touches) {
         var touched = new ArrayList<Bytes>(1);
         var open = touches.stream()
                 .filter(touch -> touch.lease() == 0)
-                .map(Touch::keys)
+                .map(KeyAccess::keys)
                 .toList();
         for (var prefix : prefixes.keySet()) {
             var keys = KeyRange.prefix(prefix);

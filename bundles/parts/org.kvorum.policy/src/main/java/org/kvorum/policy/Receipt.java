@@ -3,12 +3,12 @@ package org.kvorum.policy;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.kvorum.api.auth.Call;
 import org.kvorum.api.auth.Caller;
+import org.kvorum.api.auth.ClientCall;
 import org.kvorum.bytes.Bytes;
 
 /** The accounts that were charged for one call, so that its later requests and its responses find them. Thread-safe. */
-final class Receipt implements Call.Receipt {
+final class Receipt implements ClientCall.Receipt {
     final Account user;
 
     private final Caller caller;
@@ -56,7 +56,7 @@ final class Receipt implements Call.Receipt {
 
     @Override
     public String owner() {
-        return Accounts.client(caller) + ' ' + group;
+        return UsageAccounts.client(caller) + ' ' + group;
     }
 
     @Override

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
-import org.kvorum.api.member.Method;
+import org.kvorum.api.member.ApiMethod;
 import org.kvorum.api.telemetry.Metrics;
 
 final class LimitRulesTest {
@@ -22,15 +22,15 @@ final class LimitRulesTest {
                 Metrics.none(),
                 Metrics.none().counter("", "").with());
         book.limit(name -> new Limit(2, 0, 0, 0, 0, 0, 0));
-        book.of("a").call(now::get, Method.PUT);
-        book.of("a").call(now::get, Method.PUT);
+        book.of("a").call(now::get, ApiMethod.PUT);
+        book.of("a").call(now::get, ApiMethod.PUT);
 
-        assertThatThrownBy(() -> book.of("a").call(now::get, Method.PUT))
+        assertThatThrownBy(() -> book.of("a").call(now::get, ApiMethod.PUT))
                 .hasMessage(REACHED + "user \"a\" may have 2 requests per second: try again in 500ms");
-        book.of("a").call(now::get, Method.LEASE_KEEP_ALIVE);
-        book.of("b").call(now::get, Method.PUT);
+        book.of("a").call(now::get, ApiMethod.LEASE_KEEP_ALIVE);
+        book.of("b").call(now::get, ApiMethod.PUT);
         now.addAndGet(500_000_000);
-        book.of("a").call(now::get, Method.PUT);
+        book.of("a").call(now::get, ApiMethod.PUT);
     }
 
     @Test

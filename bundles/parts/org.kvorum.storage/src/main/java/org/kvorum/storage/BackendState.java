@@ -31,7 +31,7 @@ record BackendState(Buffer active, @Nullable Buffer flushing, EngineView engine,
 
     /** Returns the last applied entry in the buffers, or {@code null} if they have none. */
     @Nullable
-    Applied applied() {
+    AppliedPosition applied() {
         var newest = active.applied();
         return newest != null || flushing == null ? newest : flushing.applied();
     }

@@ -139,7 +139,7 @@ final class BucketBuffer {
         arrays.prefixes[length] = prefix(key);
         arrays.sequences[length] = sequence;
         if (!isDeleted(value)) {
-            bytesInRun += Accounts.recordBytes(key.length(), value.length());
+            bytesInRun += SizeEstimate.recordBytes(key.length(), value.length());
         }
         size.setRelease(length + 1);
     }

@@ -19,7 +19,7 @@ final class Buffer {
     private final List<WriteBatch> behind = new ArrayList<>();
     private volatile BucketBuffer[] buckets = new BucketBuffer[0];
     private final AtomicInteger writesBehind = new AtomicInteger();
-    private volatile @Nullable Applied applied;
+    private volatile @Nullable AppliedPosition applied;
     private int sequenceApplied;
 
     /** The first and the last log entry with writes in this buffer; 0 if there are none. */
@@ -56,7 +56,7 @@ final class Buffer {
     }
 
     @Nullable
-    Applied applied() {
+    AppliedPosition applied() {
         return applied;
     }
 
@@ -78,7 +78,7 @@ final class Buffer {
         sequence.setRelease(number);
     }
 
-    void applied(Applied newest) {
+    void applied(AppliedPosition newest) {
         applied = newest;
         if (!atBoundary()) {
             firstIndex = firstIndex == 0 ? newest.index() : firstIndex;

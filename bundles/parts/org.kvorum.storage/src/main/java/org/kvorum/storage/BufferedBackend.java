@@ -16,7 +16,7 @@ import org.kvorum.api.env.FailPoints;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.BackendOptions;
 import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.DamagedStoreException;
+import org.kvorum.api.storage.CorruptStoreException;
 import org.kvorum.api.storage.DatabaseSize;
 import org.kvorum.api.storage.ScrubPass;
 import org.kvorum.api.storage.StorageException;
@@ -39,7 +39,7 @@ public final class BufferedBackend implements Backend {
     private final BackendOptions options;
     private final EventLoop commitLoop;
     private final BackendSeries series;
-    private final Consumer<DamagedStoreException> damage;
+    private final Consumer<CorruptStoreException> corruption;
     private final FailPoints failPoints;
     private final ReentrantLock engineLock = new ReentrantLock();
     private final WriteBuffers buffers;
@@ -47,9 +47,9 @@ public final class BufferedBackend implements Backend {
 
     private volatile boolean durable;
     private volatile OpenStore store;
-    private volatile Applied found;
+    private volatile AppliedPosition found;
     /** Protected by {@code engineLock}. */
-    private Accounts accounts;
+    private SizeEstimate accounts;
 
     /** Completes when all views of the engine before the current one are closed. Protected by {@code engineLock}. */
     private CompletableFuture<Void> olderViews = CompletableFuture.completedFuture(null);
@@ -68,7 +68,7 @@ public final class BufferedBackend implements Backend {
 
     /** Opens a backend that records no metrics. It closes the store. */
     public BufferedBackend(Store store, boolean durable, BackendOptions options, EventLoop commitLoop) {
-        this(store, durable, options, commitLoop, BackendSeries.none(), damage -> {}, FailPoints.NONE);
+        this(store, durable, options, commitLoop, BackendSeries.none(), corruption -> {}, FailPoints.NONE);
     }
 
     BufferedBackend(
@@ -77,15 +77,15 @@ public final class BufferedBackend implements Backend {
             BackendOptions options,
             EventLoop commitLoop,
             BackendSeries series,
-            Consumer<DamagedStoreException> damage,
+            Consumer<CorruptStoreException> corruption,
             FailPoints failPoints) {
         this.failPoints = failPoints;
-        this.damage = damage;
+        this.corruption = corruption;
         this.durable = durable;
         this.options = options;
         this.commitLoop = commitLoop;
         this.series = series;
-        var prepared = PreparedStore.of(new OpenStore(new ReportingStore(store, this::damaged), commitLoop));
+        var prepared = PreparedStore.of(new OpenStore(new ReportingStore(store, this::corrupt), commitLoop));
         this.store = prepared.store();
         found = prepared.applied();
         accounts = prepared.accounts();
@@ -130,7 +130,7 @@ public final class BufferedBackend implements Backend {
 
     @Override
     public CompletableFuture<Void> stamp(Bytes stamp) {
-        return buffers.writeBehind(new WriteBatch().put(Accounts.BUCKET, Accounts.STAMP, stamp));
+        return buffers.writeBehind(new WriteBatch().put(SizeEstimate.BUCKET, SizeEstimate.STAMP, stamp));
     }
 
     @Override
@@ -253,7 +253,7 @@ public final class BufferedBackend implements Backend {
 
     @Override
     public Successor prepare(Store next) {
-        return PreparedStore.of(new OpenStore(new ReportingStore(next, this::damaged), commitLoop));
+        return PreparedStore.of(new OpenStore(new ReportingStore(next, this::corrupt), commitLoop));
     }
 
     @Override
@@ -294,7 +294,7 @@ public final class BufferedBackend implements Backend {
     @Override
     public Migration migrateTo(Store target, boolean targetDurable) {
         var begun = new StoreMigration(
-                new ReportingStore(target, this::damaged),
+                new ReportingStore(target, this::corrupt),
                 targetDurable,
                 engineLock,
                 commitLoop,
@@ -342,8 +342,8 @@ public final class BufferedBackend implements Backend {
     }
 
     @Override
-    public DamagedStoreException damaged(DamagedStoreException finding) {
-        damage.accept(finding);
+    public CorruptStoreException corrupt(CorruptStoreException finding) {
+        corruption.accept(finding);
         return finding;
     }
 
@@ -452,7 +452,7 @@ public final class BufferedBackend implements Backend {
     private StorageException fail(Throwable cause, String origin) {
         // Never advise to skip entries here: they are not the cause of a disk error, and the members would differ.
         var advice = "; check the free space and the state of the disk, then start the member again";
-        var failure = cause instanceof DamagedStoreException finding
+        var failure = cause instanceof CorruptStoreException finding
                 ? finding
                 : new StorageException(
                         "writing to the store has failed" + origin + ": " + cause.getMessage() + advice, cause);

@@ -8,7 +8,7 @@ import org.kvorum.api.env.FailPoints;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.BackendFactory;
 import org.kvorum.api.storage.BackendOptions;
-import org.kvorum.api.storage.DamagedStoreException;
+import org.kvorum.api.storage.CorruptStoreException;
 import org.kvorum.api.storage.Store;
 import org.kvorum.api.telemetry.Metrics;
 import org.osgi.service.component.annotations.Component;
@@ -42,7 +42,7 @@ public final class BufferedBackendFactory implements BackendFactory {
             boolean durable,
             BackendOptions options,
             EventLoop commitLoop,
-            Consumer<DamagedStoreException> damage) {
-        return new BufferedBackend(store, durable, options, commitLoop, series, damage, failPoints);
+            Consumer<CorruptStoreException> corruption) {
+        return new BufferedBackend(store, durable, options, commitLoop, series, corruption, failPoints);
     }
 }

@@ -49,7 +49,7 @@ final class CopyPosition {
     private static List<Bucket> order() {
         var order = new ArrayList<>(Bucket.all());
         order.remove(Bucket.META);
-        order.add(Accounts.BUCKET);
+        order.add(SizeEstimate.BUCKET);
         order.add(Bucket.META);
         return List.copyOf(order);
     }

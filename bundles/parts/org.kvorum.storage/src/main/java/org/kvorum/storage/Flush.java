@@ -13,9 +13,9 @@ import org.kvorum.bytes.Bytes;
 /** Creates the batch for the engine from a buffer that receives no more writes. */
 final class Flush {
     private final WriteBatch batch = new WriteBatch();
-    private final Accounts accounts;
+    private final SizeEstimate accounts;
 
-    private Flush(Accounts accounts) {
+    private Flush(SizeEstimate accounts) {
         this.accounts = accounts;
     }
 
@@ -23,10 +23,10 @@ final class Flush {
      * Returns the writes of the buffer by bucket and key, then the write-behind batches, then the index and the
      * counters.
      */
-    static WriteBatch batch(Buffer buffer, Accounts accounts, StoreView stored, FailPoints failPoints) {
+    static WriteBatch batch(Buffer buffer, SizeEstimate accounts, StoreView stored, FailPoints failPoints) {
         var flush = new Flush(accounts);
         var applied = buffer.applied();
-        Accounts.Lookup inStore = (bucket, key) -> bytes(key, stored.get(bucket, key));
+        SizeEstimate.Lookup inStore = (bucket, key) -> bytes(key, stored.get(bucket, key));
         flush.add(buffer, inStore);
         if (!buffer.behind().isEmpty()) {
             var behind = new Buffer(buffer.writes());
@@ -36,7 +36,7 @@ final class Flush {
                     if (write.oldValueBytes() < 0) {
                         behind.write(write.bucket(), write.key(), value);
                     } else {
-                        long known = Accounts.recordBytes(write.key().length(), write.oldValueBytes());
+                        long known = SizeEstimate.recordBytes(write.key().length(), write.oldValueBytes());
                         flush.add(write.bucket(), write.key(), value, (bucket, key) -> known);
                     }
                 }
@@ -55,7 +55,7 @@ final class Flush {
         return flush.batch;
     }
 
-    private void add(Buffer buffer, Accounts.Lookup old) {
+    private void add(Buffer buffer, SizeEstimate.Lookup old) {
         for (var records : buffer.buckets()) {
             var bucket = records.bucket();
             var source = Merge.of(records.sources(Bytes.EMPTY, Bytes.EMPTY, Integer.MAX_VALUE));
@@ -65,7 +65,7 @@ final class Flush {
         }
     }
 
-    private void add(Bucket bucket, Bytes key, Bytes value, Accounts.Lookup old) {
+    private void add(Bucket bucket, Bytes key, Bytes value, SizeEstimate.Lookup old) {
         if (BucketBuffer.isDeleted(value)) {
             accounts.delete(bucket, key, old);
             batch.delete(bucket, key);
@@ -76,6 +76,8 @@ final class Flush {
     }
 
     private static long bytes(Bytes key, @Nullable Bytes value) {
-        return value == null || BucketBuffer.isDeleted(value) ? 0 : Accounts.recordBytes(key.length(), value.length());
+        return value == null || BucketBuffer.isDeleted(value)
+                ? 0
+                : SizeEstimate.recordBytes(key.length(), value.length());
     }
 }

@@ -6,20 +6,20 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.Cursor;
+import org.kvorum.api.storage.StoreCursor;
 import org.kvorum.api.storage.StoreView;
 import org.kvorum.bytes.Bytes;
 
 /** The state at one moment: the writes of the active buffer up to then, the flushing buffer, and the engine. */
 final class MergedView implements StoreView {
     private final BackendState state;
-    private final @Nullable Applied applied;
+    private final @Nullable AppliedPosition applied;
     private final int upTo;
     private final BackendSeries series;
     private final AtomicBoolean closed = new AtomicBoolean();
 
     /** Creates a view that releases the engine's view when it is closed; the caller has acquired it. */
-    MergedView(BackendState state, @Nullable Applied applied, int upTo, BackendSeries series) {
+    MergedView(BackendState state, @Nullable AppliedPosition applied, int upTo, BackendSeries series) {
         this.state = state;
         this.applied = applied;
         this.upTo = upTo;
@@ -69,7 +69,7 @@ final class MergedView implements StoreView {
     }
 
     @Override
-    public Cursor cursor(Bucket bucket, Bytes from, Bytes to) {
+    public StoreCursor cursor(Bucket bucket, Bytes from, Bytes to) {
         var sources = new ArrayList<Source>();
         if (applied != null && bucket.equals(Bucket.META)) {
             sources.add(applied.source(from, to));
@@ -95,7 +95,7 @@ final class MergedView implements StoreView {
         }
     }
 
-    private record StoredSource(Cursor cursor) implements Source {
+    private record StoredSource(StoreCursor cursor) implements Source {
         @Override
         public boolean next() {
             return cursor.next();
@@ -118,7 +118,7 @@ final class MergedView implements StoreView {
     }
 
     /** Skips deleted records. */
-    private static final class LiveCursor implements Cursor {
+    private static final class LiveCursor implements StoreCursor {
         private final Source source;
 
         LiveCursor(Source source) {

@@ -8,10 +8,10 @@ import org.kvorum.api.storage.StoreView;
 final class PreparedStore implements Backend.Successor {
     private final OpenStore store;
     private final EngineView view;
-    private final Accounts accounts;
+    private final SizeEstimate accounts;
     private boolean taken;
 
-    private PreparedStore(OpenStore store, EngineView view, Accounts accounts) {
+    private PreparedStore(OpenStore store, EngineView view, SizeEstimate accounts) {
         this.store = store;
         this.view = view;
         this.accounts = accounts;
@@ -33,7 +33,7 @@ final class PreparedStore implements Backend.Successor {
 
     private static PreparedStore counted(OpenStore store, EngineView view) {
         try {
-            return new PreparedStore(store, view, Accounts.open(store.store(), view.view()));
+            return new PreparedStore(store, view, SizeEstimate.open(store.store(), view.view()));
         } catch (RuntimeException | Error e) {
             view.release();
             throw e;
@@ -48,12 +48,12 @@ final class PreparedStore implements Backend.Successor {
         return view;
     }
 
-    Accounts accounts() {
+    SizeEstimate accounts() {
         return accounts;
     }
 
-    Applied applied() {
-        return Applied.read(view.view());
+    AppliedPosition applied() {
+        return AppliedPosition.read(view.view());
     }
 
     /** Marks the store as used by the backend, which closes it from now on. */

@@ -6,24 +6,24 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.Cursor;
-import org.kvorum.api.storage.DamagedStoreException;
+import org.kvorum.api.storage.CorruptStoreException;
 import org.kvorum.api.storage.DatabaseSize;
-import org.kvorum.api.storage.Scrubbed;
+import org.kvorum.api.storage.ScrubResult;
 import org.kvorum.api.storage.Store;
+import org.kvorum.api.storage.StoreCursor;
 import org.kvorum.api.storage.StoreView;
 import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.bytes.Bytes;
 
 /**
- * Reports all damage that a store, its views and their cursors throw. So no reader can hide it by handling the
+ * Reports all corruption that a store, its views and their cursors throw. So no reader can hide it by handling the
  * exception.
  */
 final class ReportingStore implements Store {
     private final Store store;
-    private final UnaryOperator<DamagedStoreException> report;
+    private final UnaryOperator<CorruptStoreException> report;
 
-    ReportingStore(Store store, UnaryOperator<DamagedStoreException> report) {
+    ReportingStore(Store store, UnaryOperator<CorruptStoreException> report) {
         this.store = store;
         this.report = report;
     }
@@ -32,7 +32,7 @@ final class ReportingStore implements Store {
     public void write(WriteBatch batch) {
         try {
             store.write(batch);
-        } catch (DamagedStoreException e) {
+        } catch (CorruptStoreException e) {
             throw report.apply(e);
         }
     }
@@ -41,7 +41,7 @@ final class ReportingStore implements Store {
     public StoreView view() {
         try {
             return new ReportingView(store.view());
-        } catch (DamagedStoreException e) {
+        } catch (CorruptStoreException e) {
             throw report.apply(e);
         }
     }
@@ -50,16 +50,16 @@ final class ReportingStore implements Store {
     public boolean reclaim() {
         try {
             return store.reclaim();
-        } catch (DamagedStoreException e) {
+        } catch (CorruptStoreException e) {
             throw report.apply(e);
         }
     }
 
     @Override
-    public Scrubbed scrub(Bucket bucket, Bytes from, long bytesMax) {
+    public ScrubResult scrub(Bucket bucket, Bytes from, long bytesMax) {
         try {
             return store.scrub(bucket, from, bytesMax);
-        } catch (DamagedStoreException e) {
+        } catch (CorruptStoreException e) {
             throw report.apply(e);
         }
     }
@@ -100,7 +100,7 @@ final class ReportingStore implements Store {
         public @Nullable Bytes get(Bucket bucket, Bytes key) {
             try {
                 return view.get(bucket, key);
-            } catch (DamagedStoreException e) {
+            } catch (CorruptStoreException e) {
                 throw report.apply(e);
             }
         }
@@ -109,16 +109,16 @@ final class ReportingStore implements Store {
         public void getAll(Bucket bucket, List<Bytes> keys, ValueReceiver receiver) {
             try {
                 view.getAll(bucket, keys, receiver);
-            } catch (DamagedStoreException e) {
+            } catch (CorruptStoreException e) {
                 throw report.apply(e);
             }
         }
 
         @Override
-        public Cursor cursor(Bucket bucket, Bytes from, Bytes to) {
+        public StoreCursor cursor(Bucket bucket, Bytes from, Bytes to) {
             try {
                 return new ReportingCursor(view.cursor(bucket, from, to));
-            } catch (DamagedStoreException e) {
+            } catch (CorruptStoreException e) {
                 throw report.apply(e);
             }
         }
@@ -129,10 +129,10 @@ final class ReportingStore implements Store {
         }
     }
 
-    private final class ReportingCursor implements Cursor {
-        private final Cursor cursor;
+    private final class ReportingCursor implements StoreCursor {
+        private final StoreCursor cursor;
 
-        ReportingCursor(Cursor cursor) {
+        ReportingCursor(StoreCursor cursor) {
             this.cursor = cursor;
         }
 
@@ -140,7 +140,7 @@ final class ReportingStore implements Store {
         public boolean next() {
             try {
                 return cursor.next();
-            } catch (DamagedStoreException e) {
+            } catch (CorruptStoreException e) {
                 throw report.apply(e);
             }
         }
@@ -149,7 +149,7 @@ final class ReportingStore implements Store {
         public Bytes key() {
             try {
                 return cursor.key();
-            } catch (DamagedStoreException e) {
+            } catch (CorruptStoreException e) {
                 throw report.apply(e);
             }
         }
@@ -158,7 +158,7 @@ final class ReportingStore implements Store {
         public Bytes value() {
             try {
                 return cursor.value();
-            } catch (DamagedStoreException e) {
+            } catch (CorruptStoreException e) {
                 throw report.apply(e);
             }
         }

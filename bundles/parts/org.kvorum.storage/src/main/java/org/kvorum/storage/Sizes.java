@@ -22,7 +22,7 @@ record Sizes(long keyBytes, long otherPages, long allocatedPages) {
      *
      * @param temporaryBytes the part of the file that a running defragmentation has added
      */
-    static Sizes of(Store store, Accounts accounts, long temporaryBytes) {
+    static Sizes of(Store store, SizeEstimate accounts, long temporaryBytes) {
         if (store.reclaimsByItself()) {
             return new Sizes(accounts.sizes().keyBytes, accounts.sizes().otherPages, 0);
         }
@@ -57,6 +57,6 @@ record Sizes(long keyBytes, long otherPages, long allocatedPages) {
 
     /** Returns the size of a small bucket in the page that it shares. */
     static long inlineBytes(long bytes) {
-        return bytes + PAGE_HEADER + Accounts.ELEMENT_HEADER;
+        return bytes + PAGE_HEADER + SizeEstimate.ELEMENT_HEADER;
     }
 }

@@ -120,7 +120,7 @@ final class StoreMigration implements Backend.Migration {
 
     private static long bytes(WriteBatch.Write write) {
         var value = write.value();
-        return Accounts.recordBytes(write.key().length(), value == null ? 0 : value.length());
+        return SizeEstimate.recordBytes(write.key().length(), value == null ? 0 : value.length());
     }
 
     /** Applies a batch of the current store to the records that are already copied. */

@@ -73,6 +73,6 @@ final class StoreScrub implements ScrubPass {
         bucketBytesMax = 2 * used.diskBytes();
         buckets.clear();
         buckets.addAll(Bucket.all());
-        buckets.add(Accounts.BUCKET);
+        buckets.add(SizeEstimate.BUCKET);
     }
 }

@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.storage.BackendOptions;
 import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.DamagedStoreException;
+import org.kvorum.api.storage.CorruptStoreException;
 import org.kvorum.api.storage.StorageException;
 import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.bytes.Bytes;
@@ -44,7 +44,8 @@ final class WriteBuffers {
      * @param found the last log entry in the store
      * @param flush writes the flushing buffer of the state to the engine; runs on the commit loop
      */
-    WriteBuffers(BackendOptions options, EventLoop commitLoop, PreparedStore store, Applied found, Runnable flush) {
+    WriteBuffers(
+            BackendOptions options, EventLoop commitLoop, PreparedStore store, AppliedPosition found, Runnable flush) {
         this.options = options;
         this.commitLoop = commitLoop;
         this.flush = flush;
@@ -85,7 +86,7 @@ final class WriteBuffers {
         checkUsable();
         logKnown = true;
         appliedSinceOpen = true;
-        state.active().applied(new Applied(index, term));
+        state.active().applied(new AppliedPosition(index, term));
         sealIfWanted();
     }
 
@@ -182,7 +183,7 @@ final class WriteBuffers {
     }
 
     /** Starts again before a store of other content. Returns the old state, whose writes are dropped. */
-    synchronized BackendState restartWith(PreparedStore next, Applied found) {
+    synchronized BackendState restartWith(PreparedStore next, AppliedPosition found) {
         var old = state;
         logKnown = found.index() > 0;
         appliedSinceOpen = false;
@@ -227,12 +228,12 @@ final class WriteBuffers {
     }
 
     /**
-     * Throws the reason if the backend cannot be used. Except for damage, each caller gets a new exception with its own
-     * stack trace.
+     * Throws the reason if the backend cannot be used. Except for corruption, each caller gets a new exception with its
+     * own stack trace.
      */
     void checkUsable() {
         var reason = unusable;
-        if (reason instanceof DamagedStoreException) {
+        if (reason instanceof CorruptStoreException) {
             throw reason;
         }
         if (reason != null) {

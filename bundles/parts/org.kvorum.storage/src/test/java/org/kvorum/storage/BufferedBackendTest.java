@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.storage.BackendOptions;
 import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.DamagedStoreException;
+import org.kvorum.api.storage.CorruptStoreException;
 import org.kvorum.api.storage.DatabaseSize;
 import org.kvorum.api.storage.StorageException;
 import org.kvorum.api.storage.Store;
@@ -228,7 +228,7 @@ final class BufferedBackendTest {
         put(2, "void");
         var other = new KeptStore();
         var last = new WriteBatch().put(Bucket.KEY, key(3), Bytes.utf8("new"));
-        new Applied(9, 2).writeTo(last);
+        new AppliedPosition(9, 2).writeTo(last);
         other.write(last);
 
         var before = backend.view();
@@ -297,11 +297,11 @@ final class BufferedBackendTest {
         assertThatThrownBy(() -> backend.prepare(unreadable)).isInstanceOf(StorageException.class);
         assertThat(unreadable.isClosed()).isTrue();
 
-        var damaged = new FailingStore(Integer.MAX_VALUE);
-        damaged.write(
-                new WriteBatch().put(Accounts.BUCKET, Bytes.of((byte) 0), Bytes.utf8("counters of another state")));
-        assertThatThrownBy(() -> backend.prepare(damaged)).isInstanceOf(DamagedStoreException.class);
-        assertThat(damaged.isClosed()).isTrue();
+        var corrupt = new FailingStore(Integer.MAX_VALUE);
+        corrupt.write(
+                new WriteBatch().put(SizeEstimate.BUCKET, Bytes.of((byte) 0), Bytes.utf8("counters of another state")));
+        assertThatThrownBy(() -> backend.prepare(corrupt)).isInstanceOf(CorruptStoreException.class);
+        assertThat(corrupt.isClosed()).isTrue();
     }
 
     @Test
@@ -552,7 +552,7 @@ final class BufferedBackendTest {
         commit();
         assertThat(backend.sizeBytes()).isEqualTo(900 << 12);
 
-        // after a switch to another engine, the obsolete counters are no damage
+        // after a switch to another engine, the obsolete counters are no corruption
         store.file = null;
         reopen();
         assertThat(backend.sizeInUseBytes()).isBetween(100_000L, 140_000L);
@@ -567,7 +567,7 @@ final class BufferedBackendTest {
         store.write(new WriteBatch().delete(Bucket.LEASE, key(1)));
 
         assertThatThrownBy(() -> new BufferedBackend(store, true, OPTIONS, loop))
-                .isInstanceOf(DamagedStoreException.class)
+                .isInstanceOf(CorruptStoreException.class)
                 .hasMessageContaining("bucket lease");
     }
 
@@ -673,7 +673,7 @@ final class BufferedBackendTest {
 
     private long storedIndex() {
         try (var view = store.view()) {
-            return Applied.read(view).index();
+            return AppliedPosition.read(view).index();
         }
     }
 

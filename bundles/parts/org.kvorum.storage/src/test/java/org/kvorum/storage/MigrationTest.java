@@ -49,7 +49,7 @@ final class MigrationTest {
 
     private static List<Bucket> buckets() {
         var all = new ArrayList<>(Bucket.all());
-        all.add(Accounts.BUCKET);
+        all.add(SizeEstimate.BUCKET);
         return all;
     }
 
@@ -120,7 +120,7 @@ final class MigrationTest {
             try (var view = backend.view()) {
                 check(view, model);
             }
-            assertThat(Applied.read(target.view())).isEqualTo(new Applied(index, 1));
+            assertThat(AppliedPosition.read(target.view())).isEqualTo(new AppliedPosition(index, 1));
         }
         if (to.equals("xodus")) {
             try (var again = new BufferedBackend(store(to), true, OPTIONS, loop);
@@ -140,14 +140,14 @@ final class MigrationTest {
             var migration = backend.migrateTo(target, true);
             int steps = 0;
             while (!migration.copied().isDone()) {
-                assertThat(Applied.read(target.view())).isEqualTo(Applied.NOTHING);
+                assertThat(AppliedPosition.read(target.view())).isEqualTo(AppliedPosition.NOTHING);
                 writeSomething(backend, random);
                 loop.letTimePass();
                 loop.runOne();
                 steps++;
             }
             assertThat(steps).isGreaterThan(KEYS / OPTIONS.batchLimit());
-            assertThat(Applied.read(target.view()).index()).isPositive();
+            assertThat(AppliedPosition.read(target.view()).index()).isPositive();
         }
         assertThat(target.diskBytes()).isZero();
     }
@@ -183,7 +183,7 @@ final class MigrationTest {
             try (var view = backend.view()) {
                 check(view, model);
             }
-            assertThat(Applied.read(old.view()).index()).isEqualTo(index);
+            assertThat(AppliedPosition.read(old.view()).index()).isEqualTo(index);
             // the next migration can succeed
             var other = store("memory");
             var next = backend.migrateTo(other, true);

@@ -9,10 +9,10 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.telemetry.Metrics;
-import org.kvorum.api.transport.IdleHandler;
 import org.kvorum.api.transport.PeerHandler;
 import org.kvorum.api.transport.PeerListener;
 import org.kvorum.api.transport.PeerService;
+import org.kvorum.api.transport.RecoveringPeerHandler;
 import org.kvorum.api.transport.Transport;
 import org.kvorum.api.transport.TransportOptions;
 import org.kvorum.raft.Message;
@@ -21,8 +21,8 @@ import org.kvorum.transport.net.PeerHeaders;
 import org.kvorum.transport.net.PeerLoop;
 import org.kvorum.transport.net.PeerSecurity;
 import org.kvorum.transport.net.PeerUrl;
-import org.kvorum.transport.peer.Local;
 import org.kvorum.transport.peer.Traffic;
+import org.kvorum.transport.peer.TransportContext;
 import org.kvorum.transport.server.PeerPort;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,7 +44,7 @@ final class NettyListener implements PeerListener {
     private volatile @Nullable EventLoop files;
 
     /** Receives faults of the loops; replaced by the member. */
-    private volatile Consumer<Throwable> failure = broken -> LOG.error("the port for peers has failed", broken);
+    private volatile Consumer<Throwable> failure = broken -> LOG.error("the peer port has failed", broken);
 
     /** Listens at all URLs, or at none. */
     NettyListener(List<PeerUrl> urls, Environment environment, PeerSecurity security, Metrics metrics)
@@ -97,7 +97,7 @@ final class NettyListener implements PeerListener {
     }
 
     @Override
-    public void idle(IdleHandler handler) {
+    public void idle(RecoveringPeerHandler handler) {
         port.idle(handler);
     }
 
@@ -108,10 +108,10 @@ final class NettyListener implements PeerListener {
     }
 
     /** Returns the objects for the connections of a member. Call it once. */
-    synchronized Local local(TransportOptions options, PeerHandler handler) {
+    synchronized TransportContext local(TransportOptions options, PeerHandler handler) {
         var made = environment.newEventLoop("kvorum-peer-files", handler::failed);
         files = made;
-        return new Local(
+        return new TransportContext(
                 options,
                 environment,
                 new PeerHeaders(options),

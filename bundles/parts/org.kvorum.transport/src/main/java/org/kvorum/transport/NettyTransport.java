@@ -19,10 +19,10 @@ import org.kvorum.sockets.AddressText;
 import org.kvorum.transport.net.HttpPeerClient;
 import org.kvorum.transport.net.PeerUrl;
 import org.kvorum.transport.peer.Activity;
-import org.kvorum.transport.peer.Local;
 import org.kvorum.transport.peer.Peer;
+import org.kvorum.transport.peer.TransportContext;
 import org.kvorum.transport.server.Directory;
-import org.kvorum.transport.server.SnapshotFile;
+import org.kvorum.transport.server.ReceivedSnapshotFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -33,7 +33,7 @@ final class NettyTransport implements Transport, Directory {
     /** Limits the number of unknown peers, which introduce themselves in requests, to save memory. */
     private static final int REMOTES_MAX = 64;
 
-    private final Local local;
+    private final TransportContext local;
     private final NettyListener listener;
     private final PeerService service;
     private final PeerClient client;
@@ -44,7 +44,7 @@ final class NettyTransport implements Transport, Directory {
     private boolean flushing;
     private boolean closed;
 
-    NettyTransport(Local local, NettyListener listener, PeerService service) {
+    NettyTransport(TransportContext local, NettyListener listener, PeerService service) {
         this.local = local;
         this.listener = listener;
         this.service = service;
@@ -53,7 +53,8 @@ final class NettyTransport implements Transport, Directory {
 
     @Override
     public void start() throws IOException {
-        SnapshotFile.deleteLeftovers(local.environment().disk(), local.options().snapDirectory());
+        ReceivedSnapshotFile.deleteLeftovers(
+                local.environment().disk(), local.options().snapDirectory());
         listener.port().serve(local, this, service);
         for (var address : addresses()) {
             LOG.atInfo()

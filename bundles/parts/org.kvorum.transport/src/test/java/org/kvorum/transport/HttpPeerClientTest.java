@@ -21,8 +21,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.telemetry.Metrics;
-import org.kvorum.api.transport.LeaseReply;
 import org.kvorum.api.transport.PeerClient;
+import org.kvorum.api.transport.PeerLeaseResponse;
 import org.kvorum.api.transport.PeerUnavailableException;
 import org.kvorum.api.transport.PeerVersions;
 import org.kvorum.api.transport.PromoteReply;
@@ -73,16 +73,16 @@ final class HttpPeerClientTest {
 
     @Test
     void leasesAreRenewedAndLookedUp() {
-        assertThat(get(client.renewLease(urls, 7, TIMEOUT))).isEqualTo(new LeaseReply.Renewed(7, 60));
-        assertThat(get(client.renewLease(urls, 404, TIMEOUT))).isEqualTo(new LeaseReply.NotFound());
-        assertThat(get(client.renewLease(urls, 408, TIMEOUT))).isEqualTo(new LeaseReply.Behind());
+        assertThat(get(client.renewLease(urls, 7, TIMEOUT))).isEqualTo(new PeerLeaseResponse.Renewed(7, 60));
+        assertThat(get(client.renewLease(urls, 404, TIMEOUT))).isEqualTo(new PeerLeaseResponse.NotFound());
+        assertThat(get(client.renewLease(urls, 408, TIMEOUT))).isEqualTo(new PeerLeaseResponse.Behind());
         assertThat(get(client.renewLease(urls, 400, TIMEOUT)))
-                .isEqualTo(new LeaseReply.Refused("lessor is not primary"));
+                .isEqualTo(new PeerLeaseResponse.Refused("lessor is not primary"));
         assertThat(get(client.leaseTimeToLive(urls, 7, false, TIMEOUT)))
-                .isEqualTo(new LeaseReply.Alive(7, 30, 60, List.of()));
+                .isEqualTo(new PeerLeaseResponse.Alive(7, 30, 60, List.of()));
         assertThat(get(client.leaseTimeToLive(urls, 7, true, TIMEOUT)))
-                .isEqualTo(new LeaseReply.Alive(7, 30, 60, List.of(Bytes.utf8("a"), Bytes.utf8("b"))));
-        assertThat(get(client.leaseTimeToLive(urls, 404, true, TIMEOUT))).isEqualTo(new LeaseReply.NotFound());
+                .isEqualTo(new PeerLeaseResponse.Alive(7, 30, 60, List.of(Bytes.utf8("a"), Bytes.utf8("b"))));
+        assertThat(get(client.leaseTimeToLive(urls, 404, true, TIMEOUT))).isEqualTo(new PeerLeaseResponse.NotFound());
     }
 
     @Test

@@ -24,8 +24,8 @@ import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.MemberStatus;
 import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.telemetry.Metrics;
-import org.kvorum.api.transport.LeaseReply;
 import org.kvorum.api.transport.PeerHandler;
+import org.kvorum.api.transport.PeerLeaseResponse;
 import org.kvorum.api.transport.PeerQuestion;
 import org.kvorum.api.transport.PeerService;
 import org.kvorum.api.transport.PeerVersions;
@@ -227,21 +227,22 @@ final class Node implements PeerHandler, PeerService, AutoCloseable {
     }
 
     @Override
-    public CompletionStage<LeaseReply> renewLease(long leaseId) {
-        return CompletableFuture.completedFuture(leaseReply(leaseId, new LeaseReply.Renewed(leaseId, 60)));
+    public CompletionStage<PeerLeaseResponse> renewLease(long leaseId) {
+        return CompletableFuture.completedFuture(leaseReply(leaseId, new PeerLeaseResponse.Renewed(leaseId, 60)));
     }
 
     @Override
-    public CompletionStage<LeaseReply> leaseTimeToLive(long leaseId, boolean withKeys) {
+    public CompletionStage<PeerLeaseResponse> leaseTimeToLive(long leaseId, boolean withKeys) {
         var keys = withKeys ? List.of(Bytes.utf8("a"), Bytes.utf8("b")) : List.<Bytes>of();
-        return CompletableFuture.completedFuture(leaseReply(leaseId, new LeaseReply.Alive(leaseId, 30, 60, keys)));
+        return CompletableFuture.completedFuture(
+                leaseReply(leaseId, new PeerLeaseResponse.Alive(leaseId, 30, 60, keys)));
     }
 
-    private static LeaseReply leaseReply(long leaseId, LeaseReply found) {
+    private static PeerLeaseResponse leaseReply(long leaseId, PeerLeaseResponse found) {
         return switch ((int) leaseId) {
-            case 404 -> new LeaseReply.NotFound();
-            case 408 -> new LeaseReply.Behind();
-            case 400 -> new LeaseReply.Refused("lessor is not primary");
+            case 404 -> new PeerLeaseResponse.NotFound();
+            case 408 -> new PeerLeaseResponse.Behind();
+            case 400 -> new PeerLeaseResponse.Refused("lessor is not primary");
             default -> found;
         };
     }

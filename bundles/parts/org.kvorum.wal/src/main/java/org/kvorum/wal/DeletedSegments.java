@@ -37,7 +37,7 @@ final class DeletedSegments implements Closeable {
         var file = disk.openForWriting(segment);
         try {
             disk.delete(segment);
-            // Otherwise a power failure could bring back a shortened segment, which is a damaged log.
+            // Otherwise a power failure could bring back a shortened segment, which is a corrupt log.
             if (options.fsync()) {
                 disk.syncDirectory(options.walDirectory());
             }

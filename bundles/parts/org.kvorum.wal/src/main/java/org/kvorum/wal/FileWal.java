@@ -11,7 +11,7 @@ import org.kvorum.api.env.DiskLockedException;
 import org.kvorum.api.env.FailPoint;
 import org.kvorum.api.env.FailPoints;
 import org.kvorum.api.storage.ScrubPass;
-import org.kvorum.api.wal.DamagedLogException;
+import org.kvorum.api.wal.CorruptWalException;
 import org.kvorum.api.wal.Wal;
 import org.kvorum.api.wal.WalException;
 import org.kvorum.api.wal.WalOptions;
@@ -234,7 +234,7 @@ final class FileWal implements Wal {
     }
 
     @Override
-    public ScrubPass scrub(Consumer<DamagedLogException> obsolete) throws IOException {
+    public ScrubPass scrub(Consumer<CorruptWalException> obsolete) throws IOException {
         return new LogScrub(disk, options, metadata, locks, newest, obsolete);
     }
 

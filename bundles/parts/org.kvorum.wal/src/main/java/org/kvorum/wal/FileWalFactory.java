@@ -13,7 +13,7 @@ import org.kvorum.api.env.DiskFile;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.FailPoints;
 import org.kvorum.api.telemetry.Metrics;
-import org.kvorum.api.wal.DamagedLogException;
+import org.kvorum.api.wal.CorruptWalException;
 import org.kvorum.api.wal.Wal;
 import org.kvorum.api.wal.WalException;
 import org.kvorum.api.wal.WalFactory;
@@ -171,11 +171,11 @@ public final class FileWalFactory implements WalFactory {
                 .filter(record -> record.index() == start.index())
                 .toList();
         if (records.isEmpty()) {
-            throw new DamagedLogException(
+            throw new CorruptWalException(
                     "the log in " + directory + " has no snapshot record for index " + start.index());
         }
         if (records.stream().anyMatch(record -> record.term() != start.term())) {
-            throw new DamagedLogException("the log in " + directory + " has the snapshot at index " + start.index()
+            throw new CorruptWalException("the log in " + directory + " has the snapshot at index " + start.index()
                     + " with another term than " + start.term());
         }
     }

@@ -17,7 +17,7 @@ import org.kvorum.raft.RaftCodec;
  * The content of a log, collected from its records.
  *
  * <p>The checksum of a record does not include its type. Therefore each record is also checked by the rules of its
- * type, so that a damaged type is not mistaken for another one.
+ * type, so that a corrupt type is not mistaken for another one.
  */
 final class LogContent {
     /**
@@ -55,7 +55,7 @@ final class LogContent {
             }
         }
         if (metadata == null) {
-            throw reader.damaged("it has no metadata");
+            throw reader.corrupt("it has no metadata");
         }
     }
 
@@ -81,7 +81,7 @@ final class LogContent {
                 default -> {}
             }
         } catch (WireFormatException e) {
-            var failure = reader.damaged(e.getMessage() + " in a record of type " + reader.type());
+            var failure = reader.corrupt(e.getMessage() + " in a record of type " + reader.type());
             failure.initCause(e);
             throw failure;
         }
@@ -89,7 +89,7 @@ final class LogContent {
 
     private void metadata(Bytes data) throws IOException {
         if (metadata != null && !metadata.equals(data)) {
-            throw reader.damaged("its metadata differ from those of the log");
+            throw reader.corrupt("its metadata differ from those of the log");
         }
         metadata = data;
     }
@@ -104,7 +104,7 @@ final class LogContent {
         }
         long place = entry.index() - start - 1;
         if (place > entries.size()) {
-            throw reader.damaged("entry " + entry.index() + " follows entry " + (start + entries.size()));
+            throw reader.corrupt("entry " + entry.index() + " follows entry " + (start + entries.size()));
         }
         // Entries of a new leader replace uncommitted ones.
         entries.subList((int) place, entries.size()).clear();
@@ -116,21 +116,21 @@ final class LogContent {
         var in = new WireReader(data);
         while (in.next()) {
             if (in.field() > HARD_STATE_FIELDS) {
-                throw reader.damaged("field " + in.field() + " is not one of a hard state");
+                throw reader.corrupt("field " + in.field() + " is not one of a hard state");
             }
             in.skip();
         }
         var next = RaftCodec.decodeHardState(data);
         checkTerm(next.term());
         if (next.term() < hardState.term()) {
-            throw reader.damaged("the term goes back from " + hardState.term() + " to " + next.term());
+            throw reader.corrupt("the term goes back from " + hardState.term() + " to " + next.term());
         }
         hardState = next;
     }
 
     private void checkTerm(long term) throws IOException {
         if (term <= 0 || TERM_MAX <= term) {
-            throw reader.damaged("invalid term " + term);
+            throw reader.corrupt("invalid term " + term);
         }
     }
 

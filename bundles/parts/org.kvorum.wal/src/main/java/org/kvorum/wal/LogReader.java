@@ -14,17 +14,17 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.DiskFile;
-import org.kvorum.api.wal.DamagedLogException;
+import org.kvorum.api.wal.CorruptWalException;
 import org.kvorum.api.wal.WalException;
 import org.kvorum.bytes.Bytes;
 
 /**
  * Reads the records of consecutive segments and checks them.
  *
- * <p>An invalid record is either incomplete or damaged. It is incomplete if the write was interrupted before it was
+ * <p>An invalid record is either incomplete or corrupt. It is incomplete if the write was interrupted before it was
  * acknowledged; reading ends there. This is possible only in the last segment, and only if the file ends within the
  * record, or if a whole sector of the record is zero and no later record shows that it was synced ({@link #checkRest}).
- * Everything else, even a single wrong byte, is damage and causes a {@link WalException}.
+ * Everything else, even a single wrong byte, is corruption and causes a {@link WalException}.
  */
 final class LogReader implements Closeable {
     private static final VarHandle LITTLE_ENDIAN =
@@ -80,7 +80,7 @@ final class LogReader implements Closeable {
         openNextSegment(end);
         if (position > 0) {
             if (fileBytes < position) {
-                throw damaged("the file was truncated while it was read");
+                throw corrupt("the file was truncated while it was read");
             }
             offset = position;
             crc.restart(chain);
@@ -141,7 +141,7 @@ final class LogReader implements Closeable {
             if (frameBytes < 0) {
                 at = firstNonZero(in, at + Frame.LENGTH_BYTES);
             } else if (unsynced.isFull()) {
-                throw damaged("a part of the file is missing, although the records at offset " + at
+                throw corrupt("a part of the file is missing, although the records at offset " + at
                         + " show that it was synced");
             } else {
                 unsynced.add(header.type);
@@ -198,8 +198,8 @@ final class LogReader implements Closeable {
     }
 
     /** Returns the exception for a record that is complete but invalid. */
-    WalException damaged(String what) {
-        return new DamagedLogException("log file " + path() + " is damaged at offset " + recordStart + ": " + what);
+    WalException corrupt(String what) {
+        return new CorruptWalException("log file " + path() + " is corrupt at offset " + recordStart + ": " + what);
     }
 
     @Override
@@ -228,7 +228,7 @@ final class LogReader implements Closeable {
         windowStart = 0;
         windowLength = 0;
         if (!readRecord(next) || header.type != RecordType.CRC) {
-            throw damaged("a log file must begin with a checksum record");
+            throw corrupt("a log file must begin with a checksum record");
         }
     }
 
@@ -248,7 +248,7 @@ final class LogReader implements Closeable {
             return false;
         }
         if (!Frame.isValid(lengthField)) {
-            throw damaged("impossible length " + Long.toHexString(lengthField));
+            throw corrupt("impossible length " + Long.toHexString(lengthField));
         }
         long recordBytes = Frame.recordBytes(lengthField);
         long frameBytes = Frame.LENGTH_BYTES + recordBytes + (-recordBytes & (Frame.LENGTH_BYTES - 1));
@@ -300,7 +300,7 @@ final class LogReader implements Closeable {
     private void checkEndOfContent(DiskFile in) throws IOException {
         long sectorEnd = Math.min(fileBytes, sectorStart(offset) + Frame.SECTOR_BYTES);
         if (!isZero(in, offset, sectorEnd)) {
-            throw damaged("the length of a record was overwritten with zeros");
+            throw corrupt("the length of a record was overwritten with zeros");
         }
     }
 
@@ -337,14 +337,14 @@ final class LogReader implements Closeable {
 
     private boolean endTorn(String how) throws WalException {
         if (!isLast()) {
-            throw damaged(how + ", and it is not the last file");
+            throw corrupt(how + ", and it is not the last file");
         }
         torn = true;
         return false;
     }
 
     private boolean fail(String what) throws WalException {
-        throw damaged(what);
+        throw corrupt(what);
     }
 
     /** Returns the index in the window for the position of the file; reads the bytes first if necessary. */
@@ -365,7 +365,7 @@ final class LogReader implements Closeable {
         while (target.hasRemaining()) {
             int count = in.read(target, at);
             if (count < 0) {
-                throw damaged("the file was truncated while it was read");
+                throw corrupt("the file was truncated while it was read");
             }
             at += count;
         }

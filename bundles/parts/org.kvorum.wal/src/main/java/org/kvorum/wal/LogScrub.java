@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.storage.ScrubPass;
-import org.kvorum.api.wal.DamagedLogException;
+import org.kvorum.api.wal.CorruptWalException;
 import org.kvorum.api.wal.WalOptions;
 import org.kvorum.api.wal.WalSnapshot;
 import org.kvorum.bytes.Bytes;
@@ -24,7 +24,7 @@ final class LogScrub implements ScrubPass {
     private final WalOptions options;
     private final Bytes metadata;
     private final SegmentLocks locks;
-    private final Consumer<DamagedLogException> obsolete;
+    private final Consumer<CorruptWalException> obsolete;
     private final SegmentName last;
     private final long lastBytes;
     private final Queue<SegmentName> segments = new ArrayDeque<>();
@@ -42,7 +42,7 @@ final class LogScrub implements ScrubPass {
             Bytes metadata,
             SegmentLocks locks,
             FileWal.Newest newest,
-            Consumer<DamagedLogException> obsolete)
+            Consumer<CorruptWalException> obsolete)
             throws IOException {
         this.disk = disk;
         this.options = options;
@@ -76,8 +76,8 @@ final class LogScrub implements ScrubPass {
         try (var reader = new LogReader(disk, options.walDirectory(), List.of(name))) {
             return read(name, reader, bytesMax);
         } catch (NoSuchFileException e) {
-            found(name, new DamagedLogException("log file " + path(name) + " is missing"));
-        } catch (DamagedLogException e) {
+            found(name, new CorruptWalException("log file " + path(name) + " is missing"));
+        } catch (CorruptWalException e) {
             found(name, e);
         }
         segments.remove();
@@ -93,7 +93,7 @@ final class LogScrub implements ScrubPass {
         previous = null;
         if (before != null && before.sequence() + 1 == name.sequence() && reader.crc() != crc) {
             var finding = "log file " + path(before) + " does not end with the checksum with which " + name + " begins";
-            found(before, new DamagedLogException(finding));
+            found(before, new CorruptWalException(finding));
         }
         var content = new LogContent(reader, WalSnapshot.START);
         boolean more = true;
@@ -104,7 +104,7 @@ final class LogScrub implements ScrubPass {
             }
         }
         if (!more && (reader.torn() || (name.equals(last) && reader.offset() < lastBytes))) {
-            throw reader.damaged("a part of the file is missing");
+            throw reader.corrupt("a part of the file is missing");
         }
         crc = reader.crc();
         offset = more ? reader.offset() : 0;
@@ -114,13 +114,13 @@ final class LogScrub implements ScrubPass {
         return reader.offset() - start;
     }
 
-    /** Throws the damage if a start would read the segment. A segment that was purged meanwhile is not damaged. */
-    private void found(SegmentName name, DamagedLogException damage) throws IOException {
+    /** Throws the corruption if a start would read the segment. A segment that was purged meanwhile is not corrupt. */
+    private void found(SegmentName name, CorruptWalException corruption) throws IOException {
         if (locks.names().contains(name)) {
-            throw damage;
+            throw corruption;
         }
         if (disk.exists(path(name))) {
-            obsolete.accept(damage);
+            obsolete.accept(corruption);
         }
     }
 

@@ -3,7 +3,7 @@ package org.kvorum.wal;
 
 /**
  * The bytes of a {@code walpb.Record} before its data. They contain the record's length a second time, which tells a
- * damaged length from an incomplete record.
+ * corrupt length from an incomplete record.
  */
 final class RecordHeader {
     /** The maximum size of type, checksum and data length, with their tags. */

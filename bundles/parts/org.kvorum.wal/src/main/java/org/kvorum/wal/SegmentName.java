@@ -8,7 +8,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import org.kvorum.api.env.Disk;
-import org.kvorum.api.wal.DamagedLogException;
+import org.kvorum.api.wal.CorruptWalException;
 import org.kvorum.api.wal.WalException;
 
 /**
@@ -40,7 +40,7 @@ record SegmentName(long sequence, long index) {
             first--;
         }
         if (first < 0) {
-            throw new DamagedLogException(
+            throw new CorruptWalException(
                     "no log file in " + directory + " reaches back to index " + index + "; files were removed");
         }
         return withoutGaps(directory, names.subList(first, names.size()));
@@ -58,7 +58,7 @@ record SegmentName(long sequence, long index) {
     private static List<SegmentName> withoutGaps(Path directory, List<SegmentName> names) throws WalException {
         for (int i = 1; i < names.size(); i++) {
             if (names.get(i).sequence != names.get(i - 1).sequence + 1) {
-                throw new DamagedLogException("a log file is missing in " + directory + " between " + names.get(i - 1)
+                throw new CorruptWalException("a log file is missing in " + directory + " between " + names.get(i - 1)
                         + " and " + names.get(i));
             }
         }

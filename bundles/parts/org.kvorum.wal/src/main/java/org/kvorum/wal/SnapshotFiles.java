@@ -8,7 +8,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
 import org.kvorum.api.env.Disk;
-import org.kvorum.api.wal.DamagedLogException;
+import org.kvorum.api.wal.CorruptWalException;
 import org.kvorum.api.wal.WalSnapshot;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.Castagnoli;
@@ -81,7 +81,7 @@ final class SnapshotFiles {
             }
             return Optional.of(snapshot);
         } catch (WireFormatException e) {
-            var failure = new DamagedLogException("snapshot file " + path + " is damaged: " + e.getMessage());
+            var failure = new CorruptWalException("snapshot file " + path + " is corrupt: " + e.getMessage());
             failure.initCause(e);
             throw failure;
         }

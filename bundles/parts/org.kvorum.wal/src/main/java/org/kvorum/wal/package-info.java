@@ -14,7 +14,7 @@
  *
  * <p>A frame is an eight-byte length, a {@code walpb.Record} and zeros up to a multiple of eight. So a length never
  * crosses a sector boundary. After a power failure, each sector that was not synced is either complete or still zero,
- * which tells an incomplete write from damage.
+ * which tells an incomplete write from corruption.
  */
 @Export
 @Version("1.0.0")

@@ -59,13 +59,13 @@ final class FileWalTest {
 
     @Test
     void beginsWithItsFirstEntriesAndContinues() throws IOException {
-        var founded = new HardState(1, 0, 3);
-        try (var wal = log.create(LogFixture.entries(1, 1, 3, 100), founded)) {
-            wal.append(LogFixture.entries(1, 4, 2, 100), founded);
+        var bootstrapped = new HardState(1, 0, 3);
+        try (var wal = log.create(LogFixture.entries(1, 1, 3, 100), bootstrapped)) {
+            wal.append(LogFixture.entries(1, 4, 2, 100), bootstrapped);
         }
         var recovery = log.open();
         assertThat(recovery.entries()).isEqualTo(LogFixture.entries(1, 1, 5, 100));
-        assertThat(recovery.hardState()).isEqualTo(founded);
+        assertThat(recovery.hardState()).isEqualTo(bootstrapped);
     }
 
     @Test

@@ -13,13 +13,13 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.kvorum.api.wal.DamagedLogException;
+import org.kvorum.api.wal.CorruptWalException;
 import org.kvorum.api.wal.Wal;
 import org.kvorum.raft.HardState;
 
 final class LogScrubTest {
     private final LogFixture log = new LogFixture();
-    private final List<DamagedLogException> obsolete = new ArrayList<>();
+    private final List<CorruptWalException> obsolete = new ArrayList<>();
     private long index;
 
     private Wal filled(int batches) throws IOException {
@@ -77,7 +77,7 @@ final class LogScrubTest {
             boolean found;
             try (var wal = log.open().wal()) {
                 flip(segment(number), bit / 8, bit % 8);
-                found = catchThrowable(() -> scrub(wal)) instanceof DamagedLogException;
+                found = catchThrowable(() -> scrub(wal)) instanceof CorruptWalException;
             }
             if (catchThrowable(() -> log.open().wal().close()) != null) {
                 assertThat(found).as("bit %d", bit).isTrue();
@@ -94,7 +94,7 @@ final class LogScrubTest {
             try (var file = log.disk.openForWriting(segment(0))) {
                 file.write(ByteBuffer.allocate(4096), 4096);
             }
-            assertThatThrownBy(() -> scrub(wal)).isInstanceOf(DamagedLogException.class);
+            assertThatThrownBy(() -> scrub(wal)).isInstanceOf(CorruptWalException.class);
         }
     }
 
@@ -110,13 +110,13 @@ final class LogScrubTest {
 
             log.disk.delete(segment(0));
             assertThatThrownBy(() -> scrub(wal))
-                    .isInstanceOf(DamagedLogException.class)
+                    .isInstanceOf(CorruptWalException.class)
                     .hasMessageContaining("is missing");
         }
     }
 
     @Test
-    void damageInAReleasedSegmentIsOnlyReported() throws IOException {
+    void corruptionInAReleasedSegmentIsOnlyReported() throws IOException {
         try (var wal = filled(20)) {
             wal.saveSnapshot(LogFixture.snapshot(50, 2));
             wal.release(50);

@@ -29,7 +29,7 @@ final class CatchUp {
     private final KvStore store;
     private final RecentChanges recent;
     private final RandomGenerator random;
-    private final Matching matching;
+    private final EventMatcher matching;
     private boolean scheduled;
     private long sweep;
     private int passEvents = 128;
@@ -39,7 +39,7 @@ final class CatchUp {
         this.store = store;
         this.recent = recent;
         this.random = random;
-        this.matching = new Matching(store);
+        this.matching = new EventMatcher(store);
     }
 
     /** Marks a pass as scheduled; returns whether the caller must schedule it. */

@@ -46,11 +46,11 @@ final class IntervalTree {
         }
     }
 
-    void visit(Bytes key, Matching matching) {
+    void visit(Bytes key, EventMatcher matching) {
         visit(root, key, matching);
     }
 
-    private static void visit(@Nullable Node from, Bytes key, Matching matching) {
+    private static void visit(@Nullable Node from, Bytes key, EventMatcher matching) {
         var node = from;
         while (node != null && isBefore(key, node.furthest)) {
             visit(node.left, key, matching);

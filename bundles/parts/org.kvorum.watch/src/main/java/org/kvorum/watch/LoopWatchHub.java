@@ -47,7 +47,7 @@ final class LoopWatchHub implements WatchHub {
     private final ArrayDeque<Change> backlog = new ArrayDeque<>();
     private final WatcherIndex synced;
     private final RecentChanges recent;
-    private final Matching matching;
+    private final EventMatcher matching;
     private final CatchUp catchUp;
     private final Set<HubStream> streams = new LinkedHashSet<>();
     private final Set<HubStream> laggards = new LinkedHashSet<>();
@@ -84,7 +84,7 @@ final class LoopWatchHub implements WatchHub {
         var weights = new SplittableRandom(random.nextLong());
         this.synced = new WatcherIndex(weights);
         this.recent = new RecentChanges(limits, processed);
-        this.matching = new Matching(store);
+        this.matching = new EventMatcher(store);
         this.feed = new ChangeFeed(limits, processed, () -> 0 < streamCount.get(), () -> run(this::drain));
         this.catchUp = new CatchUp(this, store, recent, weights);
     }
@@ -354,8 +354,8 @@ final class LoopWatchHub implements WatchHub {
     }
 
     /**
-     * Answers progress requests. An answer must not be older than a revision that the client may have read, so it waits
-     * until the feed has reached that revision.
+     * Answers progress requests. A response must not be older than a revision that the client may have read, so it
+     * waits until the feed has reached that revision.
      */
     private void answerProgressRequests() {
         for (var first = progressRequests.peek();

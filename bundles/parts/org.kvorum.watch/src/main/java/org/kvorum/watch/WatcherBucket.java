@@ -33,7 +33,7 @@ final class WatcherBucket {
         watcher.bucket = null;
     }
 
-    void visit(Matching matching) {
+    void visit(EventMatcher matching) {
         for (int i = 0; i < size; i++) {
             var watcher = watchers[i];
             if (watcher != null) {

@@ -42,7 +42,7 @@ final class WatcherIndex {
         }
     }
 
-    void visit(Bytes key, Matching matching) {
+    void visit(Bytes key, EventMatcher matching) {
         var bucket = singles.get(key);
         if (bucket != null) {
             bucket.visit(matching);

@@ -18,7 +18,7 @@ import org.kvorum.api.env.Environment;
  */
 final class ApiTextTest {
     private static final Bundle API = Bundle.named("org.kvorum.api");
-    private static final Path WRITTEN = API.folder().resolve("src/api.txt");
+    private static final Path WRITTEN = API.directory().resolve("src/api.txt");
 
     @Test
     void portsAreUnchanged() throws Exception {

@@ -11,14 +11,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** A folder {@code bundles/LAYER/NAME} that is part of the build. */
-record Bundle(Path folder) {
+/** A directory {@code bundles/LAYER/NAME} that is part of the build. */
+record Bundle(Path directory) {
     /** Surefire runs the tests of a module in the module's directory. */
     static final Path ALL = Path.of("../..").toAbsolutePath().normalize();
 
     static List<Bundle> all() {
-        try (Stream<Path> folders = Files.walk(ALL, 2)) {
-            return folders.filter(folder -> !folder.equals(ALL) && Files.exists(folder.resolve("pom.xml")))
+        try (Stream<Path> directories = Files.walk(ALL, 2)) {
+            return directories
+                    .filter(directory -> !directory.equals(ALL) && Files.exists(directory.resolve("pom.xml")))
                     .sorted()
                     .map(Bundle::new)
                     .toList();
@@ -42,11 +43,11 @@ record Bundle(Path folder) {
     }
 
     String name() {
-        return folder.getFileName().toString();
+        return directory.getFileName().toString();
     }
 
     String layer() {
-        return requireNonNull(folder.getParent()).getFileName().toString();
+        return requireNonNull(directory.getParent()).getFileName().toString();
     }
 
     /** Returns the sources of the jar. Tests are not included, because they may use anything. */
@@ -66,6 +67,6 @@ record Bundle(Path folder) {
     }
 
     Path main() {
-        return folder.resolve("src/main/java");
+        return directory.resolve("src/main/java");
     }
 }

@@ -30,7 +30,7 @@ final class CodeRulesTest {
 
     private static final Pattern UNWRAPPING = Pattern.compile("instanceof (Completion|Execution)Exception");
 
-    /** {@code Defects} is below {@code api}, and also looks into the wrappers of Netty. */
+    /** {@code UnexpectedErrors} is below {@code api}, and also looks into the wrappers of Netty. */
     private static final Set<String> UNWRAPPERS = Set.of("Futures", "Defects");
 
     @Test

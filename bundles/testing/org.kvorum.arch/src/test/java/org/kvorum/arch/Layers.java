@@ -5,17 +5,30 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
- * Checks the layers of the picture in README.md. Each folder of {@code bundles/} is a layer. A bundle may use the
- * layers below its own, but no other bundle of the same layer.
+ * Checks the layers of the picture in docs/internals/architecture.md. Each directory of {@code bundles/} is a layer. A
+ * bundle may use the layers below its own, and the bundles of its own layer that {@link #SIBLINGS} names.
  *
  * @param layers the layer of each bundle
  */
 record Layers(Map<String, String> layers) {
+    private static final String PREFIX = "org.kvorum.";
+
     /** From top to bottom. */
     static final List<String> ORDER =
-            List.of("testing", "tools", "edge", "member", "parts", "wire", "ports", "core", "base");
+            List.of("testing", "tools", "edge", "features", "server", "parts", "wire", "api", "core", "base");
+
+    /** The only dependencies within a layer: each bundle, and the siblings that it may use. */
+    static final Map<String, Set<String>> SIBLINGS = Map.ofEntries(
+            siblings("frames", "bytes"),
+            siblings("rpc", "local"),
+            siblings("lock", "local"),
+            siblings("ctl", "cli"),
+            siblings("utl", "cli"),
+            siblings("shell", "cli"),
+            siblings("console", "cli"));
 
     /**
      * An additional layer for libraries that are not bundles themselves. Each one may be used only by the bundles that
@@ -31,6 +44,10 @@ record Layers(Map<String, String> layers) {
 
     record Use(String from, String to) {}
 
+    private static Map.Entry<String, Set<String>> siblings(String bundle, String... used) {
+        return Map.entry(PREFIX + bundle, Stream.of(used).map(PREFIX::concat).collect(Collectors.toSet()));
+    }
+
     static Layers of(List<Bundle> bundles) {
         return new Layers(bundles.stream().collect(Collectors.toMap(Bundle::name, Bundle::layer)));
     }
@@ -41,6 +58,9 @@ record Layers(Map<String, String> layers) {
         }
         if (WRAPS.equals(layers.get(use.to()))) {
             return USERS_OF_WRAPS.getOrDefault(use.to(), Set.of()).contains(use.from());
+        }
+        if (SIBLINGS.getOrDefault(use.from(), Set.of()).contains(use.to())) {
+            return true;
         }
         int from = ORDER.indexOf(layers.getOrDefault(use.from(), ""));
         int to = ORDER.indexOf(layers.getOrDefault(use.to(), ""));

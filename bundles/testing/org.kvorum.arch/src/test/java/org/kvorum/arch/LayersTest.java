@@ -12,8 +12,6 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.arch.Layers.Use;
 
 final class LayersTest {
@@ -37,16 +35,15 @@ final class LayersTest {
             Set.of("java.io", "java.net", "java.nio.channels", "java.nio.file", "java.time", "java.util.concurrent");
 
     @Test
-    void everyFolderIsAKnownLayer() {
+    void everyDirectoryIsAKnownLayer() {
         assertThat(BUNDLES)
                 .isNotEmpty()
                 .allMatch(bundle -> Layers.ORDER.contains(bundle.layer()) || Layers.WRAPS.equals(bundle.layer()));
     }
 
-    @ParameterizedTest
-    @ValueSource(strings = {"README.md", "docs/internals/architecture.md"})
-    void thePictureHasEveryBundleInItsLayer(String page) throws IOException {
-        String text = Files.readString(Bundle.ALL.resolve("../" + page));
+    @Test
+    void thePictureHasEveryBundleInItsLayer() throws IOException {
+        String text = Files.readString(Bundle.ALL.resolve("../docs/internals/architecture.md"));
         int begin = text.indexOf("\ntesting ");
         var layers = text.substring(begin + 1, text.indexOf("```", begin)).split("\n(?=\\w)", -1);
         var words = Stream.of(layers)

@@ -16,11 +16,11 @@ final class PackagesTest {
     private static final List<Bundle> BUNDLES = Bundle.all();
 
     @Test
-    void folderArtifactAndModuleShareOneName() throws IOException {
+    void directoryArtifactAndModuleShareOneName() throws IOException {
         String modules = Files.readString(Bundle.ALL.resolve("pom.xml"));
         for (Bundle bundle : BUNDLES) {
             assertThat(modules).contains("<module>" + bundle.layer() + "/" + bundle.name() + "</module>");
-            assertThat(Files.readString(bundle.folder().resolve("pom.xml")))
+            assertThat(Files.readString(bundle.directory().resolve("pom.xml")))
                     .contains("<artifactId>" + bundle.name() + "</artifactId>");
         }
     }

@@ -12,7 +12,7 @@ import org.kvorum.api.member.Setting;
  * @param flags the settings of every member, by the names of etcd's flags
  * @param cleaning what to clean up between tests that share the cluster
  */
-public record ClusterSettings(int members, Map<String, String> flags, Cleaning cleaning) {
+public record ClusterSettings(int members, Map<String, String> flags, CleanupMode cleaning) {
     /**
      * Settings for fast tests: elections take half a second instead of one; fsync is disabled, because a killed process
      * does not lose data that the kernel has; leases may have a TTL of one second.
@@ -32,7 +32,7 @@ public record ClusterSettings(int members, Map<String, String> flags, Cleaning c
 
     /** Returns the default settings of a test cluster. */
     public static ClusterSettings of(int members) {
-        return new ClusterSettings(members, DEFAULTS, Cleaning.NOTHING);
+        return new ClusterSettings(members, DEFAULTS, CleanupMode.NOTHING);
     }
 
     /** Returns these settings with a flag, named without dashes. */
@@ -48,7 +48,7 @@ public record ClusterSettings(int members, Map<String, String> flags, Cleaning c
     }
 
     /** Returns these settings with another clean-up between tests. */
-    public ClusterSettings clean(Cleaning cleaning) {
+    public ClusterSettings clean(CleanupMode cleaning) {
         return new ClusterSettings(members, flags, cleaning);
     }
 }

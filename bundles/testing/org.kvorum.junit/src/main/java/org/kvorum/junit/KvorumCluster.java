@@ -16,9 +16,9 @@ public final class KvorumCluster implements AutoCloseable {
     private static final int POLLS_MAX = 4_000;
 
     private final TestDirectory directory;
-    private final List<KvorumMember> members;
+    private final List<TestMember> members;
 
-    private KvorumCluster(TestDirectory directory, List<KvorumMember> members) {
+    private KvorumCluster(TestDirectory directory, List<TestMember> members) {
         this.directory = directory;
         this.members = members;
     }
@@ -26,7 +26,7 @@ public final class KvorumCluster implements AutoCloseable {
     /**
      * Starts a cluster and waits until all members serve clients.
      *
-     * @throws org.kvorum.embed.KvorumException if it cannot start
+     * @throws org.kvorum.embed.KvorumServerException if it cannot start
      */
     public static KvorumCluster start(ClusterSettings settings) {
         return start(settings, TestDirectory.create());
@@ -49,7 +49,7 @@ public final class KvorumCluster implements AutoCloseable {
         var cluster = new KvorumCluster(
                 directory,
                 together.stream()
-                        .map(config -> new KvorumMember(config, directory))
+                        .map(config -> new TestMember(config, directory))
                         .toList());
         try {
             cluster.start();
@@ -69,12 +69,12 @@ public final class KvorumCluster implements AutoCloseable {
     }
 
     /** Returns the members, in the order of their names {@code m1}, {@code m2}, …. */
-    public List<KvorumMember> members() {
+    public List<TestMember> members() {
         return List.copyOf(members);
     }
 
     /** Returns the only member, or the first one. */
-    public KvorumMember member() {
+    public TestMember member() {
         return members.get(0);
     }
 
@@ -85,7 +85,7 @@ public final class KvorumCluster implements AutoCloseable {
 
     /** Returns the client URLs of all members, running or not. */
     public List<URI> endpoints() {
-        return members.stream().map(KvorumMember::endpoint).toList();
+        return members.stream().map(TestMember::endpoint).toList();
     }
 
     /**
@@ -93,9 +93,9 @@ public final class KvorumCluster implements AutoCloseable {
      *
      * @throws AssertionError if there is no leader within twenty seconds
      */
-    public KvorumMember leader() {
+    public TestMember leader() {
         for (int poll = 0; poll < POLLS_MAX; poll++) {
-            var running = members.stream().filter(KvorumMember::isRunning).toList();
+            var running = members.stream().filter(TestMember::isRunning).toList();
             var leader = running.stream()
                     .filter(candidate -> running.stream()
                             .allMatch(member -> member.server().leaderId()
@@ -110,7 +110,7 @@ public final class KvorumCluster implements AutoCloseable {
     }
 
     /** Returns the running members except the leader, after waiting for a leader. */
-    public List<KvorumMember> followers() {
+    public List<TestMember> followers() {
         var leader = leader();
         return members.stream()
                 .filter(member -> member.isRunning() && member != leader)
@@ -119,27 +119,27 @@ public final class KvorumCluster implements AutoCloseable {
 
     private List<String> runningNames() {
         return members.stream()
-                .filter(KvorumMember::isRunning)
-                .map(KvorumMember::name)
+                .filter(TestMember::isRunning)
+                .map(TestMember::name)
                 .toList();
     }
 
     /** Starts all stopped members in parallel, and waits until they serve clients. */
     public void start() {
         var starting = new ArrayList<>(members);
-        starting.removeIf(KvorumMember::isRunning);
-        starting.forEach(KvorumMember::launch);
-        starting.forEach(KvorumMember::awaitReady);
+        starting.removeIf(TestMember::isRunning);
+        starting.forEach(TestMember::launch);
+        starting.forEach(TestMember::awaitReady);
     }
 
     /** Stops all members in an orderly way. */
     public void stop() {
-        members.forEach(KvorumMember::stop);
+        members.forEach(TestMember::stop);
     }
 
     /** Stops all members like killed processes. */
     public void kill() {
-        members.forEach(KvorumMember::kill);
+        members.forEach(TestMember::kill);
     }
 
     /** Stops all members and starts them again with the same data and ports. */
@@ -149,12 +149,12 @@ public final class KvorumCluster implements AutoCloseable {
     }
 
     /** Cleans up for the next test. */
-    public void clean(Cleaning cleaning) {
+    public void clean(CleanupMode cleaning) {
         switch (cleaning) {
             case NOTHING -> {}
             case KEYS -> {
                 start();
-                Wiping.keysAndLeases(leader().server().member());
+                DataCleaner.keysAndLeases(leader().server().member());
             }
             case EVERYTHING -> {
                 kill();

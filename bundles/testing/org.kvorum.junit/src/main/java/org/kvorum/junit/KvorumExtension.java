@@ -53,7 +53,7 @@ public final class KvorumExtension
     }
 
     /** Returns this extension with a clean-up between tests that share its cluster. */
-    public KvorumExtension clean(Cleaning cleaning) {
+    public KvorumExtension clean(CleanupMode cleaning) {
         return new KvorumExtension(settings.clean(cleaning));
     }
 
@@ -66,7 +66,7 @@ public final class KvorumExtension
     }
 
     /** Returns the members of the cluster. */
-    public List<KvorumMember> members() {
+    public List<TestMember> members() {
         return cluster().members();
     }
 

@@ -28,5 +28,5 @@ public @interface KvorumTest {
     String[] flags() default {};
 
     /** The data to delete between tests that share the cluster. */
-    Cleaning clean() default Cleaning.NOTHING;
+    CleanupMode clean() default CleanupMode.NOTHING;
 }

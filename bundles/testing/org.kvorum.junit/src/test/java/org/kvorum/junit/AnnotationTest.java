@@ -28,7 +28,7 @@ class AnnotationTest {
     @KvorumTest(members = 3)
     void onAMethodItGivesAClusterOfItsOwn(KvorumCluster cluster) {
         assertThat(cluster).isNotSameAs(ofTheConstructor);
-        assertThat(cluster.members()).hasSize(3).allMatch(KvorumMember::isRunning);
+        assertThat(cluster.members()).hasSize(3).allMatch(TestMember::isRunning);
         assertThat(cluster.leader().isLeader()).isTrue();
     }
 

@@ -15,13 +15,13 @@ class ExampleTest {
     @Nested
     class LeaderLossTest {
         @RegisterExtension
-        static final KvorumExtension kvorum = KvorumExtension.cluster(3).clean(Cleaning.KEYS);
+        static final KvorumExtension kvorum = KvorumExtension.cluster(3).clean(CleanupMode.KEYS);
 
         @Test
         void writesGoOnWithoutTheLeader() throws Exception {
             try (Client client = Client.builder().endpoints(kvorum.endpoints()).build()) {
                 client.getKVClient().put(bytes("k"), bytes("1")).get();
-                KvorumMember leader = kvorum.cluster().leader();
+                TestMember leader = kvorum.cluster().leader();
                 leader.kill();
                 kvorum.cluster().leader(); // waits for the next one: a write to the dead leader fails, as in etcd
                 client.getKVClient().put(bytes("k"), bytes("2")).get();

@@ -53,9 +53,9 @@ class LeaderLossTest {
 
     @Test
     void allMembersAreOneCluster() {
-        var servers = kvorum.members().stream().map(KvorumMember::server).toList();
+        var servers = kvorum.members().stream().map(TestMember::server).toList();
         assertThat(servers.stream().map(KvorumServer::clusterId).distinct()).hasSize(1);
         assertThat(servers.stream().map(KvorumServer::memberId).distinct()).hasSize(3);
-        assertThat(kvorum.members().stream().map(KvorumMember::name)).isEqualTo(List.of("m1", "m2", "m3"));
+        assertThat(kvorum.members().stream().map(TestMember::name)).isEqualTo(List.of("m1", "m2", "m3"));
     }
 }

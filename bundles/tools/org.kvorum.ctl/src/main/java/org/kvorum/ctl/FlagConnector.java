@@ -7,11 +7,11 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
 import org.kvorum.cli.CommandFailure;
+import org.kvorum.cli.CommandHost;
 import org.kvorum.cli.Connections;
 import org.kvorum.cli.Connector;
-import org.kvorum.cli.Host;
 import org.kvorum.cli.NetworkConnections;
-import org.kvorum.cli.Streams;
+import org.kvorum.cli.StandardStreams;
 import org.kvorum.cli.Values;
 import org.kvorum.client.net.ConnectionOptions;
 import org.kvorum.client.net.NameServer;
@@ -19,7 +19,7 @@ import org.kvorum.client.rpc.Credentials;
 import org.kvorum.tls.TlsFiles;
 
 /** Opens connections as the global flags say. */
-record FlagConnector(Host host, Streams streams) implements Connector {
+record FlagConnector(CommandHost host, StandardStreams streams) implements Connector {
     @Override
     public Connections connect(Values flags) {
         Credentials credentials = credentials(flags);

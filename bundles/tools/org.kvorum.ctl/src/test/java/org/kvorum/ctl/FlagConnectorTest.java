@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.kvorum.cli.Streams;
+import org.kvorum.cli.StandardStreams;
 import org.kvorum.cli.flags.GlobalFlags;
 import org.kvorum.cli.flags.WordReader;
 
@@ -44,8 +44,8 @@ final class FlagConnectorTest {
         var errors = new ByteArrayOutputStream();
         var words = new ArrayList<>(List.of("get", "key", "--endpoints=" + endpoint, "--command-timeout=1m"));
         words.addAll(List.of(flags));
-        var streams = new Streams(InputStream.nullInputStream(), OutputStream.nullOutputStream(), errors);
-        int code = Main.run(words, streams, Map.of(), new Exit());
+        var streams = new StandardStreams(InputStream.nullInputStream(), OutputStream.nullOutputStream(), errors);
+        int code = CtlMain.run(words, streams, Map.of(), new Exit());
         return code + " " + errors.toString(StandardCharsets.UTF_8).lines().reduce("", (before, last) -> last);
     }
 
@@ -64,14 +64,14 @@ final class FlagConnectorTest {
     @ParameterizedTest
     @ValueSource(strings = {"--keepalive-time=0", "--keepalive-timeout=0", "--dial-timeout=0"})
     void zeroMeansTheDefaultOrNoLimit(String flag) throws IOException {
-        try (var server = RehearsalServer.plain()) {
+        try (var server = TrainingServer.plain()) {
             assertThat(get(server.endpoint(), flag)).isEqualTo("0 ");
         }
     }
 
     @Test
     void usesTheEndpointThatAnswers() throws IOException {
-        try (var server = RehearsalServer.plain()) {
+        try (var server = TrainingServer.plain()) {
             assertThat(get("127.0.0.1:1," + server.endpoint())).isEqualTo("0 ");
         }
     }
@@ -85,10 +85,10 @@ final class FlagConnectorTest {
     }
 
     @Test
-    void saysWhatIsWrongWithTls(@TempDir Path folder) throws Exception {
-        Path pem = folder.resolve("cert.pem");
-        Path key = folder.resolve("key.pem");
-        try (var server = RehearsalServer.secure(pem, key)) {
+    void saysWhatIsWrongWithTls(@TempDir Path directory) throws Exception {
+        Path pem = directory.resolve("cert.pem");
+        Path key = directory.resolve("key.pem");
+        try (var server = TrainingServer.secure(pem, key)) {
             String endpoint = server.endpoint();
             String[] all = {"--cacert=" + pem, "--cert=" + pem, "--key=" + key};
             assertThat(get(endpoint, all)).isEqualTo("0 ");
@@ -107,9 +107,9 @@ final class FlagConnectorTest {
         var words = new ArrayList<>(List.of("--command-timeout=1m"));
         words.addAll(List.of(flags));
         var values = new WordReader(GlobalFlags.ofProgram()).read(words).values();
-        var streams = new Streams(
+        var streams = new StandardStreams(
                 InputStream.nullInputStream(), OutputStream.nullOutputStream(), OutputStream.nullOutputStream());
-        try (var connections = new FlagConnector(new SystemHost(Map.of()), streams).connect(values)) {
+        try (var connections = new FlagConnector(new ProcessHost(Map.of()), streams).connect(values)) {
             return connections.page(endpoint, "/metrics").body();
         }
     }
@@ -140,12 +140,12 @@ final class FlagConnectorTest {
     }
 
     @Test
-    void readsPagesOverTlsFromATrustedServer(@TempDir Path folder) throws Exception {
+    void readsPagesOverTlsFromATrustedServer(@TempDir Path directory) throws Exception {
         var server = HttpsServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
-        server.setHttpsConfigurator(new HttpsConfigurator(certified(folder)));
+        server.setHttpsConfigurator(new HttpsConfigurator(certified(directory)));
         serve(server);
         String address = "127.0.0.1:" + server.getAddress().getPort();
-        String certificate = folder.resolve("ca.pem").toString();
+        String certificate = directory.resolve("ca.pem").toString();
         try {
             assertThat(page(address, ANY_CERTIFICATE)).isEqualTo("figures\n");
             assertThat(page("https://" + address, "--cacert=" + certificate)).isEqualTo("figures\n");
@@ -157,9 +157,9 @@ final class FlagConnectorTest {
 
     /** A key of PKCS #1, as kubeadm and {@code openssl genrsa -traditional} write it. */
     @Test
-    void takesAnOldKey(@TempDir Path folder) throws Exception {
-        Path store = folder.resolve("store.p12");
-        Path certificate = folder.resolve("client.pem");
+    void takesAnOldKey(@TempDir Path directory) throws Exception {
+        Path store = directory.resolve("store.p12");
+        Path certificate = directory.resolve("client.pem");
         keytool(store, "-genkeypair", "-alias", "one", "-keyalg", "RSA", "-dname", "CN=one");
         keytool(store, "-exportcert", "-alias", "one", "-rfc", "-file", certificate.toString());
         byte[] key = KeyStore.getInstance(store.toFile(), PASSWORD.toCharArray())
@@ -167,18 +167,18 @@ final class FlagConnectorTest {
                 .getEncoded();
         String old = Base64.getMimeEncoder().encodeToString(Arrays.copyOfRange(key, PKCS8_HEADER_BYTES, key.length));
         Path file = Files.writeString(
-                folder.resolve("client.key"),
+                directory.resolve("client.key"),
                 "-----BEGIN RSA PRIVATE KEY-----\n" + old + "\n-----END RSA PRIVATE KEY-----\n");
 
-        try (var server = RehearsalServer.plain()) {
+        try (var server = TrainingServer.plain()) {
             assertThat(get("http://" + server.endpoint(), "--cert=" + certificate, "--key=" + file))
                     .isEqualTo("0 ");
         }
     }
 
     /** Creates a key with the JDK's keytool, and its certificate in {@code ca.pem}. */
-    private static SSLContext certified(Path folder) throws Exception {
-        Path store = folder.resolve("store.p12");
+    private static SSLContext certified(Path directory) throws Exception {
+        Path store = directory.resolve("store.p12");
         keytool(store, "-genkeypair", "-alias", "one", "-keyalg", "EC", "-dname", "CN=one", "-ext", "san=ip:127.0.0.1");
         keytool(
                 store,
@@ -187,7 +187,7 @@ final class FlagConnectorTest {
                 "one",
                 "-rfc",
                 "-file",
-                folder.resolve("ca.pem").toString());
+                directory.resolve("ca.pem").toString());
         var keys = KeyStore.getInstance(store.toFile(), PASSWORD.toCharArray());
         var managers = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
         managers.init(keys, PASSWORD.toCharArray());

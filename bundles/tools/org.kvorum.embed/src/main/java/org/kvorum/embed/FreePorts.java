@@ -42,7 +42,7 @@ final class FreePorts {
             }
             return chosen;
         } catch (IOException | IllegalArgumentException e) {
-            throw new KvorumException("cannot listen on " + String.join(",", urls) + ": " + e.getMessage(), e);
+            throw new KvorumServerException("cannot listen on " + String.join(",", urls) + ": " + e.getMessage(), e);
         }
     }
 

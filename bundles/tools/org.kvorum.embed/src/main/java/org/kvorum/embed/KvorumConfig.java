@@ -43,13 +43,13 @@ public final class KvorumConfig {
      * Returns the settings for servers that found a cluster together. Each listens at its peer URL, by default on a
      * free port of {@code 127.0.0.1}, and knows the URLs of all.
      *
-     * @throws KvorumException if two members have the same name
+     * @throws KvorumServerException if two members have the same name
      */
     public static List<KvorumConfig> together(List<KvorumConfig> members) {
         var names = new HashSet<String>();
         for (var member : members) {
             if (!names.add(member.name())) {
-                throw new KvorumException(
+                throw new KvorumServerException(
                         "several members have the name \"" + member.name() + "\"; give each a name of its own");
             }
         }
@@ -100,8 +100,8 @@ public final class KvorumConfig {
     }
 
     /**
-     * Sets the founders of the cluster, as in {@code a=http://127.0.0.1:2380,b=http://127.0.0.1:2381}. The default is a
-     * cluster of this server alone.
+     * Sets the initial members of the cluster, as in {@code a=http://127.0.0.1:2380,b=http://127.0.0.1:2381}. The
+     * default is a cluster of this server alone.
      */
     public KvorumConfig initialCluster(String members) {
         return flag(Setting.INITIAL_CLUSTER.flag(), members);

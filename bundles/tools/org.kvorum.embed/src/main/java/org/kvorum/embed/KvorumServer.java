@@ -17,7 +17,7 @@ import org.kvorum.api.client.Client;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.env.Futures;
-import org.kvorum.api.member.Member;
+import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MemberFactory;
 import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.RestartException;
@@ -50,7 +50,7 @@ public final class KvorumServer implements AutoCloseable {
     private final Object lock = new Object();
     private volatile StartedMember started;
     private volatile @Nullable Edge edge;
-    private volatile @Nullable Member member;
+    private volatile @Nullable KvorumMember member;
     private boolean ended;
 
     private KvorumServer(KvorumConfig config, ServiceLoaderParts parts) {
@@ -73,10 +73,10 @@ public final class KvorumServer implements AutoCloseable {
     }
 
     /**
-     * Starts a server and waits until it serves clients. A member of a cluster needs a running majority of the founders
-     * for that; to start all of them on one thread, use {@link #launch} or {@link #startAll}.
+     * Starts a server and waits until it serves clients. A member of a cluster needs a running majority of the initial
+     * members for that; to start all of them on one thread, use {@link #launch} or {@link #startAll}.
      *
-     * @throws KvorumException if it cannot start, or is not ready in time; nothing is left open then
+     * @throws KvorumServerException if it cannot start, or is not ready in time; nothing is left open then
      */
     public static KvorumServer start(KvorumConfig config) {
         return launch(config).awaitReady();
@@ -86,7 +86,7 @@ public final class KvorumServer implements AutoCloseable {
      * Starts servers in parallel and waits until all serve clients.
      *
      * @param configs the settings, in the order of the returned servers
-     * @throws KvorumException if one cannot start; all are closed then
+     * @throws KvorumServerException if one cannot start; all are closed then
      */
     public static List<KvorumServer> startAll(List<KvorumConfig> configs) {
         var servers = new ArrayList<KvorumServer>();
@@ -103,7 +103,7 @@ public final class KvorumServer implements AutoCloseable {
     /**
      * Starts a server and returns after it has read its disk. The caller must close it even if it never becomes ready.
      *
-     * @throws KvorumException if it cannot start; nothing is left open then
+     * @throws KvorumServerException if it cannot start; nothing is left open then
      */
     public static KvorumServer launch(KvorumConfig config) {
         try {
@@ -113,20 +113,20 @@ public final class KvorumServer implements AutoCloseable {
             server.serveWhenReady();
             return server.unlessRefused();
         } catch (PartMissingException | LinkageError e) {
-            throw KvorumException.of(e);
+            throw KvorumServerException.of(e);
         }
     }
 
     private void serveWhenReady() {
         var unused = started.ready()
                 .thenApplyAsync(this::serve, loop)
-                .thenCompose(Member::joined)
+                .thenCompose(KvorumMember::joined)
                 .thenRunAsync(() -> {}, loop)
                 .whenComplete((done, failure) -> {
                     if (failure == null) {
                         ready.complete(this);
                     } else if (!(Futures.unwrap(failure) instanceof CancellationException)
-                            && !ready.completeExceptionally(KvorumException.of(Futures.unwrap(failure)))
+                            && !ready.completeExceptionally(KvorumServerException.of(Futures.unwrap(failure)))
                             && !over.isDone()) {
                         failed(Futures.unwrap(failure));
                     }
@@ -152,7 +152,7 @@ public final class KvorumServer implements AutoCloseable {
         }
     }
 
-    private Member serve(Member running) {
+    private KvorumMember serve(KvorumMember running) {
         synchronized (lock) {
             if (ended) {
                 throw closedEarly();
@@ -169,8 +169,8 @@ public final class KvorumServer implements AutoCloseable {
         return running;
     }
 
-    private KvorumException closedEarly() {
-        return new KvorumException("server " + name() + " was closed before it was ready");
+    private KvorumServerException closedEarly() {
+        return new KvorumServerException("server " + name() + " was closed before it was ready");
     }
 
     private KvorumServer unlessRefused() {
@@ -180,30 +180,30 @@ public final class KvorumServer implements AutoCloseable {
     /**
      * Waits until the server serves clients.
      *
-     * @throws KvorumException if it cannot start, or is not ready in time; it is closed then
+     * @throws KvorumServerException if it cannot start, or is not ready in time; it is closed then
      */
     public KvorumServer awaitReady() {
         try {
             return ready.get(config.startTimeout().toMillis(), TimeUnit.MILLISECONDS);
         } catch (TimeoutException e) {
             close();
-            throw new KvorumException(
+            throw new KvorumServerException(
                     "not ready within " + config.startTimeout() + ": are a majority of the members of "
                             + settings.get(Setting.INITIAL_CLUSTER) + " running and connected?",
                     e);
         } catch (ExecutionException e) {
             close();
-            throw KvorumException.of(Futures.unwrap(e));
+            throw KvorumServerException.of(Futures.unwrap(e));
         } catch (InterruptedException e) {
             close();
             Thread.currentThread().interrupt();
-            throw new KvorumException("interrupted while the server was starting", e);
+            throw new KvorumServerException("interrupted while the server was starting", e);
         }
     }
 
     /**
-     * Completes when clients are served; fails with a {@link KvorumException} if that is impossible. Dependent stages
-     * may close the server, but must not block otherwise.
+     * Completes when clients are served; fails with a {@link KvorumServerException} if that is impossible. Dependent
+     * stages may close the server, but must not block otherwise.
      */
     public CompletableFuture<KvorumServer> ready() {
         return ready.copy();
@@ -228,7 +228,7 @@ public final class KvorumServer implements AutoCloseable {
                 .flatMap(setting -> settings.get(setting).stream())
                 .toList();
         return running(edge).addresses().stream()
-                .map(address -> Endpoints.uri(address, urls))
+                .map(address -> ClientUris.uri(address, urls))
                 .toList();
     }
 
@@ -248,7 +248,7 @@ public final class KvorumServer implements AutoCloseable {
     }
 
     /** Returns the member itself, for use without a network. The server must be ready. */
-    public Member member() {
+    public KvorumMember member() {
         return running(member);
     }
 
@@ -285,7 +285,7 @@ public final class KvorumServer implements AutoCloseable {
             return;
         }
         LOG.atError().addKeyValue("name", name()).setCause(cause).log("member is broken and stops");
-        ready.completeExceptionally(KvorumException.of(cause));
+        ready.completeExceptionally(KvorumServerException.of(cause));
         new Thread(() -> config.onFailure().accept(cause), "kvorum-failure").start();
     }
 

@@ -39,11 +39,11 @@ final class Libraries {
     /**
      * Checks the libraries that Kvorum runs with.
      *
-     * @throws KvorumException with all libraries that are missing or too old, and what to do
+     * @throws KvorumServerException with all libraries that are missing or too old, and what to do
      */
     static void check() {
         if (!OWN_PROBLEMS.isEmpty()) {
-            throw new KvorumException(OWN_PROBLEMS);
+            throw new KvorumServerException(OWN_PROBLEMS);
         }
     }
 
@@ -71,7 +71,7 @@ final class Libraries {
         try (var in = Objects.requireNonNull(Libraries.class.getResourceAsStream(resource), resource)) {
             return new String(in.readAllBytes(), StandardCharsets.UTF_8);
         } catch (IOException e) {
-            throw KvorumException.of(e);
+            throw KvorumServerException.of(e);
         }
     }
 
@@ -109,7 +109,7 @@ final class Libraries {
                         url.endsWith(path) ? version(found, url.substring(0, url.length() - path.length())) : null;
                 return version != null && isOlder(version, oldest) ? "is " + version : null;
             } catch (IOException e) {
-                throw new KvorumException("cannot read the version of " + found + ": " + e, e);
+                throw new KvorumServerException("cannot read the version of " + found + ": " + e, e);
             }
         }
 

@@ -7,8 +7,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.Setting;
+import org.kvorum.config.CommandLineAction;
 import org.kvorum.config.Notice;
-import org.kvorum.config.Outcome;
 import org.kvorum.config.SettingsReader;
 import org.kvorum.config.SystemHost;
 import org.slf4j.Logger;
@@ -30,41 +30,41 @@ final class Settings {
                 : withInitialCluster(complete.orElse(Setting.INITIAL_ADVERTISE_PEER_URLS, peers));
     }
 
-    /** Makes the member found a cluster of its own if no other founders are configured. */
+    /** Makes the member found a cluster of its own if no other initial members are configured. */
     private static KvorumConfig withInitialCluster(KvorumConfig config) {
         if (config.flags().keySet().stream().anyMatch(flag -> flag.startsWith("discovery"))) {
             return config;
         }
         var urls = config.text(Setting.INITIAL_ADVERTISE_PEER_URLS, "").split(",", -1);
-        var founders = Arrays.stream(urls).map(url -> config.name() + "=" + url);
-        return config.orElse(Setting.INITIAL_CLUSTER, founders.collect(Collectors.joining(",")));
+        var initialMembers = Arrays.stream(urls).map(url -> config.name() + "=" + url);
+        return config.orElse(Setting.INITIAL_CLUSTER, initialMembers.collect(Collectors.joining(",")));
     }
 
     /**
      * Validates the settings like a command line.
      *
-     * @throws KvorumException with the server's error message
+     * @throws KvorumServerException with the server's error message
      */
     static MemberSettings checked(KvorumConfig config) {
         var line = config.flags().entrySet().stream()
                 .map(flag -> "--" + flag.getKey() + "=" + flag.getValue())
                 .toList();
         var outcome = new SettingsReader(new SystemHost()).read(line, Map.of());
-        if (outcome instanceof Outcome.Run run) {
+        if (outcome instanceof CommandLineAction.Run run) {
             run.notices().forEach(Settings::log);
             // On a command line, empty URLs mean the default.
             return config.text(Setting.LISTEN_PEER_URLS, "").isEmpty()
                     ? run.settings().with(Setting.LISTEN_PEER_URLS, List.of())
                     : run.settings();
         }
-        throw new KvorumException(reason(outcome));
+        throw new KvorumServerException(reason(outcome));
     }
 
-    private static String reason(Outcome outcome) {
-        if (outcome instanceof Outcome.Misuse misuse) {
+    private static String reason(CommandLineAction outcome) {
+        if (outcome instanceof CommandLineAction.Misuse misuse) {
             return misuse.reason();
         }
-        if (outcome instanceof Outcome.Refusal refusal) {
+        if (outcome instanceof CommandLineAction.Refusal refusal) {
             var last = refusal.notices().get(refusal.notices().size() - 1);
             return String.valueOf(last.fields().getOrDefault("error", last.message()));
         }

@@ -36,10 +36,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.kvorum.api.auth.Access;
 import org.kvorum.api.auth.Caller;
+import org.kvorum.api.auth.MethodAccess;
 import org.kvorum.api.kv.ErrorCode;
-import org.kvorum.api.member.Method;
+import org.kvorum.api.member.ApiMethod;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.AuthCommand;
 import org.kvorum.command.LeaseGrantRequest;
@@ -57,20 +57,20 @@ final class OneDoorTest {
     private static final String NAME = "{\"name\":" + KEY + ",\"lease\":1}";
 
     /** The requests that are not valid without fields. */
-    private static final Map<Method, String> REQUESTS = Map.ofEntries(
-            Map.entry(Method.TXN, "{\"failure\":[{\"request_put\":{\"key\":" + KEY + "}}]}"),
-            Map.entry(Method.WATCH, "{\"create_request\":{\"key\":" + KEY + "}}"),
-            Map.entry(Method.MEMBER_ADD, "{\"peerURLs\":[\"http://127.0.0.1:1\"],\"isLearner\":true}"),
-            Map.entry(Method.MEMBER_UPDATE, "{\"peerURLs\":[\"http://127.0.0.1:1\"]}"),
-            Map.entry(Method.ALARM, "{\"action\":\"DEACTIVATE\"}"),
-            Map.entry(Method.USER_ADD, "{\"name\":\"new\"}"),
-            Map.entry(Method.OBSERVE, NAME),
-            Map.entry(Method.USER_GET, "{\"name\":\"other\"}"),
-            Map.entry(Method.AUTHENTICATE, "{\"name\":\"root\",\"password\":\"root\"}"),
-            Map.entry(Method.LOCK, NAME),
-            Map.entry(Method.CAMPAIGN, NAME),
-            Map.entry(Method.PROCLAIM, LEADER),
-            Map.entry(Method.RESIGN, LEADER));
+    private static final Map<ApiMethod, String> REQUESTS = Map.ofEntries(
+            Map.entry(ApiMethod.TXN, "{\"failure\":[{\"request_put\":{\"key\":" + KEY + "}}]}"),
+            Map.entry(ApiMethod.WATCH, "{\"create_request\":{\"key\":" + KEY + "}}"),
+            Map.entry(ApiMethod.MEMBER_ADD, "{\"peerURLs\":[\"http://127.0.0.1:1\"],\"isLearner\":true}"),
+            Map.entry(ApiMethod.MEMBER_UPDATE, "{\"peerURLs\":[\"http://127.0.0.1:1\"]}"),
+            Map.entry(ApiMethod.ALARM, "{\"action\":\"DEACTIVATE\"}"),
+            Map.entry(ApiMethod.USER_ADD, "{\"name\":\"new\"}"),
+            Map.entry(ApiMethod.OBSERVE, NAME),
+            Map.entry(ApiMethod.USER_GET, "{\"name\":\"other\"}"),
+            Map.entry(ApiMethod.AUTHENTICATE, "{\"name\":\"root\",\"password\":\"root\"}"),
+            Map.entry(ApiMethod.LOCK, NAME),
+            Map.entry(ApiMethod.CAMPAIGN, NAME),
+            Map.entry(ApiMethod.PROCLAIM, LEADER),
+            Map.entry(ApiMethod.RESIGN, LEADER));
 
     private static final List<String> DENIALS =
             List.of(ErrorCode.USER_EMPTY.text(), ErrorCode.PERMISSION_DENIED.text());
@@ -155,14 +155,14 @@ final class OneDoorTest {
 
     @Test
     void theTableHasEveryMethodOfEtcd() {
-        assertThat(Method.all().stream().map(Method::path)).containsAll(DESCRIPTORS.keySet());
+        assertThat(ApiMethod.all().stream().map(ApiMethod::path)).containsAll(DESCRIPTORS.keySet());
     }
 
     @ParameterizedTest
     @EnumSource
     void everyMethodPassesPermissionsLimitsAndTheAuditLog(Way way) throws Exception {
         start();
-        var methods = Method.all().stream()
+        var methods = ApiMethod.all().stream()
                 .filter(method -> way == Way.GRPC
                         ? !method.path().startsWith("kvorum.")
                         : !method.routes().isEmpty())
@@ -171,7 +171,7 @@ final class OneDoorTest {
                         || Objects.requireNonNull(DESCRIPTORS.get(method.path()))
                                 .isServerStreaming())
                 // Disabling authentication comes last.
-                .sorted(Comparator.comparing(method -> method.equals(Method.AUTH_DISABLE)))
+                .sorted(Comparator.comparing(method -> method.equals(ApiMethod.AUTH_DISABLE)))
                 .toList();
         var eve = token("eve");
         var slow = token("slow");
@@ -179,7 +179,7 @@ final class OneDoorTest {
         for (var method : methods) {
             for (var route : way == Way.GRPC ? List.of("") : method.routes()) {
                 // As in etcd, an observer gets no reason: its stream only ends. The audit log shows why.
-                boolean silent = method.equals(Method.OBSERVE);
+                boolean silent = method.equals(ApiMethod.OBSERVE);
                 for (var user : List.of("", "eve")) {
                     var answer = call(way, method, route, request(method), user.isEmpty() ? "" : eve);
                     assertThat(DENIALS.stream().anyMatch(answer::contains))
@@ -188,7 +188,7 @@ final class OneDoorTest {
                 }
                 var limited = call(way, method, route, request(method), slow);
                 // Renewals have a rate of their own.
-                while (method.equals(Method.LEASE_KEEP_ALIVE) && !limited.contains("limit")) {
+                while (method.equals(ApiMethod.LEASE_KEEP_ALIVE) && !limited.contains("limit")) {
                     limited = call(way, method, route, request(method), slow);
                 }
                 assertThat(limited).as("%s", method).contains(silent ? "" : "limit reached");
@@ -218,10 +218,10 @@ final class OneDoorTest {
         }
     }
 
-    private static boolean isDenied(Method method, String user) {
+    private static boolean isDenied(ApiMethod method, String user) {
         // The list of leases needs the permission for their keys.
-        boolean forUsers = method.access() == Access.USERS && !method.equals(Method.LEASE_LEASES);
-        return method.access() != Access.EVERYBODY && (user.isEmpty() || !forUsers);
+        boolean forUsers = method.access() == MethodAccess.USERS && !method.equals(ApiMethod.LEASE_LEASES);
+        return method.access() != MethodAccess.EVERYBODY && (user.isEmpty() || !forUsers);
     }
 
     @Test
@@ -230,7 +230,7 @@ final class OneDoorTest {
 
         assertThat(call(
                         Way.GRPC,
-                        Method.CAMPAIGN,
+                        ApiMethod.CAMPAIGN,
                         "",
                         "{\"name\":\"" + Gateway.encoded("/full/e") + "\",\"lease\":1}",
                         token("root")))
@@ -253,14 +253,14 @@ final class OneDoorTest {
         assertThat(Gateway.of(server).get("/metrics")).contains("{prefix=\"/customer/acme/\"}", "{user=\"slow\"}");
     }
 
-    private static String request(Method method) {
+    private static String request(ApiMethod method) {
         var descriptor = DESCRIPTORS.get(method.path());
         var key = descriptor == null ? null : descriptor.getInputType().findFieldByName("key");
         return REQUESTS.getOrDefault(method, key == null ? "{}" : "{\"key\":" + KEY + "}");
     }
 
     /** Returns the first response or the error, as text. */
-    private String call(Way way, Method method, String route, String json, String token) throws Exception {
+    private String call(Way way, ApiMethod method, String route, String json, String token) throws Exception {
         var uri = server.clientEndpoint().resolve("/v3/" + route);
         if (way == Way.GRPC) {
             return grpc(method, json, token);
@@ -297,9 +297,9 @@ final class OneDoorTest {
         return answer;
     }
 
-    private String grpc(Method method, String json, String token) throws Exception {
+    private String grpc(ApiMethod method, String json, String token) throws Exception {
         var descriptor = DESCRIPTORS.get(method.path());
-        // The health service takes empty messages, and its answers are not looked at.
+        // The health service takes empty messages, and its responses are not looked at.
         var request = DynamicMessage.newBuilder(descriptor == null ? Empty.getDescriptor() : descriptor.getInputType());
         JsonFormat.parser().ignoringUnknownFields().merge(json, request);
         var response = DynamicMessage.getDefaultInstance(
@@ -317,7 +317,7 @@ final class OneDoorTest {
                 new ClientCall.Listener<>() {
                     @Override
                     public void onMessage(DynamicMessage message) {
-                        first.complete(method.equals(Method.SNAPSHOT) ? "" : message.toString());
+                        first.complete(method.equals(ApiMethod.SNAPSHOT) ? "" : message.toString());
                     }
 
                     @Override

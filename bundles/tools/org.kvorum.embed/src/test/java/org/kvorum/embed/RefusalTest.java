@@ -47,7 +47,8 @@ class RefusalTest {
         var sound = KvorumConfig.in(directory.resolve("sound"));
         var broken = KvorumConfig.in(directory.resolve("broken")).clientUrls("http://a b:0");
 
-        assertThatThrownBy(() -> KvorumServer.startAll(List.of(sound, broken))).isInstanceOf(KvorumException.class);
+        assertThatThrownBy(() -> KvorumServer.startAll(List.of(sound, broken)))
+                .isInstanceOf(KvorumServerException.class);
 
         startsAfterwards(sound);
     }
@@ -56,13 +57,13 @@ class RefusalTest {
     void membersWithTheSameName() {
         var members = List.of(KvorumConfig.in(directory.resolve("a")), KvorumConfig.in(directory.resolve("b")));
         assertThatThrownBy(() -> KvorumConfig.together(members))
-                .isInstanceOf(KvorumException.class)
+                .isInstanceOf(KvorumServerException.class)
                 .hasMessage("several members have the name \"default\"; give each a name of its own");
     }
 
     @Test
     void missingClass() {
-        assertThat(KvorumException.of(new NoClassDefFoundError("io/netty/channel/IoHandlerFactory")))
+        assertThat(KvorumServerException.of(new NoClassDefFoundError("io/netty/channel/IoHandlerFactory")))
                 .hasMessage("a library is missing, or has another version than Kvorum needs:"
                         + " java.lang.NoClassDefFoundError: io/netty/channel/IoHandlerFactory");
     }
@@ -139,7 +140,7 @@ class RefusalTest {
 
     private static void refused(KvorumConfig config, String... words) {
         assertThatThrownBy(() -> KvorumServer.start(config))
-                .isInstanceOf(KvorumException.class)
+                .isInstanceOf(KvorumServerException.class)
                 .hasMessageContainingAll(words);
         // a thread may need a moment to end
         for (int round = 0; round < 6_000 && loops() > 1; round++) {

@@ -47,7 +47,7 @@ final class SelfRepairTest {
             assertThat(Gateway.of(wrong).range("balance")).contains(Gateway.encoded("100"));
             assertThat(wrong.memberId()).isEqualTo(id);
             assertThat(wrong.member().maintenance().alarms(0)).isEmpty();
-            assertThat(directory.resolve("c/damaged")).isNotEmptyDirectory();
+            assertThat(directory.resolve("c/quarantine")).isNotEmptyDirectory();
             assertThat(failures).isEmpty();
         } finally {
             wrong.close();

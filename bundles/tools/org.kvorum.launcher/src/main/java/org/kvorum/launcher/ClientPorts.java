@@ -14,7 +14,7 @@ import org.kvorum.api.member.Setting;
 import org.kvorum.text.Url;
 
 /**
- * Checks the ports for clients before the start. The member opens them last, when it has already created its cluster or
+ * Checks the client ports before the start. The member opens them last, when it has already created its cluster or
  * changed its data directory.
  */
 final class ClientPorts {

@@ -10,18 +10,18 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
 import org.kvorum.api.member.Setting;
+import org.kvorum.config.CommandLineAction;
 import org.kvorum.config.HelpText;
 import org.kvorum.config.Notice;
-import org.kvorum.config.Outcome;
 import org.kvorum.config.SettingsReader;
 import org.kvorum.config.SystemHost;
-import org.kvorum.launcher.framework.Container;
 import org.kvorum.launcher.framework.Distribution;
 import org.kvorum.launcher.framework.LifecycleListener;
+import org.kvorum.launcher.framework.OsgiContainer;
 import org.kvorum.launcher.plugins.Plugins;
 import org.kvorum.launcher.trust.TrustedPaths;
 import org.kvorum.launcher.warmup.EarlyClasses;
-import org.kvorum.launcher.warmup.Rehearsal;
+import org.kvorum.launcher.warmup.TrainingRun;
 import org.kvorum.sockets.NetworkDefaults;
 import org.kvorum.sockets.ServiceManager;
 import org.osgi.framework.BundleException;
@@ -43,17 +43,17 @@ public final class Main {
         deleteStartMarker();
         NetworkDefaults.apply();
         var reader = new SettingsReader(new SystemHost());
-        var scratch = System.getProperty("kvorum.rehearsal");
+        var scratch = System.getProperty("kvorum.training");
         if (scratch != null) {
-            var rehearsal = new Rehearsal(Path.of(scratch), Integer.getInteger("kvorum.rehearsal.times", 1));
-            rehearsal.watch();
-            start(reader, reader.read(rehearsal.arguments(), Map.of()), rehearsal);
+            var trainingRun = new TrainingRun(Path.of(scratch), Integer.getInteger("kvorum.training.times", 1));
+            trainingRun.watch();
+            start(reader, reader.read(trainingRun.arguments(), Map.of()), trainingRun);
         } else {
             start(reader, reader.read(List.of(args), System.getenv()), new NormalRun());
         }
     }
 
-    /** The run of a real member, as opposed to a {@link Rehearsal}. */
+    /** The run of a real member, as opposed to a {@link TrainingRun}. */
     private static final class NormalRun implements LifecycleListener {
         @Override
         public void beforeSharedClasses() {
@@ -74,7 +74,7 @@ public final class Main {
         }
     }
 
-    /** Returns the folder that the start script has found to be private. Without the script, there is none. */
+    /** Returns the directory that the start script has found to be private. Without the script, there is none. */
     private static Path cache() {
         return Path.of(System.getProperty("kvorum.cache", "/dev/null/none"));
     }
@@ -91,11 +91,11 @@ public final class Main {
         }
     }
 
-    private static void start(SettingsReader reader, Outcome outcome, LifecycleListener listener)
+    private static void start(SettingsReader reader, CommandLineAction outcome, LifecycleListener listener)
             throws InterruptedException {
-        if (outcome instanceof Outcome.Run run) {
+        if (outcome instanceof CommandLineAction.Run run) {
             run(reader, run, listener);
-        } else if (outcome instanceof Outcome.Refusal refusal) {
+        } else if (outcome instanceof CommandLineAction.Refusal refusal) {
             captureOutput();
             refusal.notices().forEach(Main::log);
             System.exit(REFUSED);
@@ -104,16 +104,16 @@ public final class Main {
         }
     }
 
-    /** Prints the answer of an outcome that does not start a member; returns the exit status. */
-    private static int answer(Outcome outcome) {
+    /** Prints the response of an outcome that does not start a member; returns the exit status. */
+    private static int answer(CommandLineAction outcome) {
         // always UTF-8, because the help text contains other characters than ASCII
         var out = new PrintStream(System.out, true, StandardCharsets.UTF_8);
-        if (outcome instanceof Outcome.Misuse misuse) {
+        if (outcome instanceof CommandLineAction.Misuse misuse) {
             System.err.println(misuse.reason());
             System.err.print(HelpText.usage());
             return MISUSED;
         }
-        if (outcome instanceof Outcome.Help) {
+        if (outcome instanceof CommandLineAction.Help) {
             System.err.print(HelpText.usage());
             out.print(HelpText.flags());
         } else {
@@ -122,7 +122,7 @@ public final class Main {
         return 0;
     }
 
-    private static void run(SettingsReader reader, Outcome.Run run, LifecycleListener listener)
+    private static void run(SettingsReader reader, CommandLineAction.Run run, LifecycleListener listener)
             throws InterruptedException {
         var config = run.settings();
         LogFiles.unwritable(config.get(Setting.LOG_OUTPUTS)).ifPresent(error -> refuse("couldn't open sink", error));
@@ -144,10 +144,10 @@ public final class Main {
             var home = Path.of(System.getProperty("kvorum.home", "."));
             boolean isolated = config.get(Setting.ISOLATE_BUNDLES) || Boolean.getBoolean("kvorum.isolated");
             var trust = new TrustedPaths(home);
-            // a rehearsal must not load the operator's plugins
+            // a training run must not load the operator's plugins
             var plugins =
-                    listener instanceof Rehearsal ? new Plugins(List.of(), trust) : Plugins.of(home, config, trust);
-            new Container(Distribution.in(home), plugins, cache(), isolated, config, listener).run();
+                    listener instanceof TrainingRun ? new Plugins(List.of(), trust) : Plugins.of(home, config, trust);
+            new OsgiContainer(Distribution.in(home), plugins, cache(), isolated, config, listener).run();
             System.exit(0);
         } catch (BundleException | IOException | RuntimeException | OutOfMemoryError e) {
             // exit, because threads of a partly started framework would keep the process alive without a member

@@ -4,7 +4,7 @@ package org.kvorum.launcher;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
-import org.kvorum.api.member.Member;
+import org.kvorum.api.member.KvorumMember;
 
 /** The version texts. The start script prints the same text for {@code --version}. */
 final class VersionText {
@@ -17,7 +17,7 @@ final class VersionText {
         return String.format(
                 Locale.ROOT,
                 "etcd Version: %s%nGit SHA: %s%nGo Version: %s%nGo OS/Arch: %s/%s%n",
-                Member.ETCD_VERSION,
+                KvorumMember.ETCD_VERSION,
                 GIT_SHA,
                 GO,
                 osName.toLowerCase(Locale.ROOT),
@@ -27,7 +27,7 @@ final class VersionText {
     /** Returns the fields of the log line with all settings: first versions, then settings. */
     static Map<String, Object> fields(Map<String, Object> settings) {
         var fields = new LinkedHashMap<String, Object>();
-        fields.put("etcd-version", Member.ETCD_VERSION);
+        fields.put("etcd-version", KvorumMember.ETCD_VERSION);
         fields.put("git-sha", GIT_SHA);
         fields.put("go-version", GO);
         fields.put("java-version", String.valueOf(System.getProperty("java.version")));

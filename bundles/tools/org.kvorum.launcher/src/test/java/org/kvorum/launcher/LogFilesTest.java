@@ -12,8 +12,8 @@ import org.junit.jupiter.api.io.TempDir;
 
 class LogFilesTest {
     @Test
-    void streamsAndFilesCanBeWritten(@TempDir Path folder) throws IOException {
-        var file = folder.resolve("log");
+    void streamsAndFilesCanBeWritten(@TempDir Path directory) throws IOException {
+        var file = directory.resolve("log");
 
         assertThat(LogFiles.unwritable(List.of("default", "stdout", file.toString(), "/dev/null")))
                 .isEmpty();
@@ -21,8 +21,8 @@ class LogFilesTest {
     }
 
     @Test
-    void aFileInAMissingFolderCannot(@TempDir Path folder) {
-        var file = folder.resolve("missing/log").toString();
+    void aFileInAMissingDirectoryCannot(@TempDir Path directory) {
+        var file = directory.resolve("missing/log").toString();
 
         assertThat(LogFiles.unwritable(List.of("stderr", file)))
                 .hasValue("open " + file + ": no such file or directory");

@@ -149,7 +149,7 @@ class ScriptTest {
     }
 
     @Test
-    void aRehearsalThatFailsIsTriedTwice(@TempDir Path jdk) throws Exception {
+    void aTrainingRunThatFailsIsTriedTwice(@TempDir Path jdk) throws Exception {
         fakeJdk(jdk, 99, "echo tried >>'" + jdk + "/tries'; exit 1");
 
         for (int start = 0; start < 4; start++) {
@@ -174,12 +174,12 @@ class ScriptTest {
     }
 
     @Test
-    void aStartNeverTrainsButUsesATrainedCacheIfTheOptionsAllowIt(@TempDir Path folder) throws Exception {
-        var jdk = folder.resolve("jdk");
+    void aStartNeverTrainsButUsesATrainedCacheIfTheOptionsAllowIt(@TempDir Path directory) throws Exception {
+        var jdk = directory.resolve("jdk");
         fakeJdk(jdk, 25, """
                 for argument; do
                     case $argument in
-                    -Dkvorum.rehearsal=*) echo made | tee "${argument#*=}/archive" >"${argument#*=}/early-classes" ;;
+                    -Dkvorum.training=*) echo made | tee "${argument#*=}/archive" >"${argument#*=}/early-classes" ;;
                     -XX:+PrintTieredEvents)
                         call() { for n in $(seq "$1"); do echo "0.1: [call level=2 [$2] @-1 queues=0,0]"; done; }
                         call 32 'a.Start.often()V'; call 31 'a.Start.rarely()V'
@@ -190,7 +190,7 @@ class ScriptTest {
                     esac
                     echo "$argument"
                 done""");
-        var cache = folder.resolve("with space");
+        var cache = directory.resolve("with space");
         var variables = new HashMap<>(
                 Map.of("KVORUM_JAVA_HOME", jdk.toString(), "KVORUM_CACHE_DIR", cache.toString(), "KVORUM_ARCHIVE", ""));
         assertThat(run(variables).out())
@@ -228,13 +228,13 @@ class ScriptTest {
     }
 
     /**
-     * Runs shell commands in a new folder, and then both programs with its {@code a/cache}, and with a JDK that prints
-     * its arguments.
+     * Runs shell commands in a new directory, and then both programs with its {@code a/cache}, and with a JDK that
+     * prints its arguments.
      *
      * @param commands {@code other} runs a command as another user, and {@code $as} is put before the programs
      */
-    private static String withCacheAfter(Path folder, String commands) throws Exception {
-        fakeJdk(folder.resolve("jdk"), 21, "echo \"$@\"");
+    private static String withCacheAfter(Path directory, String commands) throws Exception {
+        fakeJdk(directory.resolve("jdk"), 21, "echo \"$@\"");
         var script = """
                 other() { setpriv --reuid=4711 --regid=4711 --clear-groups "$@"; }
                 umask 022; chmod -R go+rX . "$0"; mkdir -p a/cache elsewhere; echo precious >victim; own=a/cache/test-21; as=
@@ -245,7 +245,7 @@ class ScriptTest {
                 $as "$0/bin/kvorum"; $as "$0/bin/kvorumctl"
                 """.formatted(commands);
         var process = new ProcessBuilder("sh", "-ec", script, home.toRealPath().toString())
-                .directory(folder.toFile())
+                .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .start();
         var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
@@ -253,18 +253,18 @@ class ScriptTest {
         return output;
     }
 
-    private static void assertCacheIsRefused(Path folder, String commands) throws Exception {
-        assertThat(withCacheAfter(folder, commands))
+    private static void assertCacheIsRefused(Path directory, String commands) throws Exception {
+        assertThat(withCacheAfter(directory, commands))
                 .contains("other users could put code there", "-Dkvorum.cache=/dev/null/", "kvorumctl.jar")
                 .doesNotContain("SharedArchiveFile");
-        assertThat(folder.resolve("victim")).hasContent("precious");
+        assertThat(directory.resolve("victim")).hasContent("precious");
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {":", "chmod 1777 a", "chmod 1777 a/cache", "mv a/cache elsewhere; ln -s ../elsewhere/cache a"})
-    void aPrivateCacheIsUsed(String change, @TempDir Path folder) throws Exception {
-        assertThat(withCacheAfter(folder, "plant; chmod 700 $own; " + change))
+    void aPrivateCacheIsUsed(String change, @TempDir Path directory) throws Exception {
+        assertThat(withCacheAfter(directory, "plant; chmod 700 $own; " + change))
                 .contains("classes.archive", "ctl.jsa")
                 .doesNotContain("warn");
     }
@@ -278,14 +278,14 @@ class ScriptTest {
                 "chmod 755 $own",
                 "mv a/cache elsewhere; ln -s ../elsewhere/cache a; chmod 777 elsewhere"
             })
-    void aCacheThatOthersCanWriteToIsNotUsed(String change, @TempDir Path folder) throws Exception {
-        assertCacheIsRefused(folder, "plant; chmod 700 $own; " + change);
+    void aCacheThatOthersCanWriteToIsNotUsed(String change, @TempDir Path directory) throws Exception {
+        assertCacheIsRefused(directory, "plant; chmod 700 $own; " + change);
     }
 
     @Test
-    void noFolderIsCreatedBehindALinkToAnUnsafePlace(@TempDir Path folder) throws Exception {
-        assertCacheIsRefused(folder, "mv a/cache elsewhere; ln -s ../elsewhere/cache a; chmod 777 elsewhere");
-        assertThat(folder.resolve("elsewhere/cache")).isEmptyDirectory();
+    void noDirectoryIsCreatedBehindALinkToAnUnsafePlace(@TempDir Path directory) throws Exception {
+        assertCacheIsRefused(directory, "mv a/cache elsewhere; ln -s ../elsewhere/cache a; chmod 777 elsewhere");
+        assertThat(directory.resolve("elsewhere/cache")).isEmptyDirectory();
     }
 
     @ParameterizedTest
@@ -300,9 +300,9 @@ class ScriptTest {
                 "plant; chmod 700 $own; chown 4711 a",
                 "chmod 1777 a; rmdir a/cache; other ln -s ../elsewhere a/cache"
             })
-    void theCacheOfAnotherUserIsNotUsed(String commands, @TempDir Path folder) throws Exception {
-        assertCacheIsRefused(folder, commands);
-        assertThat(folder.resolve("elsewhere")).isEmptyDirectory();
+    void theCacheOfAnotherUserIsNotUsed(String commands, @TempDir Path directory) throws Exception {
+        assertCacheIsRefused(directory, commands);
+        assertThat(directory.resolve("elsewhere")).isEmptyDirectory();
     }
 
     /** As in the image. */
@@ -311,9 +311,9 @@ class ScriptTest {
             named = "user.name",
             matches = "root",
             disabledReason = "only root can act as another user")
-    void everyUserHasACacheInAStickyFolder(@TempDir Path folder) throws Exception {
-        assertThat(withCacheAfter(folder, "chmod 1777 a/cache; plant; as=other"))
-                .contains("-Dkvorum.cache=" + folder.toRealPath() + "/a/cache/kvorum-4711/test-21")
+    void everyUserHasACacheInAStickyDirectory(@TempDir Path directory) throws Exception {
+        assertThat(withCacheAfter(directory, "chmod 1777 a/cache; plant; as=other"))
+                .contains("-Dkvorum.cache=" + directory.toRealPath() + "/a/cache/kvorum-4711/test-21")
                 .doesNotContain("other users");
     }
 
@@ -384,10 +384,10 @@ class ScriptTest {
     }
 
     @Test
-    void javaHomeMayBeALink(@TempDir Path folder) throws Exception {
-        var jdk = folder.resolve("jdk-98");
+    void javaHomeMayBeALink(@TempDir Path directory) throws Exception {
+        var jdk = directory.resolve("jdk-98");
         fakeJdk(jdk, 98, "exit 42");
-        var link = Files.createSymbolicLink(folder.resolve("current"), jdk);
+        var link = Files.createSymbolicLink(directory.resolve("current"), jdk);
 
         assertThat(run(Map.of("JAVA_HOME", link.toString())).status()).isEqualTo(42);
     }

@@ -21,14 +21,14 @@ public final class Proxies {
     @Command(
             name = "gateway",
             description = "Forwards TCP connections of clients to the members of a cluster.",
-            subcommands = org.kvorum.proxy.gateway.StartCommand.class)
+            subcommands = org.kvorum.proxy.gateway.GatewayCommand.class)
     static final class Gateway {}
 
     /** {@code kvorum grpc-proxy}. */
     @Command(
             name = "grpc-proxy",
             description = "Forwards calls of clients to a cluster, and spares it work.",
-            subcommands = org.kvorum.proxy.grpc.StartCommand.class)
+            subcommands = org.kvorum.proxy.grpc.GrpcProxyCommand.class)
     static final class GrpcProxy {}
 
     /**

@@ -33,9 +33,9 @@ final class Candidates {
     private static final List<String> COMMON = List.of("--help", "--json", "--member");
 
     private final Commands commands;
-    private final Targets targets;
+    private final LocalMembers targets;
 
-    Candidates(Commands commands, Targets targets) {
+    Candidates(Commands commands, LocalMembers targets) {
         this.commands = commands;
         this.targets = targets;
     }

@@ -10,7 +10,7 @@ import java.net.Socket;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.cli.Words;
+import org.kvorum.cli.RawArguments;
 
 /**
  * The input of a shell session. A thread of its own reads the connection, so that a closed connection is noticed while
@@ -51,7 +51,7 @@ final class ConnectionInput {
         for (; next >= 0 && next != '\n' && bytes.size() < bytesMax; next = in.read()) {
             bytes.write(next);
         }
-        return Words.text(bytes.toByteArray());
+        return RawArguments.text(bytes.toByteArray());
     }
 
     InputStream stream() {

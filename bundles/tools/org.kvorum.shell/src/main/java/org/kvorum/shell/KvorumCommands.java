@@ -16,10 +16,10 @@ import org.apache.felix.service.command.CommandSession;
 import org.apache.felix.service.command.Descriptor;
 import org.apache.felix.service.command.Process;
 import org.kvorum.api.env.Environment;
-import org.kvorum.api.member.Member;
+import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.telemetry.MetricsSource;
 import org.kvorum.cli.Connector;
-import org.kvorum.cli.Streams;
+import org.kvorum.cli.StandardStreams;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.cm.ConfigurationAdmin;
 import org.osgi.service.component.annotations.Activate;
@@ -82,11 +82,11 @@ public final class KvorumCommands {
     private static final String MEMBER = "kvorum.member";
 
     private final BundleContext context;
-    private final Targets targets;
+    private final LocalMembers targets;
     private final ServiceComponentRuntime components;
     private final Environment environment;
     private final KvorumctlRun kvorumctl;
-    private final ConfigVerb config;
+    private final ConfigCommand config;
     private final ConcurrentMap<String, MetricsSource> registries = new ConcurrentHashMap<>();
 
     /** Asks the user of a session for a password, without an echo. */
@@ -96,7 +96,7 @@ public final class KvorumCommands {
     @Activate
     public KvorumCommands(
             BundleContext context,
-            @Reference Targets targets,
+            @Reference LocalMembers targets,
             @Reference Environment environment,
             @Reference ConfigurationAdmin admin,
             @Reference ServiceComponentRuntime components) {
@@ -105,16 +105,16 @@ public final class KvorumCommands {
         this.targets = targets;
         this.environment = environment;
         this.kvorumctl = new KvorumctlRun(environment);
-        this.config = new ConfigVerb(targets.settings(), admin);
+        this.config = new ConfigCommand(targets.settings(), admin);
     }
 
     @Reference(cardinality = ReferenceCardinality.MULTIPLE, policy = ReferencePolicy.DYNAMIC, unbind = "removeMetrics")
     void addMetrics(MetricsSource metrics, Map<String, Object> properties) {
-        registries.put(String.valueOf(properties.get(Member.NAME)), metrics);
+        registries.put(String.valueOf(properties.get(KvorumMember.NAME)), metrics);
     }
 
     void removeMetrics(MetricsSource metrics, Map<String, Object> properties) {
-        registries.remove(String.valueOf(properties.get(Member.NAME)), metrics);
+        registries.remove(String.valueOf(properties.get(KvorumMember.NAME)), metrics);
     }
 
     /** Runs {@code alarm list} and {@code alarm disarm}. */
@@ -148,7 +148,7 @@ public final class KvorumCommands {
     }
 
     /** Shows and changes settings. */
-    @Descriptor(ConfigVerb.USAGE)
+    @Descriptor(ConfigCommand.USAGE)
     public void config(CommandSession session, String[] words) {
         own(session, "config", words, given -> config.run(name(session, given), given));
     }
@@ -172,13 +172,13 @@ public final class KvorumCommands {
     }
 
     /** Shows the modes of discovery. */
-    @Descriptor(DiscoveryVerb.USAGE)
+    @Descriptor(DiscoveryCommand.USAGE)
     public void discovery(CommandSession session, String[] words) {
         own(
                 session,
                 "discovery",
                 words,
-                given -> DiscoveryVerb.run(context, targets.settingsOf(name(session, given)), given));
+                given -> DiscoveryCommand.run(context, targets.settingsOf(name(session, given)), given));
     }
 
     /** Runs {@code doctor}. */
@@ -248,7 +248,7 @@ public final class KvorumCommands {
         own(session, "platform", words, given -> {
             var name = name(session, given);
             var member = Optional.ofNullable(targets.members().get(name));
-            return PlatformVerb.run(context, components, targets.settingsOf(name), member);
+            return PlatformCommand.run(context, components, targets.settingsOf(name), member);
         });
     }
 
@@ -259,9 +259,13 @@ public final class KvorumCommands {
     }
 
     /** Shows the state of Raft. */
-    @Descriptor(RaftVerb.USAGE)
+    @Descriptor(RaftCommand.USAGE)
     public void raft(CommandSession session, String[] words) {
-        own(session, "raft", words, given -> RaftVerb.run(target(session, given).member(), given));
+        own(
+                session,
+                "raft",
+                words,
+                given -> RaftCommand.run(target(session, given).member(), given));
     }
 
     /** Runs the commands for roles. */
@@ -283,17 +287,17 @@ public final class KvorumCommands {
     }
 
     /** Shows and changes the storage engine. */
-    @Descriptor(StorageVerb.USAGE)
+    @Descriptor(StorageCommand.USAGE)
     public void storage(CommandSession session, String[] words) {
         own(
                 session,
                 "storage",
                 words,
-                given -> StorageVerb.run(target(session, given).member(), given));
+                given -> StorageCommand.run(target(session, given).member(), given));
     }
 
     /** Shows the load of a member. */
-    @Descriptor(TopVerb.USAGE)
+    @Descriptor(TopCommand.USAGE)
     public void top(CommandSession session, String[] words) {
         if (explained(session, "top", words)) {
             return;
@@ -304,7 +308,7 @@ public final class KvorumCommands {
         if (metrics == null) {
             throw new ShellException("no metrics: the bundle org.kvorum.metrics is not active");
         }
-        new TopVerb(target.member(), metrics, environment.ticker()).run(given, output(session));
+        new TopCommand(target.member(), metrics, environment.ticker()).run(given, output(session));
     }
 
     /** Runs {@code txn}. */
@@ -347,7 +351,7 @@ public final class KvorumCommands {
         var passwords = Optional.ofNullable((Passwords) session.get(PASSWORDS));
         // without a value, put would take all later lines of the session
         var in = command.contains("put") && !isRedirected() ? InputStream.nullInputStream() : input(session);
-        kvorumctl.run(all, connector, passwords, new Streams(in, output(session), errors(session)));
+        kvorumctl.run(all, connector, passwords, new StandardStreams(in, output(session), errors(session)));
     }
 
     /** Returns the arguments as they were typed, also in a shell that has evaluated them, such as that of Karaf. */
@@ -384,7 +388,7 @@ public final class KvorumCommands {
         out.flush();
     }
 
-    private Targets.Target target(CommandSession session, Arguments words) {
+    private LocalMembers.Target target(CommandSession session, Arguments words) {
         return targets.find(words.member().or(() -> variable(session)));
     }
 

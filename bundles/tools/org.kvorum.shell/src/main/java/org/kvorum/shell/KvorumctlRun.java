@@ -9,8 +9,8 @@ import org.kvorum.cli.Commands;
 import org.kvorum.cli.Connector;
 import org.kvorum.cli.Execution;
 import org.kvorum.cli.MemberHost;
+import org.kvorum.cli.StandardStreams;
 import org.kvorum.cli.Stop;
-import org.kvorum.cli.Streams;
 
 /** Runs the commands of kvorumctl on a member of this process, over a channel without a socket. */
 final class KvorumctlRun {
@@ -31,11 +31,15 @@ final class KvorumctlRun {
      * @param streams the one for errors receives only warnings
      * @throws ShellException with the error of the command, if its exit code is not 0
      */
-    void run(List<String> words, Connector connector, Optional<KvorumCommands.Passwords> passwords, Streams streams) {
+    void run(
+            List<String> words,
+            Connector connector,
+            Optional<KvorumCommands.Passwords> passwords,
+            StandardStreams streams) {
         var errors = new ErrorStream(streams.errors());
         var execution = new Execution(
                 connector,
-                new Streams(streams.input(), streams.output(), errors),
+                new StandardStreams(streams.input(), streams.output(), errors),
                 new MemberHost(
                         environment,
                         prompt -> passwords.map(terminal -> terminal.question().apply(prompt))),

@@ -12,7 +12,7 @@ import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.Connections;
 import org.kvorum.cli.NetworkConnections;
 import org.kvorum.client.net.ConnectionOptions;
-import org.kvorum.client.net.Page;
+import org.kvorum.client.net.HttpGetResponse;
 import org.kvorum.client.rpc.ChannelSource;
 import org.kvorum.client.rpc.Credentials;
 import org.kvorum.client.rpc.RpcClient;
@@ -57,7 +57,7 @@ final class MemberConnections implements Connections {
     }
 
     @Override
-    public Page page(String other, String path) throws IOException {
+    public HttpGetResponse page(String other, String path) throws IOException {
         return others().page(other, path);
     }
 

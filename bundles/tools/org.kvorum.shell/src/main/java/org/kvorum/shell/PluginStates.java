@@ -32,12 +32,13 @@ public final class PluginStates implements InstalledPlugins {
     }
 
     /**
-     * Kvorum's launcher has a service with the jars of the plugin folders, and the problem of each or an empty text.
+     * Kvorum's launcher has a service with the jars of the plugin directories, and the problem of each or an empty
+     * text.
      */
     @Override
     public List<Plugin> list() {
         var plugins = new ArrayList<Plugin>();
-        for (ServiceReference<?> service : PlatformVerb.services(context, Supplier.class, "(kvorum.plugins=true)")) {
+        for (ServiceReference<?> service : PlatformCommand.services(context, Supplier.class, "(kvorum.plugins=true)")) {
             var jars = (Map<?, ?>) ((Supplier<?>) context.getService(service)).get();
             context.ungetService(service);
             jars.forEach((jar, problem) -> plugins.add(plugin((Path) jar, problem.toString())));

@@ -19,7 +19,7 @@ import org.kvorum.api.env.Ticker;
  * connection.
  */
 final class RemoteSession {
-    private static final Duration PATIENCE = Duration.ofSeconds(30);
+    private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private final BiFunction<InputStream, OutputStream, ShellSession> sessions;
     private final Socket connection;
@@ -76,7 +76,7 @@ final class RemoteSession {
             super(connection.getInputStream());
             this.connection = connection;
             this.ticker = ticker;
-            this.endNanos = ticker.nanos() + PATIENCE.toNanos();
+            this.endNanos = ticker.nanos() + TIMEOUT.toNanos();
         }
 
         @Override
@@ -94,7 +94,7 @@ final class RemoteSession {
         private void limit() throws IOException {
             long millis = Duration.ofNanos(endNanos - ticker.nanos()).toMillis();
             if (millis <= 0) {
-                throw new SocketTimeoutException("no token within " + PATIENCE);
+                throw new SocketTimeoutException("no token within " + TIMEOUT);
             }
             connection.setSoTimeout((int) millis);
         }

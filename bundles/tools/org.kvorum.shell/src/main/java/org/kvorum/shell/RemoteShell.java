@@ -47,7 +47,7 @@ public final class RemoteShell {
     /** The pause after accept has failed, for example because the process has no free file descriptors. */
     private static final long PAUSE_NANOS = 100_000_000;
 
-    private final Sessions sessions;
+    private final ShellSessions sessions;
     private final Environment environment;
     private final Set<Socket> open = ConcurrentHashMap.newKeySet();
     private final ExecutorService threads = Executors.newFixedThreadPool(1 + 2 * SESSIONS_MAX, task -> {
@@ -61,7 +61,7 @@ public final class RemoteShell {
      * Opens the socket if it is configured. An invalid configuration is logged, and the member runs without the shell.
      */
     @Activate
-    public RemoteShell(BundleContext context, @Reference Sessions sessions, @Reference Environment environment) {
+    public RemoteShell(BundleContext context, @Reference ShellSessions sessions, @Reference Environment environment) {
         this.sessions = sessions;
         this.environment = environment;
         var address = property(context, Setting.SHELL_LISTEN);

@@ -15,7 +15,7 @@ import org.kvorum.cli.Commands;
 
 /** The help of the shell: the commands by topic, with one line for each. */
 final class ShellHelp {
-    /** An empty line ends a topic. The line of a command begins with two blanks and its name. */
+    /** An empty line ends a topic. The line of a command begins with two spaces and its name. */
     private static final String TOPICS = """
             Keys
               put KEY VALUE                     Write a key

@@ -59,7 +59,7 @@ final class ShellSession implements AutoCloseable {
                     // only complaints about the interrupt
                     return;
                 }
-                var text = PlainErrors.ofPrinted(new String(bytes, offset, length, StandardCharsets.UTF_8));
+                var text = ErrorFormatter.ofPrinted(new String(bytes, offset, length, StandardCharsets.UTF_8));
                 var plain = text.getBytes(StandardCharsets.UTF_8);
                 super.write(plain, 0, plain.length);
             }
@@ -107,7 +107,7 @@ final class ShellSession implements AutoCloseable {
             }
         } catch (Exception | LinkageError e) { // a command may throw anything; the user reads it
             if (!interrupted) {
-                print(PlainErrors.of(e));
+                print(ErrorFormatter.of(e));
             }
         }
         if (interrupted) {

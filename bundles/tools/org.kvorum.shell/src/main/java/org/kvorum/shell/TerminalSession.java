@@ -27,14 +27,14 @@ final class TerminalSession {
     private static final Logger LOG = LoggerFactory.getLogger(TerminalSession.class);
 
     /** How long a stop waits until the terminal has its settings back. */
-    private static final Duration PATIENCE = Duration.ofSeconds(1);
+    private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-    private final Sessions sessions;
+    private final ShellSessions sessions;
     private final Runnable end;
     private final Thread thread = new Thread(this::run, "kvorum-terminal");
     private volatile boolean closed;
 
-    private TerminalSession(Sessions sessions, Runnable end) {
+    private TerminalSession(ShellSessions sessions, Runnable end) {
         this.sessions = sessions;
         this.end = end;
     }
@@ -44,7 +44,7 @@ final class TerminalSession {
      *
      * @param end called when the user ends the session
      */
-    static TerminalSession start(Sessions sessions, Runnable end) {
+    static TerminalSession start(ShellSessions sessions, Runnable end) {
         var session = new TerminalSession(sessions, end);
         session.thread.setDaemon(true);
         // JLine looks for its providers there
@@ -156,7 +156,7 @@ final class TerminalSession {
         closed = true;
         thread.interrupt();
         try {
-            thread.join(PATIENCE.toMillis());
+            thread.join(TIMEOUT.toMillis());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

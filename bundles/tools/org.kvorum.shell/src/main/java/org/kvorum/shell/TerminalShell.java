@@ -27,7 +27,7 @@ public final class TerminalShell {
     @Activate
     public TerminalShell(
             BundleContext context,
-            @Reference Sessions sessions,
+            @Reference ShellSessions sessions,
             @Reference(target = "(kvorum.exit=true)", cardinality = ReferenceCardinality.OPTIONAL) @Nullable
                     IntConsumer exit) {
         boolean wanted = Boolean.parseBoolean(context.getProperty(MemberDefinitions.PREFIX + Setting.SHELL.flag()));

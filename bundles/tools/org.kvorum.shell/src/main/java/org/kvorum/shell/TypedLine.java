@@ -86,7 +86,7 @@ final class TypedLine {
         return result.toString();
     }
 
-    /** Skips blanks, and returns the text up to the next one. */
+    /** Skips spaces, and returns the text up to the next one. */
     private String peek() {
         while (at < line.length() && isEnd(at)) {
             at++;

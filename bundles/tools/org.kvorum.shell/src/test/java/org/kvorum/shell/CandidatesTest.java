@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
-import org.kvorum.api.member.Member;
+import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MemberMaintenance;
 import org.kvorum.api.member.StorageState;
 import org.kvorum.cli.Commands;
@@ -16,7 +16,7 @@ import org.kvorum.config.MemberDefinitions;
 import org.osgi.framework.BundleContext;
 
 final class CandidatesTest {
-    private final Targets targets = new Targets(new MemberDefinitions(nothing(BundleContext.class)));
+    private final LocalMembers targets = new LocalMembers(new MemberDefinitions(nothing(BundleContext.class)));
     private final Candidates candidates = new Candidates(Commands.ofShell(), targets);
 
     @Test
@@ -43,11 +43,11 @@ final class CandidatesTest {
     void completesStorageEngines() {
         assertThat(candidates.after(List.of("storage", "switch"), "")).isEmpty();
         var state = new StorageState("xodus", List.of("xodus", "memory"), true, 0, 0, 0, Optional.empty());
-        var member = (Member) Proxy.newProxyInstance(
-                Member.class.getClassLoader(),
-                new Class<?>[] {Member.class, MemberMaintenance.class},
+        var member = (KvorumMember) Proxy.newProxyInstance(
+                KvorumMember.class.getClassLoader(),
+                new Class<?>[] {KvorumMember.class, MemberMaintenance.class},
                 (self, method, arguments) -> method.getName().equals("storage") ? state : self);
-        targets.addMember(member, Map.of(Member.NAME, "m"));
+        targets.addMember(member, Map.of(KvorumMember.NAME, "m"));
         assertThat(candidates.after(List.of("storage", "switch"), "")).containsExactly("memory", "xodus");
     }
 

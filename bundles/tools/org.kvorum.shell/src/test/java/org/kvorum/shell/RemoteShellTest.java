@@ -39,7 +39,7 @@ final class RemoteShellTest {
     private static final ThreadIOImpl STREAMS = new ThreadIOImpl();
 
     @TempDir
-    Path folder;
+    Path directory;
 
     private final Waiting waiting = new Waiting();
     private Ticker ticker = System::nanoTime;
@@ -127,13 +127,13 @@ final class RemoteShellTest {
 
     @Test
     void connectionAcceptedDuringCloseIsClosed() throws Exception {
-        var token = ShellToken.readOrMake(folder.resolve("shell.token"));
+        var token = ShellToken.readOrMake(directory.resolve("shell.token"));
         var shell = new RemoteShell(
                 idle(BundleContext.class),
-                new Sessions(
+                new ShellSessions(
                         idle(BundleContext.class),
                         new CommandProcessorImpl(STREAMS),
-                        new Targets(new MemberDefinitions(idle(BundleContext.class)))),
+                        new LocalMembers(new MemberDefinitions(idle(BundleContext.class)))),
                 idle(Environment.class));
         var late = new Socket();
         try (var listener = new ServerSocket() {
@@ -189,7 +189,7 @@ final class RemoteShellTest {
     }
 
     private Path file() throws IOException {
-        var file = folder.resolve("shell.token");
+        var file = directory.resolve("shell.token");
         ShellToken.readOrMake(file);
         return file;
     }
@@ -208,7 +208,7 @@ final class RemoteShellTest {
             processor.addConstant("kvorum", "test");
             processor.addCommand("test", waiting, "linger");
             processor.addCommand("test", new Reading(), "read");
-            var token = ShellToken.readOrMake(folder.resolve("shell.token"));
+            var token = ShellToken.readOrMake(directory.resolve("shell.token"));
             var server = new Thread(() -> {
                 try (served) {
                     new RemoteSession(

@@ -3,7 +3,7 @@ package org.kvorum.utl;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.kvorum.cli.command.Call;
+import org.kvorum.cli.command.Invocation;
 import org.kvorum.cli.flags.Flag;
 
 /** The flags of the commands that read a continuous backup. */
@@ -22,7 +22,7 @@ final class BackupFlags {
      *
      * @param names of the other arguments
      */
-    static List<String> targetAnd(Call call, String... names) {
+    static List<String> targetAnd(Invocation call, String... names) {
         var wanted = new ArrayList<>(List.of(names));
         var words = new ArrayList<>(call.arguments());
         if (call.values().isGiven("from")) {

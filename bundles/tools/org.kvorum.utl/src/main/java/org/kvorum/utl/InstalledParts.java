@@ -26,11 +26,11 @@ final class InstalledParts implements PartSource {
     private final ClassLoader loader;
     private final Map<Class<?>, List<?>> found = new HashMap<>(Map.of(Metrics.class, List.of(Metrics.none())));
 
-    /** @param folders have the jars of plugins; they need not exist */
-    InstalledParts(List<Path> folders) throws IOException {
-        for (var folder : folders) {
-            if (Files.isDirectory(folder)) {
-                try (var files = Files.list(folder)) {
+    /** @param directories have the jars of plugins; they need not exist */
+    InstalledParts(List<Path> directories) throws IOException {
+        for (var directory : directories) {
+            if (Files.isDirectory(directory)) {
+                try (var files = Files.list(directory)) {
                     files.filter(file -> file.toString().endsWith(".jar"))
                             .sorted()
                             .forEach(plugins::add);

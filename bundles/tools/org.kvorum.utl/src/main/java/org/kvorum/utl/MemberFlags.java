@@ -15,9 +15,9 @@ import org.kvorum.text.Url;
 /** The flags that describe a member, and the settings that they give. */
 final class MemberFlags {
     static final Flag DATA_DIR =
-            Flag.text("data-dir", "", "data directory of the stopped member").taking("FOLDER");
-    static final Flag WAL_DIR = Flag.text("wal-dir", "", "folder of its log, if that is not in the data directory")
-            .taking("FOLDER");
+            Flag.text("data-dir", "", "data directory of the stopped member").taking("DIRECTORY");
+    static final Flag WAL_DIR = Flag.text("wal-dir", "", "directory of its log, if that is not in the data directory")
+            .taking("DIRECTORY");
 
     private static final String PEER_URL = "http://localhost:2380";
 
@@ -29,7 +29,7 @@ final class MemberFlags {
                         Stream.of(others),
                         Stream.of(
                                 Flag.text("data-dir", "", "data directory to make (default NAME.etcd)")
-                                        .taking("FOLDER"),
+                                        .taking("DIRECTORY"),
                                 WAL_DIR,
                                 Flag.text("name", "default", "name of the member")
                                         .taking("NAME"),

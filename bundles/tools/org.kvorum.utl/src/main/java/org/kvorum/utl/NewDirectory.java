@@ -14,7 +14,7 @@ import org.kvorum.api.member.Setting;
 import org.kvorum.api.offline.OfflineTools;
 import org.kvorum.cli.text.GoQuote;
 
-/** The data directory of a restore. Unless it is kept, all folders that did not exist before are deleted again. */
+/** The data directory of a restore. Unless it is kept, all directories that did not exist before are deleted again. */
 final class NewDirectory implements Closeable {
     private final List<Path> made = new ArrayList<>();
     private final Path directory;
@@ -22,7 +22,7 @@ final class NewDirectory implements Closeable {
     /**
      * Creates the directory.
      *
-     * @throws IOException as etcdutl does, if it is not empty, or if the folder of the log exists
+     * @throws IOException as etcdutl does, if it is not empty, or if the directory of the log exists
      */
     NewDirectory(MemberSettings member) throws IOException {
         directory = member.dataDirectory();
@@ -37,9 +37,9 @@ final class NewDirectory implements Closeable {
             }
             made.add(Path.of(log));
         }
-        made.addAll(Files.exists(directory) ? List.of(memberFolder(), database()) : List.of(directory));
+        made.addAll(Files.exists(directory) ? List.of(memberDirectory(), database()) : List.of(directory));
         Files.createDirectories(
-                memberFolder(), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+                memberDirectory(), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     }
 
     private static boolean isEmpty(Path directory) throws IOException {
@@ -51,7 +51,7 @@ final class NewDirectory implements Closeable {
         }
     }
 
-    private Path memberFolder() {
+    private Path memberDirectory() {
         return directory.resolve("member");
     }
 
@@ -66,9 +66,9 @@ final class NewDirectory implements Closeable {
 
     @Override
     public void close() throws IOException {
-        for (var folder : made) {
-            if (Files.exists(folder)) {
-                try (var files = Files.walk(folder)) {
+        for (var dir : made) {
+            if (Files.exists(dir)) {
+                try (var files = Files.walk(dir)) {
                     for (var file : files.sorted(Comparator.reverseOrder()).toList()) {
                         Files.delete(file);
                     }

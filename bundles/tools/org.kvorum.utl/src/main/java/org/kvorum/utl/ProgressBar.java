@@ -3,16 +3,16 @@ package org.kvorum.utl;
 
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.backup.BackupRepository;
-import org.kvorum.cli.command.Bar;
-import org.kvorum.cli.command.Call;
+import org.kvorum.cli.command.Invocation;
+import org.kvorum.cli.command.TerminalProgress;
 
 /** Shows the progress of a restore on a terminal. The bar begins again if the amount of work changes. */
 final class ProgressBar implements BackupRepository.Progress, AutoCloseable {
-    private final Call call;
-    private @Nullable Bar bar;
+    private final Invocation call;
+    private @Nullable TerminalProgress bar;
     private long total;
 
-    ProgressBar(Call call) {
+    ProgressBar(Invocation call) {
         this.call = call;
     }
 
@@ -21,16 +21,16 @@ final class ProgressBar implements BackupRepository.Progress, AutoCloseable {
         if (bar == null || total != totalBytes) {
             close();
             total = totalBytes;
-            bar = Bar.ofBytes(call, totalBytes);
+            bar = TerminalProgress.ofBytes(call, totalBytes);
         }
         bar.show(Math.min(doneBytes, totalBytes));
     }
 
     @Override
-    public void skipped(String damage) {
+    public void skipped(String corruption) {
         close();
         call.errors()
-                .line("Warning: " + damage + ". Trying another way to the same moment.")
+                .line("Warning: " + corruption + ". Trying another way to the same moment.")
                 .flush();
     }
 

@@ -11,8 +11,8 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.kvorum.cli.command.Bar;
-import org.kvorum.cli.command.Call;
+import org.kvorum.cli.command.Invocation;
+import org.kvorum.cli.command.TerminalProgress;
 
 /** Copies the database out of a snapshot file, and compares it with the SHA-256 at the end of that file. */
 final class SnapshotCopy {
@@ -23,7 +23,7 @@ final class SnapshotCopy {
     private SnapshotCopy() {}
 
     /** @param verified whether the digest must exist and match */
-    static void copy(Call call, Path snapshot, Path database, boolean verified) throws IOException {
+    static void copy(Invocation call, Path snapshot, Path database, boolean verified) throws IOException {
         if (Files.notExists(snapshot)) {
             throw new IOException("open " + snapshot + ": no such file or directory");
         }
@@ -37,7 +37,7 @@ final class SnapshotCopy {
         Files.createFile(database, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         try (var in = Files.newInputStream(snapshot);
                 var out = Files.newOutputStream(database);
-                var bar = Bar.ofBytes(call, length)) {
+                var bar = TerminalProgress.ofBytes(call, length)) {
             var buffer = new byte[BUFFER_BYTES];
             for (long done = 0; done < length; ) {
                 int count = in.readNBytes(buffer, 0, (int) Math.min(buffer.length, length - done));

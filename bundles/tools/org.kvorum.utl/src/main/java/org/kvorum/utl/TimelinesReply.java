@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.Locale;
 import org.kvorum.api.backup.Timeline;
 import org.kvorum.cli.reply.Reply;
-import org.kvorum.cli.reply.Simple;
+import org.kvorum.cli.reply.SimplePrinter;
 import org.kvorum.cli.text.Table;
 import org.kvorum.text.HumanSize;
 
 /** The output of {@code backup list}. */
 record TimelinesReply(List<Timeline> timelines) implements Reply {
     @Override
-    public void simple(Simple simple) {
+    public void simple(SimplePrinter simple) {
         if (timelines.isEmpty()) {
             simple.line("The target has no backup.");
         }
@@ -27,8 +27,8 @@ record TimelinesReply(List<Timeline> timelines) implements Reply {
             timeline.spans()
                     .forEach(span -> simple.line("  reachable: from "
                             + span.from().text() + " to " + span.to().text()));
-            timeline.images()
-                    .forEach(image -> simple.line("  image: " + text(image)).line("    " + image.name()));
+            timeline.snapshots().forEach(snapshot -> simple.line("  snapshot: " + text(snapshot))
+                    .line("    " + snapshot.name()));
             timeline.problems().forEach(problem -> simple.line("  problem: " + problem));
         }
     }
@@ -37,10 +37,10 @@ record TimelinesReply(List<Timeline> timelines) implements Reply {
         return timeline.origin().name().toLowerCase(Locale.ROOT);
     }
 
-    private static String text(Timeline.Image image) {
-        return image.at().text() + ", " + HumanSize.of(image.sizeBytes())
-                + image.verified().map(time -> ", verified at " + time).orElse("")
-                + (image.usable() ? "" : ", marked \"do not use\"");
+    private static String text(Timeline.Snapshot snapshot) {
+        return snapshot.at().text() + ", " + HumanSize.of(snapshot.sizeBytes())
+                + snapshot.verified().map(time -> ", verified at " + time).orElse("")
+                + (snapshot.usable() ? "" : ", marked \"do not use\"");
     }
 
     /** Has one row for each span. */
@@ -82,21 +82,22 @@ record TimelinesReply(List<Timeline> timelines) implements Reply {
                 "clusterId", Long.toHexString(timeline.clusterId()),
                 "sizeBytes", timeline.sizeBytes(),
                 "spans", spans,
-                "images", timeline.images().stream().map(TimelinesReply::json).toList(),
+                "snapshots",
+                        timeline.snapshots().stream().map(TimelinesReply::json).toList(),
                 "problems", timeline.problems());
     }
 
-    private static Object json(Timeline.Image image) {
+    private static Object json(Timeline.Snapshot snapshot) {
         var json = Json.object(
                 "name",
-                image.name(),
+                snapshot.name(),
                 "at",
-                Json.of(image.at()),
+                Json.of(snapshot.at()),
                 "sizeBytes",
-                image.sizeBytes(),
+                snapshot.sizeBytes(),
                 "usable",
-                image.usable());
-        image.verified().ifPresent(time -> json.put("verified", time.toString()));
+                snapshot.usable());
+        snapshot.verified().ifPresent(time -> json.put("verified", time.toString()));
         return json;
     }
 }

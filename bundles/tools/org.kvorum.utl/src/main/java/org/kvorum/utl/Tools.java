@@ -17,9 +17,9 @@ import org.kvorum.api.member.MemberFactory;
 import org.kvorum.api.offline.OfflineMaintenance;
 import org.kvorum.api.offline.OfflineTools;
 import org.kvorum.cli.CommandFailure;
-import org.kvorum.cli.command.Call;
-import org.kvorum.cli.command.Verb;
-import org.kvorum.cli.reply.Format;
+import org.kvorum.cli.command.CommandHandler;
+import org.kvorum.cli.command.Invocation;
+import org.kvorum.cli.reply.OutputFormat;
 import org.kvorum.cli.reply.Reply;
 import org.kvorum.cli.reply.Style;
 import org.kvorum.text.FileFailure;
@@ -28,14 +28,14 @@ import org.kvorum.text.FileFailure;
 final class Tools {
     private static final Duration LOCK_PAUSE = Duration.ofMillis(100);
 
-    private final Call call;
-    private final Format format;
+    private final Invocation call;
+    private final OutputFormat format;
     private final PartSource parts;
 
     /** The body of a command. */
     interface Action {
         /** Returns the exit code. */
-        int run(Call call, Tools tools) throws IOException;
+        int run(Invocation call, Tools tools) throws IOException;
     }
 
     /** Work on files that a member may still have locked. It may be repeated. */
@@ -48,22 +48,22 @@ final class Tools {
         void run() throws IOException;
     }
 
-    private Tools(Call call) throws IOException {
+    private Tools(Invocation call) throws IOException {
         this.call = call;
-        this.format = Format.named(call.values().text("write-out"));
-        var folders = new ArrayList<Path>();
+        this.format = OutputFormat.named(call.values().text("write-out"));
+        var directories = new ArrayList<Path>();
         var home = System.getProperty("kvorum.home");
         if (home != null) {
-            folders.add(Path.of(home, "plugins"));
+            directories.add(Path.of(home, "plugins"));
         }
         if (call.values().isGiven("plugins-dir")) {
-            folders.add(Path.of(call.values().text("plugins-dir")).toRealPath());
+            directories.add(Path.of(call.values().text("plugins-dir")).toRealPath());
         }
-        this.parts = new InstalledParts(folders);
+        this.parts = new InstalledParts(directories);
     }
 
-    /** Returns a verb that ends with a message and the exit code 1 if a file or a part fails. */
-    static Verb verb(Action action) {
+    /** Returns a subcommand that ends with a message and the exit code 1 if a file or a part fails. */
+    static CommandHandler subcommand(Action action) {
         return call -> {
             try {
                 return action.run(call, new Tools(call));

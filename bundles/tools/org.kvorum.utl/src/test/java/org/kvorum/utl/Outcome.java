@@ -7,16 +7,16 @@ import java.io.ByteArrayOutputStream;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.util.stream.Stream;
-import org.kvorum.cli.Streams;
+import org.kvorum.cli.StandardStreams;
 
 /** The exit code and the outputs of a command line. */
 record Outcome(int code, String output, String errors) {
     static Outcome of(Object... words) {
         var output = new ByteArrayOutputStream();
         var errors = new ByteArrayOutputStream();
-        int code = Main.run(
+        int code = UtlMain.run(
                 Stream.of(words).map(String::valueOf).toList(),
-                new Streams(InputStream.nullInputStream(), output, errors));
+                new StandardStreams(InputStream.nullInputStream(), output, errors));
         return new Outcome(code, output.toString(StandardCharsets.UTF_8), errors.toString(StandardCharsets.UTF_8));
     }
 

@@ -39,19 +39,19 @@ class ProgramTest {
     }
 
     @Test
-    void findsTheComponentsOfPlugins(@TempDir Path folder) throws IOException {
-        try (var jar = new JarOutputStream(Files.newOutputStream(folder.resolve("plugin.jar")))) {
+    void findsTheComponentsOfPlugins(@TempDir Path directory) throws IOException {
+        try (var jar = new JarOutputStream(Files.newOutputStream(directory.resolve("plugin.jar")))) {
             jar.putNextEntry(new JarEntry("OSGI-INF/engine.xml"));
             jar.write(("<service><provide interface=\"" + StorageEngine.class.getName() + "\"/></service>"
                             + "<implementation class=\"" + PluginEngine.class.getName() + "\"/>")
                     .getBytes(StandardCharsets.UTF_8));
         }
-        Files.writeString(folder.resolve("invalid.jar"), "no jar");
+        Files.writeString(directory.resolve("invalid.jar"), "no jar");
         Files.writeString(
-                Files.createDirectories(folder.resolve("member/kvorum")).resolve("engine"), "plugged\n");
+                Files.createDirectories(directory.resolve("member/kvorum")).resolve("engine"), "plugged\n");
 
-        assertThat(fails(1, "check", "--data-dir", folder)).contains("plugged, which is not installed");
-        assertThat(Outcome.of("check", "--data-dir", folder, "--plugins-dir", folder)
+        assertThat(fails(1, "check", "--data-dir", directory)).contains("plugged, which is not installed");
+        assertThat(Outcome.of("check", "--data-dir", directory, "--plugins-dir", directory)
                         .output())
                 .contains("kvorum/plugged is missing");
     }
@@ -64,7 +64,7 @@ class ProgramTest {
 
     @Test
     void everyCommandHasHelpThatFitsIntoATerminal() {
-        var program = Catalogue.program();
+        var program = UtlCommands.program();
         for (var name : program.names()) {
             var texts = new ArrayList<>(List.of(succeeds("help", name)));
             program.named(name)

@@ -20,18 +20,18 @@ import org.kvorum.embed.KvorumServer;
 
 class RestoreTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private String target() {
-        return "file://" + folder.resolve("backup");
+        return "file://" + directory.resolve("backup");
     }
 
-    /** Backs up the values 1 and 2 of a key, at the revisions 2 and 3, in the log after an image. */
+    /** Backs up the values 1 and 2 of a key, at the revisions 2 and 3, in the log after a snapshot. */
     private void backUp() throws InterruptedException {
         var config =
-                Members.in(folder.resolve("old")).flag("backup-to", target()).flag("backup-log-interval", "100ms");
+                Members.in(directory.resolve("old")).flag("backup-to", target()).flag("backup-log-interval", "100ms");
         try (var server = KvorumServer.start(config)) {
-            awaitListed("image: ");
+            awaitListed("snapshot: ");
             Members.put(server, "key", "1");
             Members.put(server, "key", "2");
             awaitListed("to revision 3 ");
@@ -47,7 +47,7 @@ class RestoreTest {
     @Test
     void restoresTheLatestMomentAboveAllOldRevisions() throws InterruptedException {
         backUp();
-        var data = folder.resolve("new");
+        var data = directory.resolve("new");
 
         assertThat(succeeds("restore", "--from", target(), "--latest", "--data-dir", data, "--dry-run"))
                 .contains("Target:    revision 3 at ", "its last write was ", "Dry run");
@@ -67,15 +67,15 @@ class RestoreTest {
     @ValueSource(strings = {"xodus", "memory"})
     void memberUsesItsConfiguredEngineAndNoOldAlarm(String engine) throws InterruptedException {
         var config =
-                Members.in(folder.resolve("old")).flag("backup-to", target()).flag("backup-log-interval", "100ms");
+                Members.in(directory.resolve("old")).flag("backup-to", target()).flag("backup-log-interval", "100ms");
         try (var server = KvorumServer.start(config)) {
-            awaitListed("image: ");
+            awaitListed("snapshot: ");
             Members.put(server, "key", "1");
             server.member()
                     .propose(new AlarmRequest(AlarmRequest.ACTIVATE, 7, AlarmRequest.NOSPACE), Caller.process())
                     .join();
         }
-        var data = folder.resolve("new");
+        var data = directory.resolve("new");
 
         assertThat(succeeds("restore", target(), "--latest", "--data-dir", data))
                 .contains("Dropped the alarm NOSPACE of member 7.");
@@ -91,22 +91,22 @@ class RestoreTest {
 
     @Test
     void dryRunTestsTheKey() throws InterruptedException {
-        var config = Members.in(folder.resolve("old"))
+        var config = Members.in(directory.resolve("old"))
                 .flag("backup-to", target())
                 .flag("backup-recipients", "age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p");
         try (var server = KvorumServer.start(config)) {
             Members.put(server, "key", "1");
-            awaitListed("image: ");
+            awaitListed("snapshot: ");
         }
 
-        assertThat(fails(1, "restore", target(), "--latest", "--dry-run", "--data-dir", folder.resolve("new")))
+        assertThat(fails(1, "restore", target(), "--latest", "--dry-run", "--data-dir", directory.resolve("new")))
                 .contains("is encrypted");
     }
 
     @Test
     void restoresARevisionExactly() throws InterruptedException {
         backUp();
-        var data = folder.resolve("new");
+        var data = directory.resolve("new");
 
         succeeds("restore", target(), "--to-revision=2", "--bump-revision=0", "--data-dir", data);
 
@@ -122,36 +122,36 @@ class RestoreTest {
         var both = List.of("restore", target(), "--initial-cluster=a=http://localhost:1,b=http://localhost:2");
         var first = new ArrayList<Object>(both);
         first.addAll(List.of("--latest", "--name=a", "--initial-advertise-peer-urls=http://localhost:1"));
-        first.add("--data-dir=" + folder.resolve("a"));
+        first.add("--data-dir=" + directory.resolve("a"));
         var printed = succeeds(first.toArray()).lines().filter(line -> line.startsWith("  --"));
 
         var second = new ArrayList<Object>(both);
         printed.forEach(line -> second.addAll(List.of(line.strip().split(" "))));
         assertThat(second).contains("--timeline", "--to-index");
         second.addAll(List.of("--name=b", "--initial-advertise-peer-urls=http://localhost:2"));
-        second.add("--data-dir=" + folder.resolve("b"));
+        second.add("--data-dir=" + directory.resolve("b"));
         succeeds(second.toArray());
 
-        assertThat(succeeds("snapshot", "status", folder.resolve("b")))
-                .isEqualTo(succeeds("snapshot", "status", folder.resolve("a")));
+        assertThat(succeeds("snapshot", "status", directory.resolve("b")))
+                .isEqualTo(succeeds("snapshot", "status", directory.resolve("a")));
     }
 
     @Test
     void listsVerifiesAndExcludes() throws InterruptedException {
         backUp();
-        var scratch = folder.resolve("scratch");
+        var scratch = directory.resolve("scratch");
 
         assertThat(succeeds("backup", "list", "--from", target(), "-w", "table"))
                 .contains("TO REVISION");
         assertThat(succeeds("backup", "verify", target(), "--scratch-dir", scratch))
                 .contains("is verified");
-        var image =
+        var snapshot =
                 Pattern.compile("\"name\":\"([^\"]+)\"").matcher(succeeds("backup", "list", target(), "-w", "json"));
-        assertThat(image.find()).isTrue();
-        succeeds("backup", "exclude", target(), image.group(1));
+        assertThat(snapshot.find()).isTrue();
+        succeeds("backup", "exclude", target(), snapshot.group(1));
 
         assertThat(succeeds("backup", "list", target())).contains("do not use", "no moment can be reached");
-        fails(1, "restore", target(), "--latest", "--data-dir", folder.resolve("new"));
+        fails(1, "restore", target(), "--latest", "--data-dir", directory.resolve("new"));
     }
 
     @ParameterizedTest
@@ -165,7 +165,7 @@ class RestoreTest {
                 "restore t --to-revision 0 | at least 1",
                 "restore t --to 2999-01-01T00:00:00Z | is in the future",
                 "restore t --latest --mark-compacted=false | unless --bump-revision is 0",
-                "backup exclude --from t | IMAGE is missing",
+                "backup exclude --from t | SNAPSHOT is missing",
                 "backup list --from t other | unexpected argument"
             })
     void refusesWrongArguments(String line, String text) {

@@ -20,22 +20,22 @@ import org.kvorum.embed.KvorumServer;
 
 class SnapshotTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private Path snapshot;
     private Path data;
 
     @BeforeEach
     void save() throws IOException, NoSuchAlgorithmException {
-        snapshot = folder.resolve("backup.db");
-        data = folder.resolve("new");
-        try (var server = KvorumServer.start(Members.in(folder.resolve("old")))) {
+        snapshot = directory.resolve("backup.db");
+        data = directory.resolve("new");
+        try (var server = KvorumServer.start(Members.in(directory.resolve("old")))) {
             Members.put(server, "key", "value");
-            try (var image =
+            try (var source =
                     server.member().maintenance().snapshot(Caller.process()).join()) {
-                var content = ByteBuffer.allocate((int) image.sizeBytes() + 32);
-                while (content.position() < image.sizeBytes()) {
-                    image.read(content);
+                var content = ByteBuffer.allocate((int) source.sizeBytes() + 32);
+                while (content.position() < source.sizeBytes()) {
+                    source.read(content);
                 }
                 var digest = MessageDigest.getInstance("SHA-256");
                 digest.update(content.array(), 0, content.position());

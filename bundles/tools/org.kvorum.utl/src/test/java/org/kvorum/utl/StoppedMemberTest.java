@@ -21,10 +21,10 @@ import org.kvorum.embed.KvorumServer;
 
 class StoppedMemberTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     private Path data() {
-        return folder.resolve("data");
+        return directory.resolve("data");
     }
 
     private void fill(String engine) {
@@ -54,7 +54,7 @@ class StoppedMemberTest {
         assertThat(succeeds("snapshot", "status", data())).endsWith(engine.equals("memory") ? "3.7.0\n" : "3.6.0\n");
         assertThat(succeeds("hashkv", data())).isEqualTo(hash);
 
-        var copy = folder.resolve("copy");
+        var copy = directory.resolve("copy");
         succeeds("snapshot", "restore", data(), "--data-dir", copy);
         assertThat(succeeds("hashkv", copy.resolve("member/snap/db"))).isEqualTo(hash);
         try (var server = KvorumServer.start(Members.in(data()).engine(engine))) {
@@ -102,7 +102,7 @@ class StoppedMemberTest {
 
     @ParameterizedTest
     @CsvSource({"member/snap/db, store, log", "member/wal/0000000000000000-0000000000000000.wal, log, store"})
-    void checkNamesTheDamagedPartAndChangesNothing(String name, String damaged, String whole) throws IOException {
+    void checkNamesTheCorruptPartAndChangesNothing(String name, String corrupt, String whole) throws IOException {
         fill("bbolt");
         var file = data().resolve(name);
         var content = new String(Files.readAllBytes(file), StandardCharsets.ISO_8859_1).replace("needle", "noodle");
@@ -112,7 +112,7 @@ class StoppedMemberTest {
 
         assertThat(outcome.code()).isOne();
         assertThat(outcome.output())
-                .contains(damaged + ": damaged: ", file.getFileName().toString(), whole + ": ok");
+                .contains(corrupt + ": corrupt: ", file.getFileName().toString(), whole + ": ok");
         assertThat(Files.readString(file, StandardCharsets.ISO_8859_1).equals(content))
                 .isTrue();
     }
@@ -120,16 +120,16 @@ class StoppedMemberTest {
     @Test
     void checkFindsAMissingStoreAndOneOfAnotherHistory() throws IOException {
         fill("bbolt");
-        var other = folder.resolve("other");
+        var other = directory.resolve("other");
         KvorumServer.start(Members.in(other)).close();
         var database = data().resolve("member/snap/db");
         Files.delete(other.resolve("member/snap/db"));
         Files.move(database, other.resolve("member/snap/db"));
 
-        assertThat(Outcome.of("check", "--data-dir", data()).output()).contains("store: damaged: ", "is missing");
+        assertThat(Outcome.of("check", "--data-dir", data()).output()).contains("store: corrupt: ", "is missing");
         assertThat(database).doesNotExist();
         assertThat(Outcome.of("check", "--data-dir", other, "-w", "json").output())
-                .contains("{\"part\":\"consistency\",\"verdict\":\"damaged\"");
+                .contains("{\"part\":\"consistency\",\"verdict\":\"corrupt\"");
     }
 
     @ParameterizedTest

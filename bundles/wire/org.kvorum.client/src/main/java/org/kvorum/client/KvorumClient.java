@@ -40,12 +40,12 @@ import org.kvorum.tls.TlsFiles;
  * says whether a write may have happened. Futures and listeners run on daemon threads of the client, and may block.
  */
 public final class KvorumClient extends AbstractClient {
-    private static final Duration CLOSE_PATIENCE = Duration.ofSeconds(2);
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
-    private final Calls calls;
+    private final UnaryInvoker calls;
     private final Runnable disconnect;
 
-    private KvorumClient(Calls calls, Watches watches, Scheduler scheduler, Runnable disconnect) {
+    private KvorumClient(UnaryInvoker calls, Watches watches, Scheduler scheduler, Runnable disconnect) {
         super(new RemoteKeyValue(calls), watches, new RemoteLeases(calls, scheduler), scheduler);
         this.calls = calls;
         this.disconnect = disconnect;
@@ -76,14 +76,14 @@ public final class KvorumClient extends AbstractClient {
 
     private static KvorumClient over(RpcClient rpc, Duration timeout, Runnable disconnect) {
         var watches = new Watches(rpc.watches(CallOptions.REQUIRE_LEADER), rpc.scheduler(), () -> 0);
-        return new KvorumClient(new Calls(rpc, watches, timeout), watches, rpc.scheduler(), disconnect);
+        return new KvorumClient(new UnaryInvoker(rpc, watches, timeout), watches, rpc.scheduler(), disconnect);
     }
 
     /** {@inheritDoc} Waits up to two seconds for running requests, so that a lock that was just closed is released. */
     @Override
     public void close() {
         stop(new KvorumException(ErrorCode.CLIENT_CLOSED));
-        calls.close(CLOSE_PATIENCE);
+        calls.close(CLOSE_TIMEOUT);
         disconnect.run();
     }
 

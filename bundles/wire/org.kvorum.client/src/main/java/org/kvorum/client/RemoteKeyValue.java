@@ -8,10 +8,10 @@ import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.kvorum.api.client.Delete;
 import org.kvorum.api.client.DeleteResult;
-import org.kvorum.api.client.Entry;
 import org.kvorum.api.client.Get;
 import org.kvorum.api.client.GetResult;
-import org.kvorum.api.client.KeyValue;
+import org.kvorum.api.client.KvClient;
+import org.kvorum.api.client.KvEntry;
 import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.client.Op;
 import org.kvorum.api.client.OpResult;
@@ -20,49 +20,52 @@ import org.kvorum.api.client.PutResult;
 import org.kvorum.api.client.Txn;
 import org.kvorum.api.client.TxnResult;
 import org.kvorum.api.kv.StatusCode;
-import org.kvorum.api.member.Method;
+import org.kvorum.api.member.ApiMethod;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.client.rpc.CallOptions;
 import org.kvorum.client.rpc.Messages;
-import org.kvorum.client.spi.Requests;
+import org.kvorum.client.spi.RequestConverter;
 import org.kvorum.command.Command;
 import org.kvorum.command.CompactionRequest;
 
 /** The service {@code etcdserverpb.KV}. */
-final class RemoteKeyValue implements KeyValue {
-    private final Calls calls;
+final class RemoteKeyValue implements KvClient {
+    private final UnaryInvoker calls;
 
-    RemoteKeyValue(Calls calls) {
+    RemoteKeyValue(UnaryInvoker calls) {
         this.calls = calls;
     }
 
     @Override
     public CompletableFuture<GetResult> get(Get request) {
         var options = request.serializable() ? calls.options().with(Map.of()) : calls.options();
-        return call(Method.RANGE, Requests.range(request), options, RemoteKeyValue::range);
+        return call(ApiMethod.RANGE, RequestConverter.range(request), options, RemoteKeyValue::range);
     }
 
     @Override
     public CompletableFuture<PutResult> put(Put request) {
-        return call(Method.PUT, Requests.put(request), calls.options(), RemoteKeyValue::put);
+        return call(ApiMethod.PUT, RequestConverter.put(request), calls.options(), RemoteKeyValue::put);
     }
 
     @Override
     public CompletableFuture<DeleteResult> delete(Delete request) {
-        return call(Method.DELETE_RANGE, Requests.delete(request), calls.options(), RemoteKeyValue::delete);
+        return call(ApiMethod.DELETE_RANGE, RequestConverter.delete(request), calls.options(), RemoteKeyValue::delete);
     }
 
     @Override
     public CompletableFuture<TxnResult> txn(Txn request) {
         return call(
-                Method.TXN, Requests.txn(request), calls.options().idempotent(onlyReads(request)), RemoteKeyValue::txn);
+                ApiMethod.TXN,
+                RequestConverter.txn(request),
+                calls.options().idempotent(onlyReads(request)),
+                RemoteKeyValue::txn);
     }
 
     @Override
     public CompletableFuture<Long> compact(long revision, boolean physical) {
         return call(
-                Method.COMPACT,
+                ApiMethod.COMPACT,
                 new CompactionRequest(revision, physical),
                 calls.options(),
                 (response, current) -> current);
@@ -76,7 +79,7 @@ final class RemoteKeyValue implements KeyValue {
     }
 
     private <T> CompletableFuture<T> call(
-            Method method, Command request, CallOptions options, BiFunction<Bytes, Long, T> decoder) {
+            ApiMethod method, Command request, CallOptions options, BiFunction<Bytes, Long, T> decoder) {
         return calls.call(
                 method, request.encode(), options, response -> decoder.apply(response, Messages.revision(response)));
     }
@@ -118,7 +121,7 @@ final class RemoteKeyValue implements KeyValue {
         };
     }
 
-    private static List<Entry> entries(int field, Bytes response) {
+    private static List<KvEntry> entries(int field, Bytes response) {
         return Messages.repeated(field, response).stream().map(Messages::entry).toList();
     }
 }

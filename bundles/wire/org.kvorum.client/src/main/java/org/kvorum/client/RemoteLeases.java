@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.client.LeaseState;
 import org.kvorum.api.kv.ErrorCode;
-import org.kvorum.api.member.Method;
+import org.kvorum.api.member.ApiMethod;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
@@ -19,9 +19,9 @@ import org.kvorum.command.LeaseGrantRequest;
 
 /** The service {@code etcdserverpb.Lease}. */
 final class RemoteLeases extends AbstractLeases {
-    private final Calls calls;
+    private final UnaryInvoker calls;
 
-    RemoteLeases(Calls calls, Scheduler scheduler) {
+    RemoteLeases(UnaryInvoker calls, Scheduler scheduler) {
         super(scheduler);
         this.calls = calls;
     }
@@ -29,7 +29,7 @@ final class RemoteLeases extends AbstractLeases {
     @Override
     public CompletableFuture<LeaseState> grant(Duration ttl) {
         return calls.call(
-                Method.LEASE_GRANT, new LeaseGrantRequest(seconds(ttl), 0).encode(), calls.options(), response -> {
+                ApiMethod.LEASE_GRANT, new LeaseGrantRequest(seconds(ttl), 0).encode(), calls.options(), response -> {
                     var granted = duration(3, response);
                     return new LeaseState(WireReader.findNumber(2, response), granted, granted, List.of());
                 });
@@ -43,7 +43,7 @@ final class RemoteLeases extends AbstractLeases {
     @Override
     protected CompletableFuture<Duration> renew(long id, Duration timeout) {
         var options = CallOptions.within(timeout).with(CallOptions.REQUIRE_LEADER);
-        return calls.call(Method.LEASE_KEEP_ALIVE, withId(id).toBytes(), options, response -> {
+        return calls.call(ApiMethod.LEASE_KEEP_ALIVE, withId(id).toBytes(), options, response -> {
             requireFound(WireReader.findNumber(3, response) > 0);
             return duration(3, response);
         });
@@ -51,21 +51,26 @@ final class RemoteLeases extends AbstractLeases {
 
     @Override
     public CompletableFuture<Void> revoke(long id) {
-        return calls.call(Method.LEASE_REVOKE, withId(id).toBytes(), calls.options(), response -> null);
+        return calls.call(ApiMethod.LEASE_REVOKE, withId(id).toBytes(), calls.options(), response -> null);
     }
 
     @Override
     public CompletableFuture<LeaseState> state(long id, boolean keys) {
-        return calls.call(Method.LEASE_TIME_TO_LIVE, withId(id).bool(2, keys).toBytes(), calls.options(), response -> {
-            requireFound(WireReader.findNumber(3, response) >= 0);
-            return new LeaseState(id, duration(4, response), duration(3, response), Messages.repeated(5, response));
-        });
+        return calls.call(
+                ApiMethod.LEASE_TIME_TO_LIVE, withId(id).bool(2, keys).toBytes(), calls.options(), response -> {
+                    requireFound(WireReader.findNumber(3, response) >= 0);
+                    return new LeaseState(
+                            id, duration(4, response), duration(3, response), Messages.repeated(5, response));
+                });
     }
 
     @Override
     public CompletableFuture<List<Long>> all() {
         return calls.call(
-                Method.LEASE_LEASES, Bytes.EMPTY, calls.options(), response -> Messages.repeated(2, response).stream()
+                ApiMethod.LEASE_LEASES,
+                Bytes.EMPTY,
+                calls.options(),
+                response -> Messages.repeated(2, response).stream()
                         .map(lease -> WireReader.findNumber(1, lease))
                         .toList());
     }

@@ -23,7 +23,7 @@ import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.http.call.ConnectionMemory;
 import org.kvorum.http.http2.Http2Connection;
 import org.kvorum.http.web.WebDispatcher;
-import org.kvorum.sockets.Admission;
+import org.kvorum.sockets.ConnectionLimiter;
 import org.kvorum.sockets.ListenFailure;
 import org.kvorum.sockets.SocketFile;
 import org.kvorum.tls.ServerTls;
@@ -130,7 +130,7 @@ public final class HttpServer implements AutoCloseable {
         var channels = unix ? sockets.unixServer() : options.sharesPorts() ? sockets.sharingServer() : sockets.server();
         return () -> {
             var channel = channels.newChannel();
-            channel.pipeline().addLast(new Admission(() -> environment.admits(origin)));
+            channel.pipeline().addLast(new ConnectionLimiter(() -> environment.admits(origin)));
             return channel;
         };
     }

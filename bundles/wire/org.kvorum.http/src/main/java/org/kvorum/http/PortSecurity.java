@@ -3,7 +3,7 @@ package org.kvorum.http;
 
 import io.netty.channel.ChannelPipeline;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.sockets.Defects;
+import org.kvorum.sockets.UnexpectedErrors;
 import org.kvorum.tls.ServerTls;
 
 /**
@@ -20,7 +20,7 @@ record PortSecurity(@Nullable ServerTls tls, boolean plainToo, boolean usersFrom
     /** Adds the handler for TLS before the named one, if it is needed. */
     void install(ChannelPipeline pipeline, String before) {
         if (tls != null) {
-            pipeline.addBefore(before, null, tls.newHandler(plainToo, Defects::include));
+            pipeline.addBefore(before, null, tls.newHandler(plainToo, UnexpectedErrors::include));
         }
     }
 }

@@ -13,7 +13,7 @@ import org.kvorum.http.call.ConnectionMemory;
 import org.kvorum.http.http2.Http2Connection;
 import org.kvorum.http.http2.SocketReads;
 import org.kvorum.http.web.WebDispatcher;
-import org.kvorum.sockets.Defects;
+import org.kvorum.sockets.UnexpectedErrors;
 import org.kvorum.tls.CertificateNames;
 
 /**
@@ -61,7 +61,7 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
     /** A client may also fail before its first request, for example with an alert of TLS. */
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        Defects.log("a connection of a client is closed after an error", cause);
+        UnexpectedErrors.log("a connection of a client is closed after an error", cause);
         var unused = ctx.close();
     }
 

@@ -22,12 +22,12 @@ import org.kvorum.bench.load.Result;
 import org.kvorum.bench.load.Ticks;
 
 /**
- * Measures the continuous backup of one member to a folder, and a restore.
+ * Measures the continuous backup of one member to a directory, and a restore.
  *
  * @param ratePerSecond of the puts
  * @param warmup before the puts are measured
  * @param duration of their measurement
- * @param logEntries the number of puts between the image and the restore
+ * @param logEntries the number of puts between the snapshot and the restore
  */
 public record Backups(int ratePerSecond, Duration warmup, Duration duration, long logEntries) {
     private static final Metric THROUGHPUT = new Metric("ops/s", 0);
@@ -40,7 +40,7 @@ public record Backups(int ratePerSecond, Duration warmup, Duration duration, lon
     private static final Metric SERVES = new Metric("serves after s", 1);
 
     private static final String LAG_SECONDS = "kvorum_backup_lag_seconds";
-    private static final String LAST_IMAGE = "kvorum_backup_last_image_timestamp_seconds";
+    private static final String LAST_SNAPSHOT = "kvorum_backup_last_snapshot_timestamp_seconds";
     private static final long PUT_KEYS = 100_000;
     private static final int PUT_BYTES = 256;
     private static final Duration LOOK = Duration.ofMillis(20);
@@ -138,21 +138,21 @@ public record Backups(int ratePerSecond, Duration warmup, Duration duration, lon
                 Map.of(TOOL, toolSeconds, SERVES, seconds));
     }
 
-    /** Makes a backup of one image and the log after it, stops the member, and returns the command that restores. */
+    /** Makes a backup of one snapshot and the log after it, stops the member, and returns the command that restores. */
     private List<String> backUp(Cluster filled, Narrator narrator) throws IOException, InterruptedException {
         filled.stop();
         try (Cluster cluster = filled.with(List.of(
                 "--backup-to=" + target(filled),
-                "--backup-image-interval=24h",
-                "--backup-image-log-bytes=" + (1L << 40)))) {
+                "--backup-snapshot-interval=24h",
+                "--backup-snapshot-log-bytes=" + (1L << 40)))) {
             cluster.start();
             cluster.awaitReady();
-            await(cluster, LAST_IMAGE, time -> time > 0);
-            double image = metric(cluster, LAST_IMAGE);
+            await(cluster, LAST_SNAPSHOT, time -> time > 0);
+            double snapshot = metric(cluster, LAST_SNAPSHOT);
             writeLog(cluster, narrator);
             await(cluster, LAG_SECONDS, lag -> lag == 0);
-            if (metric(cluster, LAST_IMAGE) != image) {
-                narrator.complain("the member has made a second image, so the restore has applied fewer entries");
+            if (metric(cluster, LAST_SNAPSHOT) != snapshot) {
+                narrator.complain("the member has made a second snapshot, so the restore has applied fewer entries");
             }
             cluster.stop();
         }

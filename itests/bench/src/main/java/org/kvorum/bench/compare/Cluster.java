@@ -71,7 +71,7 @@ public final class Cluster implements AutoCloseable {
         return new Cluster(kind.with(arguments), seats, directory, complaints);
     }
 
-    /** Returns the folder for all its files. */
+    /** Returns the directory for all its files. */
     Path directory() {
         return directory;
     }

@@ -20,14 +20,14 @@ import org.kvorum.bench.load.Values;
 
 /**
  * Measures how fast a server is immediately after its start, or a cluster after the loss of its leader: a fixed rate of
- * requests begins with the first answer. The data is there already, because a server that has just written it would not
- * be cold.
+ * requests begins with the first response. The data is there already, because a server that has just written it would
+ * not be cold.
  *
  * @param loads the names of the loads to run, some of {@link #LOADS}
  * @param ratePerSecond requests a second; 0 for as many as 1,000 clients can make
  * @param duration of the load after each start
  * @param valueBytes size of each value
- * @param idleBefore how long the servers are left without requests after their first answer
+ * @param idleBefore how long the servers are left without requests after their first response
  * @param leaderFor how long the first leader serves all requests before it is killed, and the other members are
  *     measured; zero to measure directly after the start
  */

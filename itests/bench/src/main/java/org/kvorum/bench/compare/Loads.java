@@ -160,7 +160,7 @@ public record Loads(long keySpace, int valueBytes, int fillBatch, Duration warmu
         };
     }
 
-    /** With a rate of 0, each client sends its next request as soon as it has an answer. */
+    /** With a rate of 0, each client sends its next request as soon as it has a response. */
     private Trial trial(Load load, int clients, int connections, double ratePerSecond) {
         return (servers, usage, progress) -> {
             try (Engine engine = Engine.open(servers, connections, 1, usage, progress)) {

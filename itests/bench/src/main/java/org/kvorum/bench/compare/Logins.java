@@ -21,7 +21,7 @@ final class Logins implements AutoCloseable {
         this.links = links;
     }
 
-    /** Starts this number of clients; each sends its next login after the last answer. */
+    /** Starts this number of clients; each sends its next login after the last response. */
     static Logins start(List<InetSocketAddress> servers, int clients) {
         Logins logins = new Logins(Links.open(servers, CONNECTIONS, 1));
         for (int i = 0; i < clients; i++) {

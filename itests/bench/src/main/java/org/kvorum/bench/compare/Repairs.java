@@ -35,7 +35,7 @@ public record Repairs(Duration interval, Duration timeout, Duration delay, int v
     /** The first byte after the header of a page of the database. */
     private static final int IN_PAGE = 16;
 
-    private static final int DAMAGED_PAGES = 64;
+    private static final int CORRUPT_PAGES = 64;
     private static final Duration SETTLE = Duration.ofSeconds(2);
     private static final Duration LIMIT = Duration.ofSeconds(60);
     private static final Duration LOOK = Duration.ofMillis(50);
@@ -62,13 +62,13 @@ public record Repairs(Duration interval, Duration timeout, Duration delay, int v
                 name,
                 measure(cluster, follower(cluster), narrator, member -> restart(cluster, member, Comparison::delete)));
         measurements.add(
-                "damaged store, until it serves",
+                "corrupt store, until it serves",
                 name,
                 measure(
                         cluster,
                         follower(cluster),
                         narrator,
-                        member -> restart(cluster, member, Repairs::damageStore)));
+                        member -> restart(cluster, member, Repairs::corruptionStore)));
         measurements.add(
                 "slow leader, until another leads",
                 name,
@@ -103,25 +103,26 @@ public record Repairs(Duration interval, Duration timeout, Duration delay, int v
         }
     }
 
-    private interface Damage {
+    private interface Corruption {
         void to(Path dataDirectory) throws IOException;
     }
 
     /** A learner answers no linearizable read, so this returns when the member votes. */
-    private static long restart(Cluster cluster, int member, Damage damage) throws IOException, InterruptedException {
+    private static long restart(Cluster cluster, int member, Corruption corruption)
+            throws IOException, InterruptedException {
         cluster.member(member).kill();
-        damage.to(cluster.dataDirectories().toList().get(member));
+        corruption.to(cluster.dataDirectories().toList().get(member));
         long begun = Ticks.nanos();
         cluster.restart(member);
         return begun;
     }
 
     /** Flips a bit in many pages, because some are free. */
-    private static void damageStore(Path dataDirectory) throws IOException {
+    private static void corruptionStore(Path dataDirectory) throws IOException {
         try (RandomAccessFile file =
                 new RandomAccessFile(dataDirectory.resolve("member/snap/db").toFile(), "rw")) {
             long pages = file.length() / PAGE_BYTES;
-            for (long page = 2; page < pages; page += Math.max(1, pages / DAMAGED_PAGES)) {
+            for (long page = 2; page < pages; page += Math.max(1, pages / CORRUPT_PAGES)) {
                 file.seek(page * PAGE_BYTES + IN_PAGE);
                 int old = file.read();
                 file.seek(page * PAGE_BYTES + IN_PAGE);

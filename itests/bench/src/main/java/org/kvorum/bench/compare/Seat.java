@@ -13,7 +13,7 @@ import org.kvorum.bench.h2.Security;
  * The name of a member and its loopback ports, which stay the same after a restart.
  *
  * @param name in the cluster
- * @param clientPort the port for clients
+ * @param clientPort the client port
  * @param peerPort the port for other members
  */
 record Seat(String name, int clientPort, int peerPort) {

@@ -95,7 +95,7 @@ public final class FirstAnswers implements AutoCloseable {
 
         @Override
         protected void onMessage(ByteBuf in, int offset, int length) {
-            // the content of the answer does not matter
+            // the content of the response does not matter
         }
 
         @Override

@@ -27,7 +27,7 @@ final class EventLeases {
         this.link = link;
     }
 
-    /** Asks for a new lease. The old one is used until the answer is there. */
+    /** Asks for a new lease. The old one is used until the response is there. */
     CompletableFuture<Void> grant() {
         askedNanos = Ticks.nanos();
         keys = 0;

@@ -8,8 +8,8 @@ import org.kvorum.bench.load.Meter;
  *
  * @param completed whether the run lasted as planned; if not, the server was too slow
  * @param startSeconds the time in which the API servers read everything
- * @param writeMillis from when a write was due until its answer
- * @param eventMillis from the answer of a write until its event; 0 for an event that came first
+ * @param writeMillis from when a write was due until its response
+ * @param eventMillis from the response of a write until its event; 0 for an event that came first
  * @param eventSinceDueMillis from when a write was due until its event
  * @param readMillis from when a consistent read was due until the watch had reached the current revision
  * @param before the counters at the end of the warm-up; operations are writes

@@ -22,7 +22,7 @@ final class Run {
     final Histogram reads = new Histogram(SIGNIFICANT_DIGITS);
     final Ledger ledger = new Ledger(ControlPlane.API_SERVERS, this::delivered);
 
-    /** Fails with the first problem: an {@link IOException} if a call failed, unchecked if an answer was wrong. */
+    /** Fails with the first problem: an {@link IOException} if a call failed, unchecked if a response was wrong. */
     final CompletableFuture<Void> failure = new CompletableFuture<>();
 
     /** Completes when the load ends before its time: after a failure, or because the server is too slow. */
@@ -63,7 +63,7 @@ final class Run {
 
     /** Ends the run if a write or an event is too late. */
     void checkDelay(long nanos) {
-        if (nanos > timing.patience().toNanos()) {
+        if (nanos > timing.timeout().toNanos()) {
             aborted.complete(null);
         }
     }

@@ -13,7 +13,7 @@ final class StoredObject {
     /** The revision of the last answered write; 0 before the first. */
     long modRevision;
 
-    /** Whether a write waits for its answer, so that the revision for the next compare is not known yet. */
+    /** Whether a write waits for its response, so that the revision for the next compare is not known yet. */
     boolean busy;
 
     StoredObject(Resource resource, long number) {

@@ -10,9 +10,9 @@ import java.util.concurrent.TimeUnit;
  * @param speedup multiplies the rates of the writes
  * @param warmup how long the load runs before it is measured
  * @param duration how long it is measured
- * @param patience the run ends early if a write or an event is this late
+ * @param timeout the run ends early if a write or an event is this late
  */
-public record Timing(double speedup, Duration warmup, Duration duration, Duration patience) {
+public record Timing(double speedup, Duration warmup, Duration duration, Duration timeout) {
 
     public Timing {
         if (!(speedup > 0) || duration.toMillis() <= 0) {
@@ -21,7 +21,7 @@ public record Timing(double speedup, Duration warmup, Duration duration, Duratio
     }
 
     public Timing withWarmup(Duration other) {
-        return new Timing(speedup, other, duration, patience);
+        return new Timing(speedup, other, duration, timeout);
     }
 
     /** Returns Kubernetes' five minutes, or less, so that two compactions are measured. */

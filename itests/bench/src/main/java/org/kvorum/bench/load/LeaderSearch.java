@@ -26,7 +26,7 @@ public final class LeaderSearch {
     private final Member[] members;
     private final int index;
 
-    /** The answer of one member; 0 means no member. */
+    /** The response of one member; 0 means no member. */
     private record Member(long id, long leader, long term) {}
 
     private LeaderSearch(Link link, CompletableFuture<Integer> found, Member[] members, int index) {
@@ -61,7 +61,7 @@ public final class LeaderSearch {
         });
     }
 
-    /** Processes an answer. All links use one loop, so the array needs no lock. */
+    /** Processes a response. All links use one loop, so the array needs no lock. */
     private void heard(Member member) {
         members[index] = member;
         IntStream.range(0, members.length).filter(this::isAgreed).findFirst().ifPresent(found::complete);

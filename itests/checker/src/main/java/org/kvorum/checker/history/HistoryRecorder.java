@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Records a history while it happens. Thread-safe. Operations without an answer when the history is read have an
+ * Records a history while it happens. Thread-safe. Operations without a response when the history is read have an
  * unknown outcome.
  */
 public final class HistoryRecorder {

@@ -5,7 +5,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An answer of the store; {@code revision} is that of the header (0 if etcd sends none, as in a nested transaction).
+ * A response of the store; {@code revision} is that of the header (0 if etcd sends none, as in a nested transaction).
  */
 public sealed interface Response {
     /** Returns the revision of the header. */

@@ -26,16 +26,16 @@ import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.client.Client;
-import org.kvorum.api.client.Condition;
 import org.kvorum.api.client.Delete;
 import org.kvorum.api.client.DeleteResult;
-import org.kvorum.api.client.Entry;
 import org.kvorum.api.client.Get;
-import org.kvorum.api.client.KeyValue;
+import org.kvorum.api.client.KvClient;
+import org.kvorum.api.client.KvEntry;
 import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.client.Put;
 import org.kvorum.api.client.PutResult;
 import org.kvorum.api.client.Txn;
+import org.kvorum.api.client.TxnCondition;
 import org.kvorum.api.client.TxnResult;
 import org.kvorum.api.client.WatchRequest;
 import org.kvorum.api.env.Futures;
@@ -54,7 +54,7 @@ abstract class ClientContract {
 
     Server server;
     Client client;
-    KeyValue kv;
+    KvClient kv;
     Heard heard;
 
     /** The prefix of the running test. */
@@ -109,11 +109,11 @@ abstract class ClientContract {
         var second = kv.put(Put.of(p + "b", "2").withPrevious()).join();
         kv.put(p + "a", "").join();
 
-        assertThat(second.previous().map(Entry::text)).contains("1");
+        assertThat(second.previous().map(KvEntry::text)).contains("1");
         assertThat(kv.get(p + "b").join())
-                .contains(new Entry(Bytes.utf8(p + "b"), Bytes.utf8("2"), first, second.revision(), 2, 0));
+                .contains(new KvEntry(Bytes.utf8(p + "b"), Bytes.utf8("2"), first, second.revision(), 2, 0));
         assertThat(kv.get(Get.key(p + "b").at(first).local()).join().entries())
-                .extracting(Entry::text)
+                .extracting(KvEntry::text)
                 .containsExactly("1");
         var oldest = kv.get(Get.prefix(p)
                         .sorted(Get.SortBy.CREATE_REVISION, Get.Order.ASCENDING)
@@ -128,23 +128,23 @@ abstract class ClientContract {
         assertThat(kv.get(Get.prefix(p).createdUpTo(first)).join().entries()).hasSize(1);
         var deleted = kv.delete(Delete.prefix(p).withPrevious()).join();
         assertThat(deleted.deleted()).isEqualTo(2);
-        assertThat(deleted.previous()).extracting(Entry::text).containsExactly("", "2");
+        assertThat(deleted.previous()).extracting(KvEntry::text).containsExactly("", "2");
         assertThat(kv.get(p + "b").join()).isEmpty();
     }
 
     @Test
     void runsNestedTransactions() {
-        var txn = Txn.when(Condition.absent(p + "k"))
+        var txn = Txn.when(TxnCondition.absent(p + "k"))
                 .then(
                         Put.of(p + "k", "v"),
-                        Txn.when(Condition.valueIs(p + "none", "")).otherwise(Get.key(p + "k")))
+                        Txn.when(TxnCondition.valueIs(p + "none", "")).otherwise(Get.key(p + "k")))
                 .otherwise(Delete.key(p + "k"));
 
         var done = kv.txn(txn).join();
         assertThat(done.succeeded()).isTrue();
         assertThat(done.results().get(0)).isEqualTo(new PutResult(done.revision(), Optional.empty()));
         assertThat(((TxnResult) done.results().get(1)).entries(0))
-                .extracting(Entry::text)
+                .extracting(KvEntry::text)
                 .containsExactly("v");
         var again = kv.txn(txn).join();
         assertThat(again.results()).containsExactly(new DeleteResult(again.revision(), 1, List.of()));
@@ -303,12 +303,12 @@ abstract class ClientContract {
         var election = new Election(client, p + "e");
         var leaders = new LinkedBlockingQueue<String>();
         var first = election.campaign("one", TTL).join();
-        election.observe(leader -> leaders.add(leader.map(Entry::text).orElse("nobody")))
+        election.observe(leader -> leaders.add(leader.map(KvEntry::text).orElse("nobody")))
                 .join();
         var second = election.campaign("two", TTL);
         await(() -> count(p) == 2);
 
-        assertThat(election.leader().join().map(Entry::text)).contains("one");
+        assertThat(election.leader().join().map(KvEntry::text)).contains("one");
         assertThat(election.proclaim(first, "still one").join()).isTrue();
         first.release().join();
         assertThat(election.proclaim(first, "late").join()).isFalse();
@@ -345,7 +345,7 @@ abstract class ClientContract {
 
         long revision = kv.put(p + "7", "new").join().revision();
         heard.expect("7=new was old");
-        assertThat(cache.get(p + "7").map(Entry::text)).contains("new");
+        assertThat(cache.get(p + "7").map(KvEntry::text)).contains("new");
         assertThat(cache.revision()).isEqualTo(revision);
         client.close();
         assertThat(heard.next()).startsWith("ended: ");
@@ -359,6 +359,6 @@ abstract class ClientContract {
                         kv, p + "n", old -> "" + (old.map(Integer::parseInt).orElse(0) + 1)))
                 .toList()
                 .forEach(CompletableFuture::join);
-        assertThat(kv.get(p + "n").join().map(Entry::text)).contains("30");
+        assertThat(kv.get(p + "n").join().map(KvEntry::text)).contains("30");
     }
 }

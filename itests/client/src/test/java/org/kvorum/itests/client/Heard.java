@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.Collectors;
+import org.kvorum.api.client.KeyEvent;
 import org.kvorum.api.client.KvorumException;
-import org.kvorum.api.client.WatchEvent;
 import org.kvorum.api.client.listener.WatchListener;
 
 /** Records its calls as lines without revisions. */
@@ -16,7 +16,7 @@ final class Heard implements WatchListener {
     private final BlockingQueue<String> lines = new LinkedBlockingQueue<>();
 
     @Override
-    public void changed(long revision, List<WatchEvent> events) {
+    public void changed(long revision, List<KeyEvent> events) {
         lines.add(events.stream()
                 .map(event -> event.keyText().substring(event.keyText().indexOf('/') + 1)
                         + (event.isDelete() ? " deleted" : "=" + event.entry().text())

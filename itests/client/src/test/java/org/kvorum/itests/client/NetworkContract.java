@@ -21,12 +21,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.api.client.Client;
-import org.kvorum.api.client.Entry;
 import org.kvorum.api.client.Get;
+import org.kvorum.api.client.KvEntry;
 import org.kvorum.api.client.Txn;
 import org.kvorum.api.client.WatchRequest;
 import org.kvorum.api.kv.ErrorCode;
-import org.kvorum.api.member.Method;
+import org.kvorum.api.member.ApiMethod;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireWriter;
 import org.kvorum.client.KvorumClient;
@@ -89,7 +89,7 @@ abstract class NetworkContract extends ClientContract {
             read.get();
             unsent.get();
             assertThat(kv.get(Get.prefix(p)).join().entries())
-                    .extracting(Entry::version)
+                    .extracting(KvEntry::version)
                     .containsExactly(1L, 1L);
         }
     }
@@ -271,7 +271,7 @@ abstract class NetworkContract extends ClientContract {
             call(
                     guarded,
                     "secret",
-                    Method.USER_CHANGE_PASSWORD,
+                    ApiMethod.USER_CHANGE_PASSWORD,
                     new WireWriter(16).string(1, "root").string(2, "secret"));
             var later = new Heard();
             root.watch().watch(WatchRequest.prefix(p), later);
@@ -281,16 +281,20 @@ abstract class NetworkContract extends ClientContract {
     }
 
     private static void enableAuthentication(Server server) throws IOException {
-        call(server, "", Method.USER_ADD, new WireWriter(16).string(1, "root").string(2, "secret"));
         call(
                 server,
                 "",
-                Method.USER_GRANT_ROLE,
+                ApiMethod.USER_ADD,
+                new WireWriter(16).string(1, "root").string(2, "secret"));
+        call(
+                server,
+                "",
+                ApiMethod.USER_GRANT_ROLE,
                 new WireWriter(16).string(1, "root").string(2, "root"));
-        call(server, "", Method.AUTH_ENABLE, new WireWriter(0));
+        call(server, "", ApiMethod.AUTH_ENABLE, new WireWriter(0));
     }
 
-    private static void call(Server server, String password, Method method, WireWriter request) throws IOException {
+    private static void call(Server server, String password, ApiMethod method, WireWriter request) throws IOException {
         var options = new ConnectionOptions(
                 ConnectionOptions.tls(TlsFiles.NONE, "", false),
                 false,
@@ -394,12 +398,12 @@ abstract class NetworkContract extends ClientContract {
             assertThat(client.locks().tryLock(p + "l", TTL).join()).isEmpty();
 
             var campaign = election.campaign("java", TTL);
-            assertThat(election.leader().join().map(Entry::text)).contains("go");
+            assertThat(election.leader().join().map(KvEntry::text)).contains("go");
             assertThat(candidate.inputReader().readLine()).startsWith(p + "e/");
             assertThat(campaign).isNotDone();
             candidate.toHandle().destroy();
             campaign.get();
-            assertThat(election.leader().join().map(Entry::text)).contains("java");
+            assertThat(election.leader().join().map(KvEntry::text)).contains("java");
         } finally {
             locker.destroyForcibly();
             candidate.destroyForcibly();

@@ -12,11 +12,11 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.client.Client;
-import org.kvorum.api.client.Condition;
-import org.kvorum.api.client.Entry;
 import org.kvorum.api.client.Get;
+import org.kvorum.api.client.KvEntry;
 import org.kvorum.api.client.Put;
 import org.kvorum.api.client.Txn;
+import org.kvorum.api.client.TxnCondition;
 import org.kvorum.api.client.WatchRequest;
 import org.kvorum.client.KvorumClient;
 import org.kvorum.client.recipe.CompareAndSet;
@@ -66,8 +66,8 @@ final class PageTest {
         try (var client = KvorumClient.connect(server.url())) {
             var kv = client.keyValue();
             kv.put("conf/limit", "10").join();
-            List<Entry> all = kv.get(Get.prefix("conf/").limit(100)).join().entries();
-            var claim = Txn.when(Condition.absent("owner")).then(Put.of("owner", "me"));
+            List<KvEntry> all = kv.get(Get.prefix("conf/").limit(100)).join().entries();
+            var claim = Txn.when(TxnCondition.absent("owner")).then(Put.of("owner", "me"));
             boolean mine = kv.txn(claim).join().succeeded();
 
             var watching = client.watch().watch(WatchRequest.prefix("conf/"), listener);
@@ -86,10 +86,10 @@ final class PageTest {
             var conf = PrefixCache.open(client, "conf/").join();
             CompareAndSet.update(kv, "log", old -> old.orElse("") + "one more;").join();
 
-            assertThat(all).extracting(Entry::text).containsExactly("10");
+            assertThat(all).extracting(KvEntry::text).containsExactly("10");
             assertThat(mine).isTrue();
             listener.expect("limit=20");
-            assertThat(conf.get("conf/limit").map(Entry::text)).contains("20");
+            assertThat(conf.get("conf/limit").map(KvEntry::text)).contains("20");
             leader.close();
             watching.close();
         }

@@ -21,9 +21,9 @@ class SnippetsTest {
     private static final List<Path> SOURCES = List.of(
             ROOT.resolve("bundles/tools/org.kvorum.embed/src/test/java"),
             ROOT.resolve("bundles/testing/org.kvorum.junit/src/test/java"),
-            ROOT.resolve("bundles/member/org.kvorum.local/src/test/java"),
+            ROOT.resolve("bundles/edge/org.kvorum.local/src/test/java"),
             ROOT.resolve("itests/client/src/test/java"),
-            ROOT.resolve("bundles/edge/org.kvorum.metrics/src/test/java"),
+            ROOT.resolve("bundles/parts/org.kvorum.metrics/src/test/java"),
             ROOT.resolve("itests/osgi/src/test/java"),
             ROOT.resolve("examples/storage-engine/src"),
             Path.of("src/test/resources"));

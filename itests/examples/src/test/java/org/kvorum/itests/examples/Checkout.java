@@ -10,20 +10,20 @@ import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A folder that looks like a clone after {@code ./mvnw install}. Its {@code mvnw} is the Maven of this build. That
- * takes Kvorum's artifacts from the repository in the target folder, and all others from the local repository of this
- * build.
+ * A directory that looks like a clone after {@code ./mvnw install}. Its {@code mvnw} is the Maven of this build. That
+ * takes Kvorum's artifacts from the repository in the target directory, and all others from the local repository of
+ * this build.
  */
-record Checkout(Path folder) {
+record Checkout(Path directory) {
     private static final int MINUTES_MAX = 9;
 
-    /** Creates the folder anew, below the target folder. */
+    /** Creates the directory again, below the target directory. */
     static Checkout named(String name) throws IOException {
-        var folder = setting("scratch").resolve(name);
-        Folders.delete(folder);
-        // With this folder, Maven does not find the options of this build in a folder above.
-        Files.createDirectories(folder.resolve(".mvn"));
-        var checkout = new Checkout(folder);
+        var directory = setting("scratch").resolve(name);
+        Directories.delete(directory);
+        // With this directory, Maven does not find the options of this build in a directory above.
+        Files.createDirectories(directory.resolve(".mvn"));
+        var checkout = new Checkout(directory);
         checkout.script(
                 "mvnw",
                 "exec '%s' -B -ntp -nsu '-Dmaven.repo.local=%s' '-Dmaven.repo.local.tail=%s' %s \"$@\""
@@ -36,13 +36,13 @@ record Checkout(Path folder) {
     }
 
     void script(String name, String command) throws IOException {
-        var file = Files.writeString(folder.resolve(name), "#!/bin/sh\n" + command + "\n");
+        var file = Files.writeString(directory.resolve(name), "#!/bin/sh\n" + command + "\n");
         assertThat(file.toFile().setExecutable(true)).isTrue();
     }
 
     /** Returns a shell for the lines, which ends at the first failure. */
     ProcessBuilder shell(String lines) {
-        var builder = new ProcessBuilder("sh", "-ec", lines).directory(folder.toFile());
+        var builder = new ProcessBuilder("sh", "-ec", lines).directory(directory.toFile());
         builder.environment().put("JAVA_HOME", System.getProperty("java.home"));
         builder.environment().put("MAVEN_OPTS", "-XX:TieredStopAtLevel=1");
         builder.environment().remove("MAVEN_ARGS");
@@ -52,7 +52,7 @@ record Checkout(Path folder) {
 
     /** Runs lines that must succeed, and returns their output. */
     String run(String lines) throws IOException, InterruptedException {
-        var log = Files.createTempFile(folder, "output", ".txt");
+        var log = Files.createTempFile(directory, "output", ".txt");
         var process = shell(lines)
                 .redirectErrorStream(true)
                 .redirectOutput(log.toFile())

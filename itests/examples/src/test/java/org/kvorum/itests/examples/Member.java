@@ -17,7 +17,7 @@ import org.kvorum.itests.support.FreePorts;
 
 /** A single member of a distribution, used over JSON. Ends with the virtual machine that started it. */
 final class Member implements AutoCloseable {
-    private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(5);
+    private static final long TIMEOUT_NANOS = TimeUnit.MINUTES.toNanos(5);
     private static final String READY = "ready to serve client requests";
 
     private final HttpClient client = HttpClient.newHttpClient();
@@ -25,24 +25,24 @@ final class Member implements AutoCloseable {
     private final Process process;
     private final String clientUrl;
 
-    /** Starts the program of the distribution, with its data and log in the folder. */
-    Member(Path home, Path folder, String... flags) throws IOException {
+    /** Starts the program of the distribution, with its data and log in the directory. */
+    Member(Path home, Path directory, String... flags) throws IOException {
         this(
-                folder,
+                directory,
                 new ProcessBuilder(
                         Stream.concat(Stream.of(home.resolve("bin/kvorum").toString()), Stream.of(flags))
                                 .toList()));
     }
 
-    /** Starts a program. Its environment gives it free ports, and a folder for its data. */
-    Member(Path folder, ProcessBuilder program) throws IOException {
-        log = Files.createTempFile(folder, "log", ".txt");
+    /** Starts a program. Its environment gives it free ports, and a directory for its data. */
+    Member(Path directory, ProcessBuilder program) throws IOException {
+        log = Files.createTempFile(directory, "log", ".txt");
         var ports = FreePorts.of(2);
         clientUrl = "http://127.0.0.1:" + ports[0];
         var peerUrl = "http://127.0.0.1:" + ports[1];
         var environment = program.environment();
         if (program.command().stream().noneMatch(word -> word.contains("--data-dir"))) {
-            environment.put("ETCD_DATA_DIR", folder.resolve("data").toString());
+            environment.put("ETCD_DATA_DIR", directory.resolve("data").toString());
         }
         environment.put("ETCD_LISTEN_CLIENT_URLS", clientUrl);
         environment.put("ETCD_ADVERTISE_CLIENT_URLS", clientUrl);
@@ -64,7 +64,7 @@ final class Member implements AutoCloseable {
 
     /** Waits for a line of the log that contains the text. */
     Member awaitLine(String text) throws IOException, InterruptedException {
-        long deadline = System.nanoTime() + PATIENCE_NANOS;
+        long deadline = System.nanoTime() + TIMEOUT_NANOS;
         while (log().stream().noneMatch(line -> line.contains(text))) {
             if (!process.isAlive() || System.nanoTime() > deadline) {
                 throw new AssertionError("no line with \"" + text + "\":\n" + String.join("\n", log()));

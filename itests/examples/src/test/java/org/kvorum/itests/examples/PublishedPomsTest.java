@@ -52,19 +52,19 @@ class PublishedPomsTest {
 
         checkout = Checkout.named("projects");
         for (var project : projects.entrySet()) {
-            write(checkout.folder().resolve(project.getKey()), project.getValue());
+            write(checkout.directory().resolve(project.getKey()), project.getValue());
         }
         // One run of Maven for all. The list of modules is not their parent.
         write(
-                checkout.folder(),
+                checkout.directory(),
                 projects.keySet().stream()
                         .map(name -> "<module>" + name + "</module>")
                         .collect(Collectors.joining("", "<packaging>pom</packaging><modules>", "</modules>")));
         checkout.run("./mvnw org.apache.maven.plugins:maven-dependency-plugin:3.8.1:build-classpath"
                 + " -Dmdep.outputFile=class.path");
         var javac = ToolProvider.findFirst("javac").orElseThrow();
-        var classPath = Files.readString(checkout.folder().resolve("jetcd-first/class.path"));
-        var classes = checkout.folder().toString();
+        var classPath = Files.readString(checkout.directory().resolve("jetcd-first/class.path"));
+        var classes = checkout.directory().toString();
         assertThat(javac.run(
                         System.out, System.err, "-cp", classPath, "-d", classes, "src/test/resources/Application.java"))
                 .isZero();
@@ -100,11 +100,11 @@ class PublishedPomsTest {
         return "<dependencies>" + elements + "</dependencies>";
     }
 
-    private static void write(Path folder, String elements) throws IOException {
+    private static void write(Path directory, String elements) throws IOException {
         Files.writeString(
-                Files.createDirectories(folder).resolve("pom.xml"),
+                Files.createDirectories(directory).resolve("pom.xml"),
                 "<project><modelVersion>4.0.0</modelVersion><groupId>example</groupId><artifactId>"
-                        + folder.getFileName() + "</artifactId><version>1</version>" + elements + "</project>");
+                        + directory.getFileName() + "</artifactId><version>1</version>" + elements + "</project>");
     }
 
     private static String run(String project) throws IOException, InterruptedException {

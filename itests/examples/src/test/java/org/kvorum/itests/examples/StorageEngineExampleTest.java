@@ -24,7 +24,7 @@ class StorageEngineExampleTest {
     private static Page page = new Page(List.of());
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @BeforeAll
     static void build() throws IOException, InterruptedException {
@@ -33,8 +33,8 @@ class StorageEngineExampleTest {
                 .as("blocks of commands, each of which needs a test here")
                 .hasSize(5);
         checkout = Checkout.named("engine");
-        Folders.copy(
-                Checkout.setting("root").resolve(EXAMPLE), checkout.folder().resolve(EXAMPLE));
+        Directories.copy(
+                Checkout.setting("root").resolve(EXAMPLE), checkout.directory().resolve(EXAMPLE));
         checkout.script("kvorum", "exec '" + distribution().resolve("bin/kvorum") + "' \"$@\"");
         // The running build has done what the first line does.
         assertThat(checkout.run(page.with("./mvnw").replaceFirst("./mvnw .*install.*\n", "")))
@@ -46,28 +46,28 @@ class StorageEngineExampleTest {
         assumeThat(checkout.run("command -v curl || true"))
                 .as("curl is installed")
                 .isNotEmpty();
-        try (var member = start(page.with("--plugins-dir").replace("/tmp/kvorum", folder.toString()))) {
+        try (var member = start(page.with("--plugins-dir").replace("/tmp/kvorum", directory.toString()))) {
             var requests = page.with("curl")
-                    .replace("/tmp/kvorum", folder.toString())
+                    .replace("/tmp/kvorum", directory.toString())
                     .replace("http://localhost:2379", member.clientUrl());
             assertThat(checkout.run(requests)).contains("\"value\":\"YmFy\"", " journal\n");
         }
     }
 
     private Member start(String line) throws IOException, InterruptedException {
-        return new Member(folder, checkout.shell("exec " + line)).awaitReady();
+        return new Member(directory, checkout.shell("exec " + line)).awaitReady();
     }
 
     @Test
-    void jarInTheFolderForPluginsKeepsTheStoreOfAMember() throws IOException, InterruptedException {
-        Folders.copy(distribution(), checkout.folder().resolve("distro/target/kvorum"));
+    void jarInTheDirectoryForPluginsKeepsTheStoreOfAMember() throws IOException, InterruptedException {
+        Directories.copy(distribution(), checkout.directory().resolve("distro/target/kvorum"));
         checkout.run(page.with("cp "));
         try (var member = start(page.with("bin/kvorum"))) {
             for (int i = 0; i < KEYS; i++) {
                 member.put("key" + i, "value" + i);
             }
             assertHasAll(member);
-            assertThat(folder.resolve("data/member/kvorum/journal/journal")).isNotEmptyFile();
+            assertThat(directory.resolve("data/member/kvorum/journal/journal")).isNotEmptyFile();
         }
         try (var again = start(page.with("bin/kvorum"))) {
             assertHasAll(again);
@@ -77,12 +77,12 @@ class StorageEngineExampleTest {
 
     @Test
     void pluginsDirIsUsedAndABrokenJarIsSkipped() throws IOException, InterruptedException {
-        var plugins = Files.createDirectory(folder.resolve("further"));
+        var plugins = Files.createDirectory(directory.resolve("further"));
         Files.copy(
-                checkout.folder().resolve(EXAMPLE + "/target/example.journal-1.0.0.jar"),
+                checkout.directory().resolve(EXAMPLE + "/target/example.journal-1.0.0.jar"),
                 plugins.resolve("engine.jar"));
         Files.writeString(plugins.resolve("broken.jar"), "this is no jar");
-        var member = new Member(distribution(), folder, "--storage-engine=journal", "--plugins-dir=" + plugins);
+        var member = new Member(distribution(), directory, "--storage-engine=journal", "--plugins-dir=" + plugins);
         try (member) {
             member.awaitReady().put("key", "value");
             assertThat(member.get("key")).contains(Member.encoded("value"));
@@ -94,7 +94,7 @@ class StorageEngineExampleTest {
 
     @Test
     void withoutTheJarTheMemberSaysWhereToPutIt() throws IOException, InterruptedException {
-        try (var member = new Member(distribution(), folder, "--storage-engine=journal")) {
+        try (var member = new Member(distribution(), directory, "--storage-engine=journal")) {
             member.awaitLine("no bundle brings the storage engine");
             assertThat(member.log())
                     .anyMatch(line -> line.contains("\"storage-engine\":\"journal\"")

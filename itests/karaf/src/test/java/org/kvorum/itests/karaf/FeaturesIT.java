@@ -39,7 +39,7 @@ import org.osgi.util.tracker.ServiceTracker;
 /** Follows docs/extend/osgi.md in the shell of Karaf. No feature may disturb the bundles that run already. */
 @RunWith(PaxExam.class)
 public class FeaturesIT {
-    static final Duration PATIENCE = Duration.ofMinutes(4);
+    static final Duration TIMEOUT = Duration.ofMinutes(4);
 
     private final List<String> stopped = new CopyOnWriteArrayList<>();
 
@@ -97,7 +97,7 @@ public class FeaturesIT {
     }
 
     private static String client() throws Exception {
-        var found = context().getAllServiceReferences("org.kvorum.api.client.KeyValue", "(kvorum.client=a)");
+        var found = context().getAllServiceReferences("org.kvorum.api.client.KvClient", "(kvorum.client=a)");
         return found == null ? "missing" : "registered";
     }
 
@@ -127,7 +127,7 @@ public class FeaturesIT {
         var out = new PrintStream(bytes, true, StandardCharsets.UTF_8);
         var roles = Set.of(new RolePrincipal("admin"), new RolePrincipal("manager"), new RolePrincipal("viewer"));
         PrivilegedExceptionAction<Object> command = () -> {
-            var factory = (SessionFactory) sessions.waitForService(PATIENCE.toMillis());
+            var factory = (SessionFactory) sessions.waitForService(TIMEOUT.toMillis());
             try (var session = factory.create(InputStream.nullInputStream(), out, out)) {
                 return session.execute(line);
             }
@@ -165,9 +165,9 @@ public class FeaturesIT {
         }
     }
 
-    /** Repeats an action until its answer contains a text: components start after the installation has returned. */
+    /** Repeats an action until its response contains a text: components start after the installation has returned. */
     private static void await(Callable<String> action, String text) throws InterruptedException {
-        long end = System.nanoTime() + PATIENCE.toNanos();
+        long end = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
             Exception failure;
             try {

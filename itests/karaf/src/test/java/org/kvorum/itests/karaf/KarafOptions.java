@@ -18,7 +18,9 @@ import org.kvorum.itests.support.FreePorts;
 import org.ops4j.pax.exam.Option;
 import org.ops4j.pax.exam.karaf.options.LogLevelOption.LogLevel;
 
-/** Karaf's minimal distribution with the settings of the page. Its folder and its log stay in {@code target/karaf}. */
+/**
+ * Karaf's minimal distribution with the settings of the page. Its directory and its log stay in {@code target/karaf}.
+ */
 final class KarafOptions {
     private static final String MAVEN = "etc/org.ops4j.pax.url.mvn.cfg";
 
@@ -35,7 +37,7 @@ final class KarafOptions {
                         .useDeployFolder(false),
                 keepRuntimeFolder(),
                 logLevel(LogLevel.INFO),
-                systemTimeout(FeaturesIT.PATIENCE.toMillis()),
+                systemTimeout(FeaturesIT.TIMEOUT.toMillis()),
                 configureConsole().ignoreLocalConsole().ignoreRemoteShell(),
                 // Kvorum comes from this build, and all else from the local repository or from Maven Central.
                 editConfigurationFilePut(

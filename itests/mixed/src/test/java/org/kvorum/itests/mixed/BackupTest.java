@@ -32,7 +32,7 @@ class BackupTest {
             var traffic = new Traffic(1, () -> voters);
             traffic.run(500);
             var learner = cluster.joinAsLearner(Kind.KVORUM);
-            awaitImage();
+            awaitSnapshot();
             traffic.run(1500);
             cluster.lead(voters.get(voters.get(0) == cluster.leader() ? 1 : 0));
             traffic.run(1500);
@@ -58,7 +58,7 @@ class BackupTest {
     }
 
     @Test
-    void ageZstdAndEtcdutlAloneRestoreAnImage() throws Exception {
+    void ageZstdAndEtcdutlAloneRestoreASnapshot() throws Exception {
         assumeTrue(Stream.of("age", "age-keygen", "zstd").allMatch(BackupTest::isInstalled), "needs age and zstd");
         var identity = directory.resolve("identity").toString();
         run("age-keygen", "-o", identity);
@@ -71,12 +71,12 @@ class BackupTest {
             put(etcd);
             long revision = put(etcd);
             cluster.joinAsLearner(Kind.KVORUM);
-            var image = awaitImage();
+            var snapshot = awaitSnapshot();
 
             var data = directory.resolve("restored");
-            run("age", "-d", "-i", identity, "-o", "image.db.zst", image.toString());
-            run("zstd", "-q", "-d", "image.db.zst");
-            run(Kind.ETCD.tool("etcdutl").toString(), "snapshot", "restore", "image.db", "--data-dir=" + data);
+            run("age", "-d", "-i", identity, "-o", "snapshot.db.zst", snapshot.toString());
+            run("zstd", "-q", "-d", "snapshot.db.zst");
+            run(Kind.ETCD.tool("etcdutl").toString(), "snapshot", "restore", "snapshot.db", "--data-dir=" + data);
 
             assertThat(hashOf(data)).isEqualTo(etcd.admin().hash(revision).hash());
         }
@@ -89,8 +89,8 @@ class BackupTest {
                 .getRevision();
     }
 
-    private Path awaitImage() {
-        return Waiting.until("the backup has an image", () -> objects(".db.zst"), images -> !images.isEmpty())
+    private Path awaitSnapshot() {
+        return Waiting.until("the backup has a snapshot", () -> objects(".db.zst"), snapshots -> !snapshots.isEmpty())
                 .get(0);
     }
 
@@ -120,7 +120,7 @@ class BackupTest {
 
     private static boolean isInstalled(String program) {
         return Stream.of(System.getenv("PATH").split(":", -1))
-                .anyMatch(folder -> Files.isExecutable(Path.of(folder, program)));
+                .anyMatch(dir -> Files.isExecutable(Path.of(dir, program)));
     }
 
     /** Runs a program that must succeed, and returns its standard output. */

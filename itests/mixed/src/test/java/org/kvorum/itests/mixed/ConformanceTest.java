@@ -41,7 +41,7 @@ class ConformanceTest {
     static void needsPython() {
         assumeTrue(
                 Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
-                        .anyMatch(folder -> Files.isExecutable(Path.of(folder, "python3"))),
+                        .anyMatch(directory -> Files.isExecutable(Path.of(directory, "python3"))),
                 "needs python3");
     }
 

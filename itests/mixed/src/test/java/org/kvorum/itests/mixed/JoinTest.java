@@ -35,13 +35,13 @@ class JoinTest {
 
     @ParameterizedTest
     @EnumSource(names = {"ETCD", "KVORUM"})
-    void learnerCatchesUpByTheLogAndLeads(Kind founder) throws Exception {
+    void learnerCatchesUpByTheLogAndLeads(Kind initialMember) throws Exception {
 
-        var founders = List.of(founder);
-        try (var cluster = MixedCluster.found(directory, founders)) {
-            cluster.lead(cluster.first(founder));
+        var initialMembers = List.of(initialMember);
+        try (var cluster = MixedCluster.found(directory, initialMembers)) {
+            cluster.lead(cluster.first(initialMember));
             putMany(cluster.leader(), "before");
-            var joined = cluster.join(other(founder));
+            var joined = cluster.join(other(initialMember));
             assertThat(value(joined, "before7")).isEqualTo("v7");
             cluster.lead(joined);
             putMany(joined, "led");
@@ -57,8 +57,8 @@ class JoinTest {
     @ParameterizedTest
     @EnumSource(names = {"ETCD", "KVORUM"})
     void learnerCatchesUpByASnapshotAndLeads(Kind leaderKind) throws Exception {
-        var founders = List.of(leaderKind);
-        try (var cluster = MixedCluster.found(directory, founders, Kind::eagerSnapshots)) {
+        var initialMembers = List.of(leaderKind);
+        try (var cluster = MixedCluster.found(directory, initialMembers, Kind::eagerSnapshots)) {
             var leader = cluster.first(leaderKind);
             cluster.lead(leader);
             long lease = get(leader.client().getLeaseClient().grant(500)).getID();

@@ -18,8 +18,8 @@ enum Kind {
 
     KVORUM("3.7");
 
-    /** Names the folder with one folder of programs for each version of etcd, such as {@code 3.7.5/etcdctl}. */
-    static final String FOLDER_VARIABLE = "KVORUM_ETCDS";
+    /** Names the directory with one directory of programs for each version of etcd, such as {@code 3.7.5/etcdctl}. */
+    static final String DIRECTORY_VARIABLE = "KVORUM_ETCDS";
 
     private final String release;
 
@@ -69,13 +69,13 @@ enum Kind {
 
     /** Returns a program of this release of etcd: {@code etcd}, {@code etcdctl} or {@code etcdutl}. */
     Path tool(String name) {
-        var folder = Path.of(System.getenv(FOLDER_VARIABLE));
-        try (var versions = Files.newDirectoryStream(folder, release + ".*")) {
+        var directory = Path.of(System.getenv(DIRECTORY_VARIABLE));
+        try (var versions = Files.newDirectoryStream(directory, release + ".*")) {
             return StreamSupport.stream(versions.spliterator(), false)
                     .max(Comparator.comparingInt(version ->
                             Integer.parseInt(version.getFileName().toString().substring(release.length() + 1))))
                     .orElseThrow(() -> new IllegalStateException(
-                            folder + " has no etcd " + release + "; itests/mixed/build-etcd builds it"))
+                            directory + " has no etcd " + release + "; itests/mixed/build-etcd builds it"))
                     .resolve(name);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -30,8 +30,8 @@ class MigrationTest {
 
     @Test
     void noKeyIsLostOnTheWayThereAndBack() throws Exception {
-        var founders = List.of(Kind.OLDER_ETCD, Kind.OLDER_ETCD, Kind.OLDER_ETCD);
-        try (var cluster = MixedCluster.found(directory, founders, MigrationTest::flags);
+        var initialMembers = List.of(Kind.OLDER_ETCD, Kind.OLDER_ETCD, Kind.OLDER_ETCD);
+        try (var cluster = MixedCluster.found(directory, initialMembers, MigrationTest::flags);
                 var writer = new Writer(cluster)) {
             writer.start();
             replace(cluster, Kind.KVORUM, 3);

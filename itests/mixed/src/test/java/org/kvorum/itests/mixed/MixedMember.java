@@ -19,7 +19,7 @@ import org.kvorum.itests.support.FreePorts;
  * program.
  */
 final class MixedMember implements AutoCloseable {
-    private static final Duration START_PATIENCE = Duration.ofMinutes(3);
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(3);
     private static final int LOG_LINES = 30;
 
     /** A member of these tests lives for seconds, in which the optimizing compiler costs more than it saves. */
@@ -144,7 +144,7 @@ final class MixedMember implements AutoCloseable {
 
     /** Waits until the member serves clients. */
     void awaitReady() {
-        long deadline = System.nanoTime() + START_PATIENCE.toNanos();
+        long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
         while (true) {
             if (!isAlive()) {
                 throw new AssertionError(name + " has ended:\n" + log());

@@ -54,10 +54,10 @@ class SameMeaningTest {
                 List.of("Auth/RoleAdd", "0a01ff"), // not UTF-8
                 List.of("Maintenance/Status", "0a"));
         for (var request : requests) {
-            var ours = call(kvorum, request.get(0), request.get(1), Waiting.PATIENCE);
+            var ours = call(kvorum, request.get(0), request.get(1), Waiting.TIMEOUT);
             // Go's protobuf puts one of two kinds of space after its prefix, by chance.
             var theirs =
-                    call(etcd, request.get(0), request.get(1), Waiting.PATIENCE).replace('\u00a0', ' ');
+                    call(etcd, request.get(0), request.get(1), Waiting.TIMEOUT).replace('\u00a0', ' ');
 
             assertThat(ours).startsWith("INTERNAL").isEqualTo(theirs);
         }
@@ -65,18 +65,18 @@ class SameMeaningTest {
 
     private static void checkUnusualRequests(MixedCluster cluster, MixedMember kvorum) throws Exception {
         // The key is also given as a number, which stops an etcd 3.6 if it reaches the log, and a group follows.
-        assertThat(call(kvorum, PUT, "0a016b120176" + "0801" + "7b08017c", Waiting.PATIENCE))
+        assertThat(call(kvorum, PUT, "0a016b120176" + "0801" + "7b08017c", Waiting.TIMEOUT))
                 .isEqualTo(OK);
         // One operation has two puts: /a/k=first, and then only the key.
         assertThat(call(
                         kvorum,
                         "KV/Txn",
                         "1217" + "120d0a042f612f6b12056669727374" + "12060a042f612f6b",
-                        Waiting.PATIENCE))
+                        Waiting.TIMEOUT))
                 .isEqualTo(OK);
         // A range end that is present but empty means one key.
         put(kvorum, "j", "v");
-        assertThat(call(kvorum, "KV/DeleteRange", "0a016a" + "1200", Waiting.PATIENCE))
+        assertThat(call(kvorum, "KV/DeleteRange", "0a016a" + "1200", Waiting.TIMEOUT))
                 .isEqualTo(OK);
 
         for (var member : cluster.members()) {
@@ -113,7 +113,7 @@ class SameMeaningTest {
     }
 
     /** Sends exactly these bytes, and returns the status. */
-    private static String call(MixedMember member, String name, String hex, Duration patience) {
+    private static String call(MixedMember member, String name, String hex, Duration timeout) {
         var raw = new MethodDescriptor.Marshaller<byte[]>() {
             @Override
             public InputStream stream(byte[] request) {
@@ -133,7 +133,7 @@ class SameMeaningTest {
                 .usePlaintext()
                 .build();
         try {
-            var options = CallOptions.DEFAULT.withDeadlineAfter(patience.toMillis(), TimeUnit.MILLISECONDS);
+            var options = CallOptions.DEFAULT.withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
             var unused = ClientCalls.blockingUnaryCall(
                     channel, method, options, HexFormat.of().parseHex(hex));
             return OK;

@@ -10,13 +10,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Waits in real time. */
 final class Waiting {
-    static final Duration PATIENCE = Duration.ofMinutes(2);
+    static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     private Waiting() {}
 
     /** Repeats the call until its result is right; ignores failures until then. */
     static <T> T until(String what, Callable<T> question, Predicate<T> right) {
-        long deadline = System.nanoTime() + PATIENCE.toNanos();
+        long deadline = System.nanoTime() + TIMEOUT.toNanos();
         @Nullable T answer = null;
         @Nullable Exception failure = null;
         while (System.nanoTime() < deadline) {
@@ -38,7 +38,7 @@ final class Waiting {
     }
 
     static <T> T get(CompletableFuture<T> future) throws Exception {
-        return future.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        return future.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     static void pause(Duration duration) {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)
 @EnabledIfEnvironmentVariable(
-        named = Kind.FOLDER_VARIABLE,
+        named = Kind.DIRECTORY_VARIABLE,
         matches = ".+",
-        disabledReason = "needs etcd: set KVORUM_ETCDS to the folder that itests/mixed/build-etcd prints")
+        disabledReason = "needs etcd: set KVORUM_ETCDS to the directory that itests/mixed/build-etcd prints")
 @interface WithEtcd {}

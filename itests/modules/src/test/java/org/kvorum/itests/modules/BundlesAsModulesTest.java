@@ -40,17 +40,17 @@ class BundlesAsModulesTest {
     }
 
     @Test
-    void eachFolderIsOneOfThem() throws IOException {
-        var folders = new TreeSet<String>();
+    void eachDirectoryIsOneOfThem() throws IOException {
+        var directories = new TreeSet<String>();
         try (var children = Files.walk(Path.of("../../bundles"), 2)) {
-            children.filter(folder -> folder.getFileName().toString().startsWith("org.kvorum."))
-                    .map(folder -> String.valueOf(folder.getFileName()))
-                    .forEach(folders::add);
+            children.filter(directory -> directory.getFileName().toString().startsWith("org.kvorum."))
+                    .map(directory -> String.valueOf(directory.getFileName()))
+                    .forEach(directories::add);
         }
-        folders.removeAll(NO_MODULES);
+        directories.removeAll(NO_MODULES);
         assertThat(bundles().map(BundleJar::name))
                 .as("the dependencies of this test name each bundle")
-                .containsExactlyElementsOf(folders);
+                .containsExactlyElementsOf(directories);
     }
 
     @ParameterizedTest

@@ -74,7 +74,7 @@ class ConnectionErrorsTest {
         context.init(null, InsecureTrustManagerFactory.INSTANCE.getTrustManagers(), null);
         try (var socket = new Socket(InetAddress.getLoopbackAddress(), port);
                 var secure = (SSLSocket) context.getSocketFactory().createSocket(socket, HOST, port, false)) {
-            socket.setSoTimeout((int) KvorumFramework.PATIENCE.toMillis());
+            socket.setSoTimeout((int) KvorumFramework.TIMEOUT.toMillis());
             secure.startHandshake();
             socket.getOutputStream().write(BAD_RECORD);
             socket.getInputStream().readAllBytes();

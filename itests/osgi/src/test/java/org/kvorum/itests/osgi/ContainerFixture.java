@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.IntConsumer;
 import org.junit.After;
 import org.junit.Before;
-import org.kvorum.api.member.Member;
+import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.rpc.ClientEndpointReady;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
@@ -32,7 +32,7 @@ public abstract class ContainerFixture {
     public final void stopMember() {
         registration.unregister();
         // the test container decides about the end of the process
-        assertThat(context().getServiceReference(Member.class)).isNotNull();
+        assertThat(context().getServiceReference(KvorumMember.class)).isNotNull();
     }
 
     /** Not a field, because there is no framework when Pax Exam reads the configuration outside. */
@@ -49,7 +49,7 @@ public abstract class ContainerFixture {
         var tracker = new ServiceTracker<T, T>(context(), type, null);
         tracker.open();
         try {
-            return tracker.waitForService(KvorumFramework.PATIENCE.toMillis());
+            return tracker.waitForService(KvorumFramework.TIMEOUT.toMillis());
         } finally {
             tracker.close();
         }

@@ -33,7 +33,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void foundersAreListedInASetting() throws Exception {
+    void initialMembersAreListedInASetting() throws Exception {
         for (var seat : Seat.cluster(directory, "a", "b")) {
             frameworks.add(KvorumFramework.start(seat.with("discovery-mode", "static")));
         }
@@ -41,7 +41,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void foundersAreListedByANameServer() throws Exception {
+    void initialMembersAreListedByANameServer() throws Exception {
         try (var server = new SrvServer("_etcd-server._tcp.example.org")) {
             var seats = List.of(Seat.at("127.0.0.1", directory, "a"), Seat.at("127.0.0.1", directory, "b"));
             seats.forEach(seat -> server.add(seat.peerPort()));
@@ -55,7 +55,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void foundersMeetInTheRegistryThatAnotherMemberKeeps() throws Exception {
+    void initialMembersMeetInTheRegistryThatAnotherMemberKeeps() throws Exception {
         var registry = KvorumFramework.start(Seat.free(directory, "registry")).awaitReady();
         try (registry;
                 var client = EtcdClient.of(registry)) {
@@ -74,7 +74,7 @@ class DiscoveryTest {
     @Test
     void memberWaitsForADiscoveryBundleInstalledLater() throws Exception {
         var seat = Seat.free(directory, "a").with("discovery-mode", "oracle");
-        System.setProperty(OracleDiscovery.FOUNDERS, "a=" + seat.peerUrl());
+        System.setProperty(OracleDiscovery.INITIAL_MEMBERS, "a=" + seat.peerUrl());
         try {
             var framework = KvorumFramework.start(seat);
             frameworks.add(framework);
@@ -88,7 +88,7 @@ class DiscoveryTest {
                         .hasToString("[" + seat.peerUrl() + "]"));
             }
         } finally {
-            System.clearProperty(OracleDiscovery.FOUNDERS);
+            System.clearProperty(OracleDiscovery.INITIAL_MEMBERS);
         }
     }
 

@@ -19,7 +19,7 @@ final class Distribution {
 
     private Distribution() {}
 
-    /** Returns the folder with {@code bin, bundle, conf, lib}. */
+    /** Returns the directory with {@code bin, bundle, conf, lib}. */
     static Path home() {
         if (!Files.isDirectory(HOME)) {
             throw new IllegalStateException(HOME.toAbsolutePath().normalize() + " is missing: build distro first");
@@ -42,8 +42,8 @@ final class Distribution {
         return jars("backup");
     }
 
-    private static List<Path> jars(String folder) {
-        try (var files = Files.list(home().resolve(folder))) {
+    private static List<Path> jars(String directory) {
+        try (var files = Files.list(home().resolve(directory))) {
             return files.filter(file -> file.toString().endsWith(".jar"))
                     .sorted()
                     .toList();

@@ -22,7 +22,7 @@ import org.ops4j.pax.exam.Option;
 final class DistributionOptions {
     private DistributionOptions() {}
 
-    /** Returns a seat in the build folder, with new data for each run. */
+    /** Returns a seat in the build directory, with new data for each run. */
     static Seat seat(String name) {
         try {
             var parent = Files.createDirectories(Path.of("target/containers").toAbsolutePath());
@@ -43,7 +43,7 @@ final class DistributionOptions {
                 .forEach((name, value) -> options.add(frameworkProperty(name).value(value)));
         options.add(bootDelegationPackage("sun.nio.ch"));
         options.add(systemProperty("kvorum.log.outputs")
-                .value(seat.folder().resolveSibling(seat.name() + ".log").toString()));
+                .value(seat.directory().resolveSibling(seat.name() + ".log").toString()));
         options.add(junitBundles());
         options.add(ofTests("org.assertj.core.api.Assertions"));
         options.add(ofTests("net.bytebuddy.ByteBuddy"));

@@ -23,15 +23,15 @@ import java.util.concurrent.TimeUnit;
 
 /** jetcd with strings instead of bytes, and with timeouts. */
 final class EtcdClient implements AutoCloseable {
-    private static final Duration PATIENCE = Duration.ofMinutes(1);
+    private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     private final Client client;
 
     EtcdClient(String... endpoints) {
         client = Client.builder()
                 .endpoints(endpoints)
-                .connectTimeout(PATIENCE)
-                .retryMaxDuration(PATIENCE)
+                .connectTimeout(TIMEOUT)
+                .retryMaxDuration(TIMEOUT)
                 .build();
     }
 
@@ -115,7 +115,7 @@ final class EtcdClient implements AutoCloseable {
     }
 
     private static <T> T get(CompletableFuture<T> future) throws Exception {
-        return future.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        return future.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     @Override

@@ -70,7 +70,7 @@ class HotSwapTest {
     @Test
     void memberRunsWithoutTheClientApiAndServesWhenItsBundleIsThere() throws Exception {
         try (var framework = KvorumFramework.start(Seat.free(directory, "m"), "org.kvorum.rpc")) {
-            assertThat(framework.awaitService("org.kvorum.api.member.Member", KvorumFramework.PATIENCE))
+            assertThat(framework.awaitService("org.kvorum.api.member.KvorumMember", KvorumFramework.TIMEOUT))
                     .isTrue();
             assertThat(framework.isReady()).isFalse();
             framework.install(Distribution.bundle("org.kvorum.rpc")).start();

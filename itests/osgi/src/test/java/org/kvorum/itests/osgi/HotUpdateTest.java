@@ -57,7 +57,7 @@ class HotUpdateTest {
                 assertThat(client.value(key)).isPresent();
                 assertThat(other).isNotDone();
                 client.unlock(key);
-                assertThat(other).succeedsWithin(KvorumFramework.PATIENCE);
+                assertThat(other).succeedsWithin(KvorumFramework.TIMEOUT);
             }
         });
     }
@@ -85,7 +85,7 @@ class HotUpdateTest {
                 assertThat(watcher.isClosed()).isFalse();
                 assertThat(other).isNotDone();
                 client.unlock(key);
-                assertThat(other).succeedsWithin(KvorumFramework.PATIENCE);
+                assertThat(other).succeedsWithin(KvorumFramework.TIMEOUT);
             }
         });
     }
@@ -125,9 +125,9 @@ class HotUpdateTest {
     @Test
     void allThatNeedsALibraryThatIsUpdatedIsRefreshedAndNothingIsLost() throws Exception {
         try (var framework = start()) {
-            var member = framework.bundle("org.kvorum.server").loadClass("org.kvorum.api.member.Member");
+            var member = framework.bundle("org.kvorum.server").loadClass("org.kvorum.api.member.KvorumMember");
             exchangeUnderLoad(framework, "org.kvorum.bytes", this::update);
-            assertThat(framework.bundle("org.kvorum.server").loadClass("org.kvorum.api.member.Member"))
+            assertThat(framework.bundle("org.kvorum.server").loadClass("org.kvorum.api.member.KvorumMember"))
                     .isNotSameAs(member);
         }
     }
@@ -222,7 +222,7 @@ class HotUpdateTest {
 
     private static String metrics(KvorumFramework framework) throws Exception {
         var request = HttpRequest.newBuilder(URI.create(framework.seat().clientUrl() + "/metrics"))
-                .timeout(KvorumFramework.PATIENCE)
+                .timeout(KvorumFramework.TIMEOUT)
                 .build();
         return HttpClient.newHttpClient()
                 .send(request, HttpResponse.BodyHandlers.ofString())

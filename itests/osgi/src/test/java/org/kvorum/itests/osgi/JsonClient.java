@@ -43,7 +43,7 @@ final class JsonClient {
     }
 
     private String send(HttpRequest.Builder request) throws IOException, InterruptedException {
-        return http.send(request.timeout(KvorumFramework.PATIENCE).build(), HttpResponse.BodyHandlers.ofString())
+        return http.send(request.timeout(KvorumFramework.TIMEOUT).build(), HttpResponse.BodyHandlers.ofString())
                 .body();
     }
 }

@@ -32,7 +32,7 @@ import org.osgi.util.tracker.ServiceTracker;
  * settings as properties, and a service for ending the process. Here that service only records the exit status.
  */
 final class KvorumFramework implements AutoCloseable {
-    static final Duration PATIENCE = Duration.ofMinutes(3);
+    static final Duration TIMEOUT = Duration.ofMinutes(3);
     private static final String READY = "org.kvorum.api.rpc.ClientEndpointReady";
 
     private final Seat seat;
@@ -46,7 +46,7 @@ final class KvorumFramework implements AutoCloseable {
 
     /** Starts a framework and all bundles except the named ones; does not wait until clients are served. */
     static KvorumFramework start(Seat seat, String... without) throws BundleException, IOException {
-        Files.createDirectories(seat.folder());
+        Files.createDirectories(seat.directory());
         // the logging fragment can be configured only by system properties, which it reads at the first use
         System.setProperty("kvorum.log.outputs", logFile(seat).toString());
         var thread = Thread.currentThread();
@@ -66,11 +66,12 @@ final class KvorumFramework implements AutoCloseable {
     private static Map<String, String> settings(Seat seat) {
         var settings = new HashMap<>(seat.properties());
         settings.put(
-                Constants.FRAMEWORK_STORAGE, seat.folder().resolve("framework").toString());
+                Constants.FRAMEWORK_STORAGE,
+                seat.directory().resolve("framework").toString());
         settings.put(Constants.FRAMEWORK_STORAGE_CLEAN, Constants.FRAMEWORK_STORAGE_CLEAN_ONFIRSTINIT);
         settings.put(Constants.FRAMEWORK_BOOTDELEGATION, "sun.nio.ch");
-        settings.put("felix.cm.dir", seat.folder().resolve("config").toString());
-        settings.put("felix.fileinstall.dir", seat.folder().resolve("conf").toString());
+        settings.put("felix.cm.dir", seat.directory().resolve("config").toString());
+        settings.put("felix.fileinstall.dir", seat.directory().resolve("conf").toString());
         settings.put("felix.fileinstall.poll", "100");
         settings.put("felix.fileinstall.noInitialDelay", "true");
         // as in the launcher: File Install would rewrite each file, and could meanwhile read it as an empty one
@@ -116,9 +117,9 @@ final class KvorumFramework implements AutoCloseable {
         }
     }
 
-    /** Returns the folder for configuration files. */
+    /** Returns the directory for configuration files. */
     Path configurations() {
-        return seat.folder().resolve("conf");
+        return seat.directory().resolve("conf");
     }
 
     /** Returns the number of members that serve clients. */
@@ -148,7 +149,7 @@ final class KvorumFramework implements AutoCloseable {
 
     /** Waits until clients are served. */
     KvorumFramework awaitReady() throws InterruptedException {
-        assertThat(awaitService(READY, PATIENCE))
+        assertThat(awaitService(READY, TIMEOUT))
                 .as("%s serves clients; its log: %s", seat.name(), logFile(seat))
                 .isTrue();
         return this;
@@ -159,11 +160,11 @@ final class KvorumFramework implements AutoCloseable {
     }
 
     /** Waits for a service by its class name, because the test's class is a different one. */
-    boolean awaitService(String type, Duration patience) throws InterruptedException {
+    boolean awaitService(String type, Duration timeout) throws InterruptedException {
         var tracker = new ServiceTracker<>(context(), type, null);
         tracker.open(true);
         try {
-            return tracker.waitForService(patience.toMillis()) != null;
+            return tracker.waitForService(timeout.toMillis()) != null;
         } finally {
             tracker.close();
         }
@@ -188,7 +189,7 @@ final class KvorumFramework implements AutoCloseable {
     }
 
     private static Path logFile(Seat seat) {
-        return seat.folder().resolve("log");
+        return seat.directory().resolve("log");
     }
 
     Seat seat() {
@@ -199,7 +200,7 @@ final class KvorumFramework implements AutoCloseable {
     public void close() throws BundleException {
         framework.stop();
         try {
-            assertThat(framework.waitForStop(PATIENCE.toMillis()).getType())
+            assertThat(framework.waitForStop(TIMEOUT.toMillis()).getType())
                     .as("how the framework of %s ended", seat.name())
                     .isEqualTo(FrameworkEvent.STOPPED);
         } catch (InterruptedException e) {

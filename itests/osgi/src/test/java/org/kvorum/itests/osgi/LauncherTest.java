@@ -27,7 +27,7 @@ class LauncherTest {
     void endProcesses() throws InterruptedException {
         for (var process : processes) {
             process.destroy();
-            if (!process.waitFor(KvorumFramework.PATIENCE.toSeconds(), TimeUnit.SECONDS)) {
+            if (!process.waitFor(KvorumFramework.TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
                 process.destroyForcibly().waitFor();
             }
         }
@@ -70,7 +70,7 @@ class LauncherTest {
             assertThat(client.status(seat.clientUrl()).getRaftTerm()).isEqualTo(term);
         }
         process.destroy();
-        assertThat(process.waitFor(KvorumFramework.PATIENCE.toSeconds(), TimeUnit.SECONDS))
+        assertThat(process.waitFor(KvorumFramework.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                 .isTrue();
 
         start(home, seat, "");
@@ -83,7 +83,7 @@ class LauncherTest {
 
     /** Repeats the call until the response ends with this text, because calls may fail while the endpoint restarts. */
     private static String describedAs(RawCalls calls, String ending) throws InterruptedException {
-        long end = System.nanoTime() + KvorumFramework.PATIENCE.toNanos();
+        long end = System.nanoTime() + KvorumFramework.TIMEOUT.toNanos();
         var last = "";
         while (System.nanoTime() < end && !last.endsWith(ending)) {
             try {
@@ -122,11 +122,11 @@ class LauncherTest {
             command.add("--" + name.substring("kvorum.config.".length()));
             command.add(value);
         });
-        Files.createDirectories(seat.folder());
+        Files.createDirectories(seat.directory());
         var builder = new ProcessBuilder(command)
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(
-                        seat.folder().resolve("log").toFile()));
+                        seat.directory().resolve("log").toFile()));
         builder.environment().putAll(Map.of("KVORUM_ARCHIVE", "no", "KVORUM_JAVA_OPTS", options));
         builder.environment().remove("KVORUM_CACHE_DIR");
         var process = builder.start();

@@ -12,7 +12,7 @@ import org.kvorum.itests.osgi.brought.guide.PlainTarget;
 /** The example of docs/extend/extension-points.md keeps the contract. */
 final class PlainTargetTest extends BackupTargetContract {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Override
     protected BackupTarget target() {
@@ -21,11 +21,11 @@ final class PlainTargetTest extends BackupTargetContract {
 
     @Override
     protected String url(String name) {
-        return "plain://" + folder.resolve(name);
+        return "plain://" + directory.resolve(name);
     }
 
     @Override
     protected String unreachableUrl() throws IOException {
-        return "plain://" + Files.createFile(folder.resolve("file")).resolve("backup");
+        return "plain://" + Files.createFile(directory.resolve("file")).resolve("backup");
     }
 }

@@ -43,7 +43,7 @@ class PlatformTest {
         framework = KvorumFramework.start(seat.with("shell-listen", host + ":" + FreePorts.of(host, 1)[0]))
                 .awaitReady();
         framework.startPlatform();
-        assertThat(framework.awaitService(FACTORY, KvorumFramework.PATIENCE)).isTrue();
+        assertThat(framework.awaitService(FACTORY, KvorumFramework.TIMEOUT)).isTrue();
         shell = connect();
     }
 
@@ -329,7 +329,7 @@ class PlatformTest {
 
     @Test
     void theSettingsAreDescribedForTools() throws Exception {
-        assertThat(framework.awaitService("org.osgi.service.metatype.MetaTypeProvider", KvorumFramework.PATIENCE))
+        assertThat(framework.awaitService("org.osgi.service.metatype.MetaTypeProvider", KvorumFramework.TIMEOUT))
                 .isTrue();
         assertThat(shell.run("config describe quota-backend --json"))
                 .startsWith("[{\"flag\":\"quota-backend-bytes\",\"type\":\"number\",\"default\":\"0\",\"live\":true,");
@@ -398,7 +398,7 @@ class PlatformTest {
 
     /** Repeats the check, because the framework has no events for most effects of a configuration. */
     private static void await(String what, Callable<Boolean> condition) throws Exception {
-        long end = System.nanoTime() + KvorumFramework.PATIENCE.toNanos();
+        long end = System.nanoTime() + KvorumFramework.TIMEOUT.toNanos();
         while (!condition.call()) {
             assertThat(System.nanoTime()).as(what).isLessThan(end);
             Thread.sleep(PAUSE_MILLIS);

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.Test;
 import org.junit.runner.RunWith;
-import org.kvorum.api.auth.Access;
+import org.kvorum.api.auth.MethodAccess;
 import org.kvorum.api.discovery.Discovery;
-import org.kvorum.api.member.Member;
+import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MemberDefinition;
 import org.kvorum.api.member.Setting;
 import org.kvorum.api.rpc.RpcMethod;
@@ -65,7 +65,7 @@ public class ProvisioningIT extends ContainerFixture {
 
     @Test
     public void portsAreSharedWithOtherBundles() throws Exception {
-        assertThat(await(Member.class)).isNotNull();
+        assertThat(await(KvorumMember.class)).isNotNull();
         assertThat(await(MemberDefinition.class).current().get(Setting.NAME)).isEqualTo("m");
         assertThat(names(StorageEngine.class, StorageEngine.NAME)).contains("bbolt", "xodus", "memory");
         assertThat(names(Discovery.class, Discovery.MODE)).contains("static", "dns", "etcd");
@@ -90,7 +90,7 @@ public class ProvisioningIT extends ContainerFixture {
             @Override
             public List<RpcMethod> methods() {
                 return List.of(new RpcMethod.Unary(
-                        "Say", Access.EVERYBODY, (call, request, reply) -> reply.send(Bytes.utf8("hello"))));
+                        "Say", MethodAccess.EVERYBODY, (call, request, reply) -> reply.send(Bytes.utf8("hello"))));
             }
         };
         var registration = context().registerService(RpcService.class, service, null);

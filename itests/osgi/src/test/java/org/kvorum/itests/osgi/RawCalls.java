@@ -50,7 +50,7 @@ final class RawCalls implements AutoCloseable {
                 .build();
         var options = CallOptions.DEFAULT
                 .withWaitForReady()
-                .withDeadlineAfter(KvorumFramework.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+                .withDeadlineAfter(KvorumFramework.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         return ClientCalls.blockingUnaryCall(channel, descriptor, options, request);
     }
 

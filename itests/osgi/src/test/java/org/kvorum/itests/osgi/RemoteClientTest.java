@@ -11,7 +11,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The client in a framework that has neither a member nor Netty. */
 final class RemoteClientTest {
-    private static final String KEY_VALUE = "org.kvorum.api.client.KeyValue";
+    private static final String KEY_VALUE = "org.kvorum.api.client.KvClient";
 
     /** The bundles of Karaf's feature {@code kvorum-client}, and what Karaf has itself. */
     private static final String NEEDED = "org.kvorum.(api|bytes|client|command|frames|raft|text|tls|logging)"
@@ -35,14 +35,14 @@ final class RemoteClientTest {
                 }
             }
 
-            assertThat(application.awaitService(KEY_VALUE, KvorumFramework.PATIENCE))
+            assertThat(application.awaitService(KEY_VALUE, KvorumFramework.TIMEOUT))
                     .isTrue();
             var reference = application.context().getAllServiceReferences(KEY_VALUE, "(kvorum.client=a)")[0];
             var keys = application.context().getService(reference);
             var type = application.bundle("org.kvorum.api").loadClass(KEY_VALUE);
             var put = type.getMethod("put", String.class, String.class).invoke(keys, "greeting", "hello");
 
-            assertThat((CompletableFuture<?>) put).succeedsWithin(KvorumFramework.PATIENCE);
+            assertThat((CompletableFuture<?>) put).succeedsWithin(KvorumFramework.TIMEOUT);
             try (var reader = new EtcdClient(member.seat().clientUrl())) {
                 assertThat(reader.value("greeting")).contains("hello");
             }

@@ -10,15 +10,15 @@ import java.util.stream.Collectors;
 import org.kvorum.itests.support.FreePorts;
 
 /**
- * The name, folder and addresses of a member, which stay the same in the next framework.
+ * The name, directory and addresses of a member, which stay the same in the next framework.
  *
  * @param name the member's name
- * @param folder the folder for the member's data and the framework's state
+ * @param directory the directory for the member's data and the framework's state
  * @param clientUrl the URL for clients
  * @param peerUrl the URL for other members
  * @param flags additional flags
  */
-record Seat(String name, Path folder, String clientUrl, String peerUrl, Map<String, String> flags) {
+record Seat(String name, Path directory, String clientUrl, String peerUrl, Map<String, String> flags) {
     /**
      * Returns a seat with free ports on a loopback address that no other test uses, and that outgoing connections do
      * not use.
@@ -45,10 +45,10 @@ record Seat(String name, Path folder, String clientUrl, String peerUrl, Map<Stri
     /** Returns the seats of a new cluster, with an election timeout that is long enough for a busy machine. */
     static List<Seat> cluster(Path parent, String... names) {
         var alone = List.of(names).stream().map(name -> free(parent, name)).toList();
-        var founders =
+        var initialMembers =
                 alone.stream().map(seat -> seat.name() + "=" + seat.peerUrl()).collect(Collectors.joining(","));
         return alone.stream()
-                .map(seat -> seat.with("initial-cluster", founders)
+                .map(seat -> seat.with("initial-cluster", initialMembers)
                         .with("heartbeat-interval", "250")
                         .with("election-timeout", "2500"))
                 .toList();
@@ -57,11 +57,11 @@ record Seat(String name, Path folder, String clientUrl, String peerUrl, Map<Stri
     Seat with(String flag, String value) {
         var more = new LinkedHashMap<>(flags);
         more.put(flag, value);
-        return new Seat(name, folder, clientUrl, peerUrl, Map.copyOf(more));
+        return new Seat(name, directory, clientUrl, peerUrl, Map.copyOf(more));
     }
 
     Path dataDir() {
-        return folder.resolve("data");
+        return directory.resolve("data");
     }
 
     int peerPort() {

@@ -56,7 +56,7 @@ final class SeenEvents implements Watch.Listener {
      * Waits until the recorded events satisfy the condition, and returns them; after a timeout, returns them anyway.
      */
     synchronized List<Event> await(Predicate<List<Event>> enough) throws InterruptedException {
-        long end = System.nanoTime() + KvorumFramework.PATIENCE.toNanos();
+        long end = System.nanoTime() + KvorumFramework.TIMEOUT.toNanos();
         while (!enough.test(events)) {
             long left = TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime());
             if (left <= 0) {

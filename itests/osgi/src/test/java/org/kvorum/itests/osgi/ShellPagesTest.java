@@ -230,7 +230,7 @@ class ShellPagesTest {
         try (var in = process.getOutputStream()) {
             in.write(input.getBytes(StandardCharsets.UTF_8));
         }
-        assertThat(process.waitFor(KvorumFramework.PATIENCE.toSeconds(), TimeUnit.SECONDS))
+        assertThat(process.waitFor(KvorumFramework.TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                 .as(command)
                 .isTrue();
         var output = Files.readString(directory.resolve("out"));
@@ -277,8 +277,8 @@ class ShellPagesTest {
         return steps;
     }
 
-    private static List<Path> files(Path folder, String ending) throws IOException {
-        try (Stream<Path> files = Files.walk(folder)) {
+    private static List<Path> files(Path dir, String ending) throws IOException {
+        try (Stream<Path> files = Files.walk(dir)) {
             return files.filter(file -> file.toString().endsWith(ending))
                     .sorted()
                     .toList();

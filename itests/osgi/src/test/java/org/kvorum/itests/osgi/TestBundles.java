@@ -28,20 +28,20 @@ final class TestBundles {
     private TestBundles() {}
 
     /** Creates a bundle from one package below {@code brought}, with all its components. */
-    static Path make(Path folder, String symbolicName, String leaf) throws Exception {
-        return make(folder, symbolicName, Map.of("Private-Package", PACKAGES + leaf));
+    static Path make(Path directory, String symbolicName, String leaf) throws Exception {
+        return make(directory, symbolicName, Map.of("Private-Package", PACKAGES + leaf));
     }
 
     /** Creates a bundle with one component of a package below {@code brought}. */
-    static Path makeOf(Path folder, String symbolicName, Class<?> component) throws Exception {
+    static Path makeOf(Path directory, String symbolicName, Class<?> component) throws Exception {
         return make(
-                folder,
+                directory,
                 symbolicName,
                 Map.of("Private-Package", component.getPackageName(), "-dsannotations", component.getName()));
     }
 
     /** Creates a bundle with bnd instructions. */
-    static Path make(Path folder, String symbolicName, Map<String, String> instructions) throws Exception {
+    static Path make(Path directory, String symbolicName, Map<String, String> instructions) throws Exception {
         try (var builder = new Builder()) {
             builder.addClasspath(new File("target/test-classes"));
             builder.addClasspath(Distribution.bundle("org.kvorum.api").toFile());
@@ -53,15 +53,15 @@ final class TestBundles {
             if (!builder.isOk()) {
                 throw new IllegalStateException("bnd: " + builder.getErrors());
             }
-            var file = Files.createDirectories(folder).resolve(symbolicName + ".jar");
+            var file = Files.createDirectories(directory).resolve(symbolicName + ".jar");
             jar.write(file.toFile());
             return file;
         }
     }
 
     /** Creates a copy of the bundle with a higher version and one more entry. */
-    static Path newer(Path folder, Path jar) throws IOException {
-        var newer = Files.createDirectories(folder).resolve(jar.getFileName().toString());
+    static Path newer(Path directory, Path jar) throws IOException {
+        var newer = Files.createDirectories(directory).resolve(jar.getFileName().toString());
         try (var from = new JarFile(jar.toFile(), false);
                 var to = new JarOutputStream(Files.newOutputStream(newer), manifest(from))) {
             for (var entries = from.entries(); entries.hasMoreElements(); ) {

@@ -63,7 +63,7 @@ final class Writer implements AutoCloseable {
     /** Waits until this number of further writes is acknowledged. */
     synchronized void awaitMore(int count) throws InterruptedException {
         int goal = acknowledged.size() + count;
-        long end = System.nanoTime() + KvorumFramework.PATIENCE.toNanos();
+        long end = System.nanoTime() + KvorumFramework.TIMEOUT.toNanos();
         while (acknowledged.size() < goal) {
             long left = TimeUnit.NANOSECONDS.toMillis(end - System.nanoTime());
             if (left <= 0) {
@@ -81,7 +81,7 @@ final class Writer implements AutoCloseable {
     /** Stops writing; returns all acknowledged writes. */
     List<Write> end() throws InterruptedException {
         close();
-        thread.join(KvorumFramework.PATIENCE.toMillis());
+        thread.join(KvorumFramework.TIMEOUT.toMillis());
         assertThat(thread.isAlive()).isFalse();
         return acknowledged();
     }

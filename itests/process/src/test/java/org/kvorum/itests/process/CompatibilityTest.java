@@ -50,9 +50,9 @@ class CompatibilityTest {
             "kvorum_backup_failures_total",
             "kvorum_backup_gaps_total",
             "kvorum_backup_lag_seconds",
-            "kvorum_backup_last_image_timestamp_seconds",
+            "kvorum_backup_last_snapshot_timestamp_seconds",
             "kvorum_backup_problems",
-            "kvorum_backup_proof_age_seconds",
+            "kvorum_backup_verification_age_seconds",
             "kvorum_backup_writing",
             "kvorum_backup_written_bytes_total",
             "kvorum_repair_actions_total",
@@ -69,7 +69,7 @@ class CompatibilityTest {
     private KvorumProcess member;
 
     @BeforeAll
-    void startMember(@TempDir Path folder) throws IOException, InterruptedException {
+    void startMember(@TempDir Path directory) throws IOException, InterruptedException {
         var section = "";
         for (var line : Files.readAllLines(KvorumProcess.script().resolveSibling("docs/reference/compatibility.md"))) {
             if (line.startsWith("## ")) {
@@ -82,7 +82,7 @@ class CompatibilityTest {
         }
         var ignored = row("Flags", "ignored").stream().map(flag -> "--" + flag);
         var flags = Stream.concat(Stream.of("--enable-pprof", "--metrics=extensive", "--snapshot-count=5"), ignored);
-        member = KvorumProcess.start(folder, flags.toArray(String[]::new));
+        member = KvorumProcess.start(directory, flags.toArray(String[]::new));
         for (int i = 0; i < 20; i++) {
             assertThat(send(post("/v3/kv/put", "{\"key\":\"YQ==\"}")).statusCode())
                     .isEqualTo(200);

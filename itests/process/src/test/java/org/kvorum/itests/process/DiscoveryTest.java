@@ -23,7 +23,7 @@ import org.kvorum.itests.support.SrvServer;
 
 /** Three members find each other without knowing their addresses. */
 class DiscoveryTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     @TempDir
     private Path directory;
@@ -43,7 +43,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void foundersMeetInARegistryAndTheFourthIsTooLate() throws Exception {
+    void initialMembersMeetInARegistryAndTheFourthIsTooLate() throws Exception {
         try (var service = KvorumProcess.start(Files.createDirectory(directory.resolve("service")))) {
             put(service.clientUrls().get(0), "/_etcd/registry/token/_config/size", "3");
             var flags = List.of("--discovery-endpoints", service.clientUrls().get(0), "--discovery-token", "token");
@@ -54,7 +54,7 @@ class DiscoveryTest {
 
             var late = seat("d", flags);
             late.process().spawn();
-            assertThat(late.process().awaitEnd(PATIENCE)).isNotZero();
+            assertThat(late.process().awaitEnd(TIMEOUT)).isNotZero();
             assertThat(late.process().log()).anyMatch(line -> line.contains("discovery: cluster is full"));
         }
         // a member with a log does not need the registry
@@ -64,7 +64,7 @@ class DiscoveryTest {
     }
 
     @Test
-    void foundersAreListedByANameServer() throws Exception {
+    void initialMembersAreListedByANameServer() throws Exception {
         try (var server = new SrvServer("_etcd-server._tcp.example.org")) {
             var flags = List.of("--discovery-srv", "example.org", "--discovery-dns-server", server.address());
             for (var name : List.of("a", "b", "c")) {
@@ -72,7 +72,7 @@ class DiscoveryTest {
             }
             var first = seats.get(0).process();
             first.spawn();
-            first.awaitLine("no SRV records for", PATIENCE);
+            first.awaitLine("no SRV records for", TIMEOUT);
             seats.forEach(seat -> server.add(seat.peerPort()));
             seats.stream().skip(1).forEach(seat -> seat.process().spawn());
             assertCluster();
@@ -84,7 +84,7 @@ class DiscoveryTest {
         var member = seat("a", List.of("--discovery-mode", "oracle")).process();
         member.spawn();
         member.awaitLine(
-                "waiting for a bundle that brings the discovery mode\",\"discovery-mode\":\"oracle\"", PATIENCE);
+                "waiting for a bundle that brings the discovery mode\",\"discovery-mode\":\"oracle\"", TIMEOUT);
         assertThat(member.isAlive()).isTrue();
     }
 
@@ -127,7 +127,7 @@ class DiscoveryTest {
     }
 
     private static <T> T get(CompletableFuture<T> future) throws Exception {
-        return future.get(PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        return future.get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
     }
 
     private static ByteSequence bytes(String text) {

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Typical operations of an etcd user, with jetcd on a member that was started with the flags of a unit file. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class EndToEndTest {
-    private static final int PATIENCE_SECONDS = 120;
+    private static final int TIMEOUT_SECONDS = 120;
 
     /** The TTL of leases that expire in tests: short, but long enough to use the lease on a busy machine. */
     private static final long TTL_SECONDS = 5;
@@ -181,7 +181,7 @@ class EndToEndTest {
                         bytes("c"),
                         WatchOption.builder().withRevision(first).build(),
                         Watch.listener(response -> {}, failure::complete))) {
-            assertThat(failure.get(PATIENCE_SECONDS, TimeUnit.SECONDS)).hasMessageContaining("compacted");
+            assertThat(failure.get(TIMEOUT_SECONDS, TimeUnit.SECONDS)).hasMessageContaining("compacted");
             assertThat(watcher).isNotNull();
         }
     }
@@ -339,16 +339,16 @@ class EndToEndTest {
     }
 
     private static <T> T next(BlockingQueue<T> queue) throws InterruptedException {
-        var next = queue.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        var next = queue.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
         if (next == null) {
-            throw new AssertionError("nothing came within " + PATIENCE_SECONDS + " s");
+            throw new AssertionError("nothing came within " + TIMEOUT_SECONDS + " s");
         }
         return next;
     }
 
     private static <T> T get(CompletableFuture<T> future)
             throws InterruptedException, ExecutionException, TimeoutException {
-        return future.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        return future.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     }
 
     private static List<String> keys(GetResponse response) {

@@ -112,13 +112,13 @@ class HostileEnvironmentTest {
     }
 
     /**
-     * As in a container with a read-only file system. Felix File Install would try forever to create a folder, and
+     * As in a container with a read-only file system. Felix File Install would try forever to create a directory, and
      * block the other platform bundles.
      */
     @ParameterizedTest(name = "isolated: {0}")
     @ValueSource(booleans = {false, true})
-    void theConsoleWorksWithoutATemporaryFolder(boolean isolated) throws Exception {
-        var file = Files.createFile(directory.resolve("no-folder"));
+    void theConsoleWorksWithoutATemporaryDirectory(boolean isolated) throws Exception {
+        var file = Files.createFile(directory.resolve("no-directory"));
         startAfter("export KVORUM_JAVA_OPTS='-Dkvorum.isolated=" + isolated + " -Djava.io.tmpdir=" + file + "'");
 
         long deadline = System.nanoTime() + Duration.ofMinutes(1).toNanos();
@@ -148,14 +148,14 @@ class HostileEnvironmentTest {
 
     /** The JVM takes these samples with a signal, which the start script chooses. */
     @Test
-    void aProfileHasSamplesOfRunningCode(@TempDir Path folder) throws Exception {
+    void aProfileHasSamplesOfRunningCode(@TempDir Path dir) throws Exception {
         startAfter("export ETCD_ENABLE_PPROF=true");
         var request = HttpRequest.newBuilder(
                         URI.create("http://127.0.0.1:" + ports[0] + "/debug/pprof/profile?seconds=2"))
                 .build();
         boolean sampled = false;
         for (int attempt = 0; attempt < 10 && !sampled; attempt++) {
-            var profile = client.sendAsync(request, HttpResponse.BodyHandlers.ofFile(folder.resolve(attempt + ".jfr")));
+            var profile = client.sendAsync(request, HttpResponse.BodyHandlers.ofFile(dir.resolve(attempt + ".jfr")));
             while (!profile.isDone()) {
                 statusOf("/metrics");
             }

@@ -25,7 +25,7 @@ import org.kvorum.itests.support.FreePorts;
 /** The client as users have it: the built start script with only PATH set, against a built member. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class KvorumctlTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(3);
+    private static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     /** The bit of SIGINT in a signal mask. */
     private static final long INTERRUPT_BIT = 1 << 1;
@@ -41,8 +41,8 @@ class KvorumctlTest {
     /** A command that is still running. */
     private record Running(Process process, Path output) {
         String awaitLine(String pattern) throws IOException {
-            long patience = PATIENCE.toMillis() / 50;
-            for (long i = 0; i < patience; i++) {
+            long timeout = TIMEOUT.toMillis() / 50;
+            for (long i = 0; i < timeout; i++) {
                 Matcher found = Pattern.compile(pattern).matcher(Files.readString(output));
                 if (found.find()) {
                     return found.group();
@@ -60,7 +60,7 @@ class KvorumctlTest {
             new ProcessBuilder("kill", ignoresInterrupts() ? "-TERM" : "-INT", Long.toString(process.pid()))
                     .start()
                     .waitFor();
-            assertThat(process.waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isTrue();
+            assertThat(process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
             return process.exitValue();
         }
 
@@ -75,9 +75,9 @@ class KvorumctlTest {
     }
 
     @BeforeAll
-    void startMember(@TempDir Path folder) {
-        directory = folder;
-        member = KvorumProcess.start(folder);
+    void startMember(@TempDir Path dir) {
+        directory = dir;
+        member = KvorumProcess.start(dir);
     }
 
     /** A failed test must not leave commands running. */
@@ -128,7 +128,7 @@ class KvorumctlTest {
         try (var stdin = running.process().getOutputStream()) {
             stdin.write(input.getBytes(UTF_8));
         }
-        assertThat(running.process().waitFor(PATIENCE.toSeconds(), TimeUnit.SECONDS))
+        assertThat(running.process().waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS))
                 .isTrue();
         return new Said(
                 running.process().exitValue(),

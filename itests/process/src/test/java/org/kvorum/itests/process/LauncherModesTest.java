@@ -36,7 +36,7 @@ import org.kvorum.tls.TestCertificates;
 
 /** Tests the launcher and its platform, with one class loader for the built-in bundles and with one for each. */
 class LauncherModesTest {
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
     @TempDir
     private Path directory;
@@ -69,14 +69,14 @@ class LauncherModesTest {
                         "--isolate-bundles=" + isolated,
                         "--shell-listen=" + shellAddress);
                 var shell = new ShellClient(shellAddress, member.dataDirectory())) {
-            assertThat(states.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isEqualTo("READY=1");
+            assertThat(states.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isEqualTo("READY=1");
             assertThat(shell.run("platform")).containsPattern("class loaders +" + (isolated ? "isolated" : "shared"));
             assertThat(shell.run("put k v ; get k | grep v")).isEqualTo("OK\nv\n");
             assertThat(shell.run("stop org.kvorum.lock ; platform")).containsPattern("org.kvorum.lock +stopped");
             assertThat(shell.run("start org.kvorum.lock")).isEqualTo("started org.kvorum.lock\n");
             assertThat(shell.run("update org.kvorum.lock ; refresh org.kvorum.lock"))
                     .endsWith("refreshed org.kvorum.lock\n");
-            assertThat(shell.run("scr:list")).contains("org.kvorum.shell.Sessions", "State:ACTIVE");
+            assertThat(shell.run("scr:list")).contains("org.kvorum.shell.ShellSessions", "State:ACTIVE");
             if (!isolated) {
                 assertThat(shell.run("update org.kvorum.api newer.jar")).contains("Error: ", "--isolate-bundles");
             }
@@ -85,7 +85,7 @@ class LauncherModesTest {
             }
 
             assertThat(member.terminate()).isEqualTo(143);
-            assertThat(states.poll(PATIENCE.toSeconds(), TimeUnit.SECONDS)).isEqualTo("STOPPING=1");
+            assertThat(states.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isEqualTo("STOPPING=1");
             assertThat(member.log())
                     .allMatch(line -> JsonParser.parseString(line).isJsonObject())
                     .noneMatch(line -> line.contains("\"level\":\"error\"") || line.contains("could not"));

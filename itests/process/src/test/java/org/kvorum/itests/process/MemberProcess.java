@@ -21,11 +21,11 @@ import org.kvorum.itests.support.FreePorts;
  * The process of one member, with a minimal environment, as under a supervisor. It can be started again after it has
  * ended; each start has its own log file. The process ends with the virtual machine that started it.
  *
- * <p>{@code -Dkvorum.program=FILE} starts another program than the script in the repository's root folder: an installed
- * copy, or etcd. {@code -Dkvorum.java.opts=OPTIONS} replaces the options of its JVM.
+ * <p>{@code -Dkvorum.program=FILE} starts another program than the script in the repository's root directory: an
+ * installed copy, or etcd. {@code -Dkvorum.java.opts=OPTIONS} replaces the options of its JVM.
  */
 public final class MemberProcess implements AutoCloseable {
-    private static final Duration START_PATIENCE = Duration.ofMinutes(5);
+    private static final Duration START_TIMEOUT = Duration.ofMinutes(5);
 
     /**
      * Most members of these tests live for seconds. The second compiler would use half of the processor time, and never
@@ -110,12 +110,12 @@ public final class MemberProcess implements AutoCloseable {
 
     /** Waits until the process reports that it is ready. */
     public void awaitReady() {
-        awaitLine("ready to serve client requests", START_PATIENCE);
+        awaitLine("ready to serve client requests", START_TIMEOUT);
     }
 
     /** Waits for a line of this start's log that contains the text. */
-    public void awaitLine(String text, Duration patience) {
-        long deadline = System.nanoTime() + patience.toNanos();
+    public void awaitLine(String text, Duration timeout) {
+        long deadline = System.nanoTime() + timeout.toNanos();
         while (log().stream().noneMatch(line -> line.contains(text))) {
             if (!isAlive() || deadline < System.nanoTime()) {
                 boolean alive = isAlive();
@@ -164,9 +164,9 @@ public final class MemberProcess implements AutoCloseable {
     }
 
     /** Waits until the process ends and returns its exit status. */
-    public int awaitEnd(Duration patience) throws InterruptedException {
-        if (!running().waitFor(patience.toMillis(), TimeUnit.MILLISECONDS)) {
-            throw new AssertionError("still running after " + patience + ":\n" + String.join("\n", log()));
+    public int awaitEnd(Duration timeout) throws InterruptedException {
+        if (!running().waitFor(timeout.toMillis(), TimeUnit.MILLISECONDS)) {
+            throw new AssertionError("still running after " + timeout + ":\n" + String.join("\n", log()));
         }
         return running().exitValue();
     }
@@ -236,7 +236,7 @@ public final class MemberProcess implements AutoCloseable {
         return process;
     }
 
-    /** Returns the program to start: the script in the repository's root folder, unless configured otherwise. */
+    /** Returns the program to start: the script in the repository's root directory, unless configured otherwise. */
     public static Path program() {
         var told = System.getProperty("kvorum.program");
         if (told != null) {

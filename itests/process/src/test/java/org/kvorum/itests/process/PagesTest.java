@@ -60,21 +60,21 @@ final class PagesTest {
 
     @ParameterizedTest
     @MethodSource("pages")
-    void theCommandsWork(Path page, @TempDir Path folder) throws Exception {
+    void theCommandsWork(Path page, @TempDir Path directory) throws Exception {
         var script = script(Files.readString(ROOT.resolve(page)))
-                .replaceAll("(?<=[\\s='])/(var/lib|etc|opt)/", folder + "/$1/");
+                .replaceAll("(?<=[\\s='])/(var/lib|etc|opt)/", directory + "/$1/");
         var etcd = etcd();
         assumeTrue(
                 !etcd.isEmpty()
                         || !Pattern.compile("etcdutl |[' ]etcd ")
                                 .matcher(script)
                                 .find(),
-                "needs etcd: set KVORUM_ETCDS to the folder that itests/mixed/build-etcd prints");
-        Files.writeString(folder.resolve("page.sh"), script);
-        var output = folder.resolve("page.log");
+                "needs etcd: set KVORUM_ETCDS to the directory that itests/mixed/build-etcd prints");
+        Files.writeString(directory.resolve("page.sh"), script);
+        var output = directory.resolve("page.log");
         var builder = new ProcessBuilder(Stream.concat(ISOLATION.stream(), Stream.of("bash", "page.sh"))
                         .toList())
-                .directory(folder.toFile())
+                .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile());
         builder.environment().put("KVORUM_ROOT", ROOT.toString());

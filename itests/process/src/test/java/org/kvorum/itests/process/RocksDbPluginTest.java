@@ -25,9 +25,9 @@ final class RocksDbPluginTest {
     @TempDir
     private Path directory;
 
-    /** Copies the plugin to a new folder in the directory, and returns the flag for that folder. */
+    /** Copies the plugin to a new directory in the directory, and returns the flag for that directory. */
     static String install(Path directory) throws IOException {
-        var plugins = privateFolder(directory.resolve("plugins"));
+        var plugins = privateDirectory(directory.resolve("plugins"));
         try (var built = Files.list(Path.of("../../bundles/parts", BUNDLE, "target"))) {
             var jar = built.filter(file -> file.toString().matches(".*(\\d|SNAPSHOT)\\.jar"))
                     .findFirst()
@@ -41,7 +41,7 @@ final class RocksDbPluginTest {
     @Test
     void aMemberSwitchesToItAndBack() throws Exception {
         var plugins = install(directory);
-        var temporary = privateFolder(directory.resolve("tmp"));
+        var temporary = privateDirectory(directory.resolve("tmp"));
         var variables = Map.of("KVORUM_JAVA_OPTS", "-XX:TieredStopAtLevel=1 -Djava.io.tmpdir=" + temporary);
         try (var member = KvorumProcess.start(directory, variables, plugins, "--shell-listen=" + shellAddress)) {
             try (var shell = shell(member)) {
@@ -86,11 +86,11 @@ final class RocksDbPluginTest {
                     .contains("has no native library for", "s390x");
             assertThat(Utl.run(Map.of("KVORUM_JAVA_OPTS", "-Djava.io.tmpdir=/dev/null"), hash)
                             .failure())
-                    .contains("cannot load the native library", "noexec", "-Djava.io.tmpdir=FOLDER");
+                    .contains("cannot load the native library", "noexec", "-Djava.io.tmpdir=DIRECTORY");
         }
     }
 
-    private static Path privateFolder(Path path) throws IOException {
+    private static Path privateDirectory(Path path) throws IOException {
         return Files.setPosixFilePermissions(Files.createDirectory(path), PosixFilePermissions.fromString("rwx------"));
     }
 

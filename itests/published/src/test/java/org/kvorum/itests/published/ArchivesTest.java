@@ -30,7 +30,7 @@ final class ArchivesTest {
     }
 
     @Test
-    void archiveHasOneFolderWithTheProgramAndTheReadme() {
+    void archiveHasOneDirectoryWithTheProgramAndTheReadme() {
         var top = archive.get(0).name();
         assertThat(top).matches("kvorum-[0-9][^/]*/");
         assertThat(archive).allMatch(entry -> entry.name().startsWith(top));
@@ -52,8 +52,8 @@ final class ArchivesTest {
     @Test
     void bothHaveEveryBundleOfTheDistribution() throws Exception {
         var home = Distribution.HOME;
-        for (var folder : List.of("backup", "bundle", "platform")) {
-            try (var jars = Files.newDirectoryStream(home.resolve(folder))) {
+        for (var directory : List.of("backup", "bundle", "platform")) {
+            try (var jars = Files.newDirectoryStream(home.resolve(directory))) {
                 for (var jar : jars) {
                     var bytes = Files.readAllBytes(jar);
                     assertThat(contentOf(archive, "/" + home.relativize(jar))).isEqualTo(bytes);
@@ -83,7 +83,7 @@ final class ArchivesTest {
             assertThat(entries).filteredOn(entry -> entry.target().isEmpty()).allSatisfy(entry -> assertThat(
                             entry.permissions())
                     .as("%s", entry)
-                    .isEqualTo(entry.isFolder() || entry.name().contains("/bin/") ? "rwxr-xr-x" : "rw-r--r--"));
+                    .isEqualTo(entry.isDirectory() || entry.name().contains("/bin/") ? "rwxr-xr-x" : "rw-r--r--"));
         }
     }
 

@@ -20,15 +20,16 @@ import java.util.zip.ZipEntry;
 
 /** A built jar with its manifest. */
 record BuiltBundle(String artifactId, Path jar, Domain manifest) {
-    /** Surefire runs a module's tests in the module's folder. */
+    /** Surefire runs a module's tests in the module's directory. */
     static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
 
-    /** Returns the jars from all folders {@code bundles/LAYER/NAME}; a folder with only tests has none. */
+    /** Returns the jars from all directories {@code bundles/LAYER/NAME}; a directory with only tests has none. */
     static List<BuiltBundle> all() {
-        try (Stream<Path> folders = Files.walk(ROOT.resolve("bundles"), 2)) {
-            return folders.filter(folder -> Files.exists(folder.resolve("pom.xml")))
-                    .filter(folder ->
-                            Files.exists(folder.resolve("bnd.bnd")) || Files.exists(folder.resolve("src/main")))
+        try (Stream<Path> directories = Files.walk(ROOT.resolve("bundles"), 2)) {
+            return directories
+                    .filter(directory -> Files.exists(directory.resolve("pom.xml")))
+                    .filter(directory ->
+                            Files.exists(directory.resolve("bnd.bnd")) || Files.exists(directory.resolve("src/main")))
                     .sorted(Comparator.comparing(Path::getFileName))
                     .map(BuiltBundle::of)
                     .toList();
@@ -37,14 +38,14 @@ record BuiltBundle(String artifactId, Path jar, Domain manifest) {
         }
     }
 
-    private static BuiltBundle of(Path folder) {
-        var name = folder.getFileName().toString();
-        var jar = newest(folder, name);
+    private static BuiltBundle of(Path directory) {
+        var name = directory.getFileName().toString();
+        var jar = newest(directory, name);
         return new BuiltBundle(name, jar, domain(jar));
     }
 
-    private static Path newest(Path folder, String name) {
-        var target = folder.resolve("target");
+    private static Path newest(Path directory, String name) {
+        var target = directory.resolve("target");
         try (Stream<Path> files = Files.isDirectory(target) ? Files.list(target) : Stream.<Path>empty()) {
             return files.filter(file -> file.getFileName().toString().matches(name + "-[0-9].*\\.jar"))
                     .filter(file -> !file.toString().matches(".*-(sources|javadoc|tests)\\.jar"))

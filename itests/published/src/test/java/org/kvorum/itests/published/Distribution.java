@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The folder assembled by {@code distro}, and the archives made from it. */
+/** The directory assembled by {@code distro}, and the archives made from it. */
 final class Distribution {
     static final Path TARGET = BuiltBundle.ROOT.resolve("distro/target");
     static final Path HOME = TARGET.resolve("kvorum");
@@ -40,8 +40,8 @@ final class Distribution {
         return found.get(0);
     }
 
-    private static List<Path> files(Path folder, String end) {
-        try (Stream<Path> files = Files.list(folder)) {
+    private static List<Path> files(Path directory, String end) {
+        try (Stream<Path> files = Files.list(directory)) {
             return files.filter(file -> file.toString().endsWith(end)).sorted().toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);

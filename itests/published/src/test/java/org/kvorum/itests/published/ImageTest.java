@@ -71,7 +71,7 @@ final class ImageTest {
                 .noneMatch(entry -> entry.name().contains("cache"))
                 .hasSize(1)
                 .allMatch(entry -> entry.permissions().equals("rwxrwxrwx"));
-        // parent folders have the plugin's own time, which is always the same
+        // parent directories have the plugin's own time, which is always the same
         assertThat(entries.stream().map(TarEntry::modified))
                 .containsOnly(Instant.ofEpochSecond(1), Instant.parse("2026-01-01T00:00:00Z"));
     }

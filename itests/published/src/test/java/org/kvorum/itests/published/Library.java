@@ -23,7 +23,7 @@ record Library(String group, String artifact, String version, String classifier)
     private static final Pattern LISTED =
             Pattern.compile("^ +([^: ]+):([^:]+):jar:(?:([^:]+):)?([^:]+):(?:compile|runtime|provided):(.+\\.jar)");
 
-    /** Returns the libraries that a module has listed in its folder {@code target}, with their jars. */
+    /** Returns the libraries that a module has listed in its directory {@code target}, with their jars. */
     static Map<Library, Path> listedIn(Path target) throws IOException {
         var found = new LinkedHashMap<Library, Path>();
         for (var line : Files.readAllLines(target.resolve("artifacts.txt"))) {

@@ -34,7 +34,7 @@ final class ListsTest {
                               </dependency>
                         """.formatted(bundle.artifactId()))
                 .collect(Collectors.joining());
-        new Listing(BOM, "writes them anew. -->\n", "    </dependencies>\n").isNow(entries);
+        new Listing(BOM, "writes them again. -->\n", "    </dependencies>\n").isNow(entries);
     }
 
     @Test

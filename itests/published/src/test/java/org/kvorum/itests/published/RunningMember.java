@@ -26,16 +26,16 @@ final class RunningMember implements AutoCloseable {
     /**
      * Starts the program and waits until it serves clients.
      *
-     * @param home the folder of the program
-     * @param folder the folder for its files
+     * @param home the directory of the program
+     * @param directory the directory for its files
      */
-    static RunningMember start(Path home, Path folder) throws IOException, InterruptedException {
+    static RunningMember start(Path home, Path directory) throws IOException, InterruptedException {
         var ports = FreePorts.of(2);
         var client = "http://127.0.0.1:" + ports[0];
         var peer = "http://127.0.0.1:" + ports[1];
         var builder = new ProcessBuilder(
                 home.resolve("bin/kvorum").toString(),
-                "--data-dir=" + folder.resolve("data"),
+                "--data-dir=" + directory.resolve("data"),
                 "--listen-client-urls=" + client,
                 "--advertise-client-urls=" + client,
                 "--listen-peer-urls=" + peer,
@@ -43,8 +43,8 @@ final class RunningMember implements AutoCloseable {
                 "--initial-cluster=default=" + peer);
         // do not create the class-data archive, which only speeds up later starts
         builder.environment().put("KVORUM_ARCHIVE", "no");
-        builder.environment().put("KVORUM_CACHE_DIR", folder.resolve("cache").toString());
-        var log = folder.resolve("log");
+        builder.environment().put("KVORUM_CACHE_DIR", directory.resolve("cache").toString());
+        var log = directory.resolve("log");
         var process =
                 builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
         var member = new RunningMember(client, process);

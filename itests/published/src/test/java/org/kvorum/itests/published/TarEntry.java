@@ -36,11 +36,11 @@ record TarEntry(String name, int mode, long user, long group, Instant modified, 
         throw new IOException(file + " has no " + part);
     }
 
-    /** Extracts the files into the folder, with their modes. */
-    static void unpack(List<TarEntry> entries, Path folder) throws IOException {
+    /** Extracts the files into the directory, with their modes. */
+    static void unpack(List<TarEntry> entries, Path directory) throws IOException {
         for (var entry : entries) {
-            var path = folder.resolve(entry.name()).normalize();
-            if (entry.isFolder()) {
+            var path = directory.resolve(entry.name()).normalize();
+            if (entry.isDirectory()) {
                 Files.createDirectories(path);
             } else {
                 Files.createDirectories(path.getParent());
@@ -50,7 +50,7 @@ record TarEntry(String name, int mode, long user, long group, Instant modified, 
         }
     }
 
-    boolean isFolder() {
+    boolean isDirectory() {
         return name.endsWith("/");
     }
 

@@ -10,25 +10,25 @@ import org.junit.jupiter.api.io.TempDir;
 /** Checks that the contents of the archive and of the image are sufficient to run. */
 final class UnpackedTest {
     @TempDir
-    Path folder;
+    Path directory;
 
     @Test
     void archiveServesWhereverItIsUnpacked() throws Exception {
         var entries = TarEntry.ofGzip(Distribution.packed(".tar.gz"));
-        TarEntry.unpack(entries, folder);
-        serves(folder.resolve(entries.get(0).name()));
+        TarEntry.unpack(entries, directory);
+        serves(directory.resolve(entries.get(0).name()));
     }
 
     @Test
     void imageWorksOnABaseWithAShellAndJava() throws Exception {
         for (var layer : ImageTest.layers()) {
-            TarEntry.unpack(layer, folder);
+            TarEntry.unpack(layer, directory);
         }
-        serves(folder.resolve("opt/kvorum"));
+        serves(directory.resolve("opt/kvorum"));
     }
 
     private void serves(Path home) throws Exception {
-        try (var member = RunningMember.start(home, folder)) {
+        try (var member = RunningMember.start(home, directory)) {
             member.ask("/v3/kv/put", "{\"key\":\"Zm9v\",\"value\":\"YmFy\"}");
             assertThat(member.ask("/v3/kv/range", "{\"key\":\"Zm9v\"}")).contains("\"value\":\"YmFy\"");
         }

@@ -23,32 +23,32 @@ final class WrapperTest {
 
     @ParameterizedTest
     @CsvSource({"unzip, distributionSha256Sum", "tar, distributionTarSha256Sum"})
-    void unpacksOnlyADownloadWithTheRightChecksum(String unpacker, String property, @TempDir Path folder)
+    void unpacksOnlyADownloadWithTheRightChecksum(String unpacker, String property, @TempDir Path directory)
             throws Exception {
         assumeTrue(find("sha256sum").isPresent(), "sha256sum is missing");
-        var bin = Files.createDirectory(folder.resolve("bin"));
+        var bin = Files.createDirectory(directory.resolve("bin"));
         for (var program : List.of("dirname", "basename", "uname", "tr", "mktemp", "mkdir", "rm", "sha256sum")) {
             Files.createSymbolicLink(bin.resolve(program), find(program).orElseThrow());
         }
         script(bin.resolve("wget"), "for file; do :; done; printf download >\"$file\"");
         script(bin.resolve(unpacker), "echo unpacking; exit 1");
-        Files.copy(BuiltBundle.ROOT.resolve("mvnw"), folder.resolve("mvnw"));
-        Files.createDirectories(folder.resolve(".mvn/wrapper"));
+        Files.copy(BuiltBundle.ROOT.resolve("mvnw"), directory.resolve("mvnw"));
+        Files.createDirectories(directory.resolve(".mvn/wrapper"));
         var ours = Files.readString(BuiltBundle.ROOT.resolve(PROPERTIES));
         var sum = MessageDigest.getInstance("SHA-256").digest("download".getBytes(StandardCharsets.UTF_8));
         var matching = ours.replaceAll(
                 property + "=[0-9a-f]{64}", property + "=" + HexFormat.of().formatHex(sum));
 
-        assertThat(run(folder, ours)).contains("Failed to validate").doesNotContain("unpacking");
-        assertThat(run(folder, matching)).contains("unpacking");
+        assertThat(run(directory, ours)).contains("Failed to validate").doesNotContain("unpacking");
+        assertThat(run(directory, matching)).contains("unpacking");
     }
 
-    private static String run(Path folder, String properties) throws Exception {
-        Files.writeString(folder.resolve(PROPERTIES), properties);
-        var builder = new ProcessBuilder("/bin/sh", folder.resolve("mvnw").toString()).redirectErrorStream(true);
+    private static String run(Path directory, String properties) throws Exception {
+        Files.writeString(directory.resolve(PROPERTIES), properties);
+        var builder = new ProcessBuilder("/bin/sh", directory.resolve("mvnw").toString()).redirectErrorStream(true);
         builder.environment().clear();
-        builder.environment().put("PATH", folder.resolve("bin").toString());
-        builder.environment().put("HOME", folder.toString());
+        builder.environment().put("PATH", directory.resolve("bin").toString());
+        builder.environment().put("HOME", directory.toString());
         var process = builder.start();
         var output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         process.waitFor();
@@ -62,7 +62,7 @@ final class WrapperTest {
 
     private static Optional<Path> find(String program) {
         return Stream.of(System.getenv().getOrDefault("PATH", "").split(":", -1))
-                .map(folder -> Path.of(folder, program))
+                .map(directory -> Path.of(directory, program))
                 .filter(Files::isExecutable)
                 .findFirst();
     }

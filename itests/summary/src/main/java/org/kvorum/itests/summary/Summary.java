@@ -24,7 +24,7 @@ public final class Summary {
     private static final int SLOWEST = 15;
 
     /**
-     * The folders from the top of the project to a report, such as
+     * The directories from the top of the project to a report, such as
      * {@code bundles/base/NAME/target/surefire-reports/FILE}.
      */
     private static final int DEPTH_MAX = 6;

@@ -14,7 +14,7 @@ import java.util.function.Predicate;
 /** A client of the socket that {@code --shell-listen} opens. */
 public final class ShellClient implements AutoCloseable {
     private static final String PROMPT = "kvorum> ";
-    private static final Duration PATIENCE = Duration.ofMinutes(2);
+    private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final long PAUSE_MILLIS = 50;
 
     private final Socket socket;
@@ -23,14 +23,14 @@ public final class ShellClient implements AutoCloseable {
     /** Waits until the shell listens at {@code HOST:PORT}, and sends the token of the data directory. */
     public ShellClient(String address, Path dataDirectory) throws IOException, InterruptedException {
         socket = connect(address.split(":", 2));
-        socket.setSoTimeout((int) PATIENCE.toMillis());
+        socket.setSoTimeout((int) TIMEOUT.toMillis());
         until("token: ");
         greeting = run(Files.readString(dataDirectory.resolve("member/kvorum/shell.token"))
                 .strip());
     }
 
     private static Socket connect(String[] address) throws IOException, InterruptedException {
-        long end = System.nanoTime() + PATIENCE.toNanos();
+        long end = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
             try {
                 return new Socket(address[0], Integer.parseInt(address[1]));
@@ -56,7 +56,7 @@ public final class ShellClient implements AutoCloseable {
 
     /** Repeats a command until its output is as wanted, and returns that output. */
     public String await(String line, Predicate<String> wanted) throws IOException, InterruptedException {
-        long end = System.nanoTime() + PATIENCE.toNanos();
+        long end = System.nanoTime() + TIMEOUT.toNanos();
         var output = run(line);
         while (!wanted.test(output)) {
             if (System.nanoTime() - end > 0) {

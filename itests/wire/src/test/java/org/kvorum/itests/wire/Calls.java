@@ -19,9 +19,9 @@ import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.env.FailPoints;
 import org.kvorum.api.kv.StatusCode;
-import org.kvorum.api.member.Member;
+import org.kvorum.api.member.AdmissionRequest;
+import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MemberStatus;
-import org.kvorum.api.member.Request;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.api.rpc.ResponseStream;
 import org.kvorum.api.rpc.RpcContext;
@@ -40,7 +40,7 @@ import org.kvorum.rpc.service.HealthService;
 import org.kvorum.rpc.service.KvService;
 import org.kvorum.rpc.service.LeaseService;
 import org.kvorum.rpc.service.MaintenanceService;
-import org.kvorum.rpc.service.WatchService;
+import org.kvorum.rpc.service.WatchRpcService;
 import org.kvorum.rpc.service.WatchTimes;
 
 /**
@@ -52,11 +52,11 @@ final class Calls {
     private final Random random = new Random(1);
 
     List<RpcService> services() {
-        var member = recorder(Member.class);
+        var member = recorder(KvorumMember.class);
         var environment = recorder(Environment.class);
         return List.of(
                 new KvService(member, 128, 1 << 20, FailPoints.NONE),
-                new WatchService(member, new WatchTimes(Metrics.none(), () -> 0), FailPoints.NONE),
+                new WatchRpcService(member, new WatchTimes(Metrics.none(), () -> 0), FailPoints.NONE),
                 new LeaseService(member, random),
                 new ClusterService(member),
                 new MaintenanceService(member),
@@ -103,7 +103,7 @@ final class Calls {
 
     /** Leaves out listeners, whose text is their address. */
     private static String describe(Object argument) {
-        var text = argument instanceof Request request
+        var text = argument instanceof AdmissionRequest request
                 ? request.text().get() + request.touches()
                 : String.valueOf(argument);
         return text.matches("[\\w.$/]+@\\p{XDigit}+") ? "" : text;

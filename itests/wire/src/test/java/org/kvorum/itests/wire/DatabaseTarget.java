@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.kvorum.api.snapshot.SnapshotException;
 import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.DamagedStoreException;
+import org.kvorum.api.storage.CorruptStoreException;
 import org.kvorum.api.storage.Store;
 import org.kvorum.api.storage.StoreOptions;
 import org.kvorum.api.storage.WriteBatch;
@@ -42,10 +42,10 @@ final class DatabaseTarget implements FuzzTarget {
         try (var store = new BboltEngine().on(new MemoryDisk()).open(OPTIONS)) {
             store.write(batch);
             try (var view = store.view();
-                    var image = new BboltFormat().image(view, BUCKETS)) {
-                var file = ByteBuffer.allocate((int) image.sizeBytes());
+                    var snapshot = new BboltFormat().snapshot(view, BUCKETS)) {
+                var file = ByteBuffer.allocate((int) snapshot.sizeBytes());
                 while (file.hasRemaining()) {
-                    var unused = image.read(file);
+                    var unused = snapshot.read(file);
                 }
                 return file.array();
             }
@@ -68,7 +68,7 @@ final class DatabaseTarget implements FuzzTarget {
         try {
             var unused = new BboltFormat().read(disk, FILE, batch -> {});
             store = engine.open(OPTIONS);
-        } catch (SnapshotException | DamagedStoreException e) {
+        } catch (SnapshotException | CorruptStoreException e) {
             return;
         }
         try (store) {

@@ -120,7 +120,7 @@ class DecodersTest {
             "LeaderKey",
             "LeaderMessage",
             "NameLeaseValue",
-            // a request without fields, and an answer of Kvorum that has no protobuf type: InspectionTest
+            // a request without fields, and a response of Kvorum that has no protobuf type: InspectionTest
             "InspectionService",
             "InspectionCodec",
             // messages of Kvorum that have no protobuf type: BackupRangeTest, RevisionTimesTest
@@ -133,7 +133,7 @@ class DecodersTest {
             "LeaseCheckpoint",
             "LegacyRequest",
             "MessageCodec",
-            // The client's side: these read the answers of a server, or the requests of their own process.
+            // The client's side: these read the responses of a server, or the requests of their own process.
             "ClusterWatches",
             "HubSource",
             "Messages",
@@ -143,8 +143,8 @@ class DecodersTest {
             "RpcClient",
             "Tokens",
             "WatchResponse",
-            // These read only what Kvorum has written, or only look for damage.
-            "BackendImage",
+            // These read only what Kvorum has written, or only look for corruption.
+            "BackendSnapshot",
             "IndexHint",
             "SnapshotFiles",
             "LogContent",

@@ -50,7 +50,7 @@ final class Floods {
         return HexFormat.of().toHexDigits(value);
     }
 
-    /** Opens calls that have an answer of 200 bytes each to send. */
+    /** Opens calls that have a response of 200 bytes each to send. */
     private static void answers(Connection to, int n) {
         for (int i = 0; i < n; i++) {
             send(to, HEADERS, END_HEADERS, 2 * i + 1, CALL);

@@ -12,15 +12,15 @@ import org.kvorum.api.kv.StatusCode;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.http.call.CallEvents;
 import org.kvorum.http.call.CallHandler;
-import org.kvorum.http.call.Exchange;
+import org.kvorum.http.call.CallTransport;
 import org.kvorum.http.call.GrpcLimits;
-import org.kvorum.http.call.Request;
+import org.kvorum.http.call.InboundMessage;
 import org.kvorum.http.http2.Http2Connection;
 
 /**
  * A connection of HTTP/2 whose calls and pages repeat their requests. After the preface, the input is either the bytes
- * on the wire, or a list of frames with headers of four bytes, between which time may pass. The answer must consist of
- * whole frames of a legal size.
+ * on the wire, or a list of frames with headers of four bytes, between which time may pass. The response must consist
+ * of whole frames of a legal size.
  */
 final class FramesTarget implements FuzzTarget {
     static final int DATA = 0,
@@ -140,17 +140,17 @@ final class FramesTarget implements FuzzTarget {
 
     /** Takes one message at a time, and the next one only while the client reads. */
     static class Echo implements CallEvents {
-        private final Exchange call;
+        private final CallTransport call;
         private boolean paused;
 
-        Echo(Exchange call) {
+        Echo(CallTransport call) {
             this.call = call;
             call.readyBytes(16);
             call.request(1);
         }
 
         @Override
-        public void onMessage(Request request) {
+        public void onMessage(InboundMessage request) {
             var refusal = request.refusal();
             if (refusal != null) {
                 call.end(refusal.code(), refusal.text());

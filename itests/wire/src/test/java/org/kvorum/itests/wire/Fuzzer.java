@@ -49,7 +49,9 @@ public final class Fuzzer {
 
     private Fuzzer() {}
 
-    /** Adds the seeds of the target in the first argument to the folder in the second, and checks all inputs there. */
+    /**
+     * Adds the seeds of the target in the first argument to the directory in the second, and checks all inputs there.
+     */
     public static void main(String[] arguments) throws Exception {
         var target = target(arguments[0]);
         int count = 0;

@@ -14,9 +14,9 @@ import java.util.function.Consumer;
 import java.util.zip.GZIPOutputStream;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.bytes.WireFormatException;
-import org.kvorum.http.call.Exchange;
+import org.kvorum.http.call.CallTransport;
 import org.kvorum.http.call.GrpcLimits;
-import org.kvorum.http.call.Request;
+import org.kvorum.http.call.InboundMessage;
 
 /**
  * Messages of gRPC, from the frames to the real services. The input chooses a method, and is then one message, that
@@ -65,13 +65,13 @@ final class GrpcTarget implements FuzzTarget {
     private final class Served extends FramesTarget.Echo {
         private final RpcMethod method;
 
-        Served(Exchange call, RpcMethod method) {
+        Served(CallTransport call, RpcMethod method) {
             super(call);
             this.method = method;
         }
 
         @Override
-        public void onMessage(Request request) {
+        public void onMessage(InboundMessage request) {
             if (request.refusal() == null) {
                 try {
                     var unused = calls.after(method, request.message());

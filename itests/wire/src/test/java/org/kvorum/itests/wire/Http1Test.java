@@ -53,7 +53,7 @@ class Http1Test {
                 .toList();
     }
 
-    /** Returns the status of each answer up to the end of the connection. */
+    /** Returns the status of each response up to the end of the connection. */
     private static String answers(int port, String requests) throws IOException {
         var received = new ByteArrayOutputStream();
         try (var socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
@@ -104,7 +104,7 @@ class Http1Test {
     @EnabledIfEnvironmentVariable(
             named = "KVORUM_ETCDS",
             matches = ".+",
-            disabledReason = "needs etcd: set KVORUM_ETCDS to the folder that itests/mixed/build-etcd prints")
+            disabledReason = "needs etcd: set KVORUM_ETCDS to the directory that itests/mixed/build-etcd prints")
     void etcdAnswersAsInTheTable(@TempDir Path directory) throws Exception {
         var ports = FreePorts.of(2);
         var clients = "http://127.0.0.1:" + ports[0];

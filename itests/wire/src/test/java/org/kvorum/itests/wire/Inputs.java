@@ -8,7 +8,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.Random;
 
-/** Makes inputs for a decoder from a seed: messages that no usual encoder writes, and damaged ones. */
+/** Makes inputs for a decoder from a seed: messages that no usual encoder writes, and corrupt ones. */
 final class Inputs {
     private static final int DEPTH_MAX = 6;
     private static final long[] NUMBERS = {

@@ -17,7 +17,7 @@ public final class Changer {
     private final TreeSet<Long> learners;
     private final TreeSet<Long> learnersNext;
 
-    private Changer(Configuration from) {
+    private Changer(RaftMembership from) {
         this.voters = new TreeSet<>(from.voters());
         this.outgoing = new TreeSet<>(from.outgoing());
         this.learners = new TreeSet<>(from.learners());
@@ -25,7 +25,7 @@ public final class Changer {
     }
 
     /** Returns the configuration after steps that change at most one voter. */
-    public static Configuration simple(Configuration from, List<Step> steps) {
+    public static RaftMembership simple(RaftMembership from, List<MemberChangeStep> steps) {
         check(!from.isJoint(), "a joint configuration must be left first");
         var changer = new Changer(from);
         changer.apply(steps);
@@ -37,7 +37,7 @@ public final class Changer {
     }
 
     /** Returns the joint configuration between {@code from} and the configuration after the steps. */
-    public static Configuration enterJoint(Configuration from, List<Step> steps, boolean autoLeave) {
+    public static RaftMembership enterJoint(RaftMembership from, List<MemberChangeStep> steps, boolean autoLeave) {
         check(!from.isJoint(), "the configuration is already joint");
         check(!from.voters().isEmpty(), "a configuration without voters cannot become joint");
         var changer = new Changer(from);
@@ -47,7 +47,7 @@ public final class Changer {
     }
 
     /** Returns the incoming configuration, without the outgoing one. */
-    public static Configuration leaveJoint(Configuration from) {
+    public static RaftMembership leaveJoint(RaftMembership from) {
         check(from.isJoint(), "the configuration is not joint");
         var changer = new Changer(from);
         changer.learners.addAll(changer.learnersNext);
@@ -56,7 +56,7 @@ public final class Changer {
         return changer.result(false);
     }
 
-    private void apply(List<Step> steps) {
+    private void apply(List<MemberChangeStep> steps) {
         for (var step : steps) {
             // A change that was refused after its proposal has the member id 0.
             if (step.id() != 0) {
@@ -87,8 +87,8 @@ public final class Changer {
         learnersNext.remove(id);
     }
 
-    private Configuration result(boolean autoLeave) {
-        return new Configuration(voters, outgoing, learners, learnersNext, autoLeave);
+    private RaftMembership result(boolean autoLeave) {
+        return new RaftMembership(voters, outgoing, learners, learnersNext, autoLeave);
     }
 
     private static void check(boolean holds, String rule) {

@@ -51,7 +51,7 @@ public final class Inflights {
         bytes = 0;
     }
 
-    /** Returns whether the window is full, so that nothing more may be sent before an answer. */
+    /** Returns whether the window is full, so that nothing more may be sent before a response. */
     public boolean isFull() {
         return count == maxMessages || (0 < maxBytes && maxBytes <= bytes);
     }

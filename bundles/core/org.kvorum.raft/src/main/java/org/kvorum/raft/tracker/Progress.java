@@ -46,7 +46,7 @@ public final class Progress {
         sentCommit = Math.min(sentCommit, next - 1);
     }
 
-    /** Changes to REPLICATE: sends without waiting for answers. */
+    /** Changes to REPLICATE: sends without waiting for responses. */
     public void becomeReplicate() {
         reset(ProgressState.REPLICATE, match + 1);
     }
@@ -74,7 +74,7 @@ public final class Progress {
                     next += count;
                     inflights.add(next - 1, bytes);
                 }
-                // If the window is full, the next append waits for an answer to this one or to a heartbeat.
+                // If the window is full, the next append waits for a response to this one or to a heartbeat.
                 paused = inflights.isFull();
             }
             case PROBE -> paused |= 0 < count;

@@ -5,7 +5,7 @@ package org.kvorum.raft.tracker;
 public enum ProgressState {
     /** One append at a time, until the leader knows where the logs agree. */
     PROBE,
-    /** Appends without waiting for answers, within the window. */
+    /** Appends without waiting for responses, within the window. */
     REPLICATE,
     /** Nothing until the snapshot has arrived. */
     SNAPSHOT

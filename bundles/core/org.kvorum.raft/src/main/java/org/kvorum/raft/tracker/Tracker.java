@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.raft.confchange.Configuration;
+import org.kvorum.raft.confchange.RaftMembership;
 import org.kvorum.raft.quorum.JointQuorum;
 import org.kvorum.raft.quorum.Vote;
 import org.kvorum.raft.quorum.VoteResult;
@@ -19,7 +19,7 @@ public final class Tracker {
     private final TreeMap<Long, Progress> progress = new TreeMap<>();
     private final Map<Long, Boolean> votes = new TreeMap<>();
 
-    private Configuration membership = Configuration.EMPTY;
+    private RaftMembership membership = RaftMembership.EMPTY;
     private JointQuorum quorum = membership.quorum();
 
     /** Creates a tracker without members; {@code windows} creates an empty window for each member. */
@@ -28,7 +28,7 @@ public final class Tracker {
     }
 
     /** Changes the membership. New members start in PROBE at {@code next}; the others keep their progress. */
-    public void switchTo(Configuration newMembership, long next) {
+    public void switchTo(RaftMembership newMembership, long next) {
         membership = newMembership;
         quorum = newMembership.quorum();
         var members = newMembership.members();
@@ -91,7 +91,7 @@ public final class Tracker {
     }
 
     /** Returns the current membership. */
-    public Configuration membership() {
+    public RaftMembership membership() {
         return membership;
     }
 

@@ -10,8 +10,8 @@ import java.util.TreeSet;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.kvorum.raft.confchange.Changer;
-import org.kvorum.raft.confchange.Configuration;
-import org.kvorum.raft.confchange.Step;
+import org.kvorum.raft.confchange.MemberChangeStep;
+import org.kvorum.raft.confchange.RaftMembership;
 import org.kvorum.raft.quorum.JointQuorum;
 import org.kvorum.raft.quorum.Majority;
 import org.kvorum.raft.quorum.Vote;
@@ -74,17 +74,17 @@ class MathematicsTest {
     @ParameterizedTest(name = "{0}")
     @MethodSource("memberships")
     void membershipsFollowFromEachOtherAsWrittenDown(Path notebook) {
-        var current = new Configuration[] {Configuration.EMPTY};
+        var current = new RaftMembership[] {RaftMembership.EMPTY};
         Notebook.check(notebook, command -> {
             current[0] = membership(current[0], command);
             return current[0].toString();
         });
     }
 
-    private static Configuration membership(Configuration from, Notebook.Command command) {
+    private static RaftMembership membership(RaftMembership from, Notebook.Command command) {
         return switch (command.name()) {
             case "start" ->
-                new Configuration(
+                new RaftMembership(
                         new TreeSet<>(command.ids("voters")),
                         new TreeSet<>(command.ids("outgoing")),
                         new TreeSet<>(command.ids("learners")),
@@ -101,16 +101,16 @@ class MathematicsTest {
         };
     }
 
-    private static List<Step> steps(List<String> words) {
-        List<Step> steps = new ArrayList<>();
+    private static List<MemberChangeStep> steps(List<String> words) {
+        List<MemberChangeStep> steps = new ArrayList<>();
         for (var word : words) {
             var kind =
                     switch (word.charAt(0)) {
-                        case 'v' -> Step.Kind.VOTER;
-                        case 'l' -> Step.Kind.LEARNER;
-                        default -> Step.Kind.REMOVED;
+                        case 'v' -> MemberChangeStep.Kind.VOTER;
+                        case 'l' -> MemberChangeStep.Kind.LEARNER;
+                        default -> MemberChangeStep.Kind.REMOVED;
                     };
-            steps.add(new Step(kind, Long.parseLong(word.substring(1))));
+            steps.add(new MemberChangeStep(kind, Long.parseLong(word.substring(1))));
         }
         return steps;
     }

@@ -72,9 +72,9 @@ public final class Notebook {
                 : Stream.of(inner.split(",", -1)).map(Long::valueOf).toList();
     }
 
-    /** Returns all notebooks in a folder of the test resources. */
-    public static List<Path> in(String folder) {
-        try (var files = Files.list(resources().resolve(folder))) {
+    /** Returns all notebooks in a directory of the test resources. */
+    public static List<Path> in(String directory) {
+        try (var files = Files.list(resources().resolve(directory))) {
             return files.filter(file -> file.toString().endsWith(".txt"))
                     .sorted()
                     .toList();

@@ -4,8 +4,8 @@ package org.kvorum.raft.simulation;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.random.RandomGenerator;
+import org.kvorum.raft.BootstrapEntries;
 import org.kvorum.raft.Entry;
-import org.kvorum.raft.Founding;
 import org.kvorum.raft.HardState;
 import org.kvorum.raft.MemoryLog;
 import org.kvorum.raft.Ready;
@@ -18,9 +18,9 @@ final class Disk {
     private final List<Entry> entries = new ArrayList<>();
     private StateMachine checkpoint = new StateMachine();
 
-    void found(Founding founding) {
-        append(founding.entries());
-        hardState = founding.hardState();
+    void found(BootstrapEntries bootstrap) {
+        append(bootstrap.entries());
+        hardState = bootstrap.hardState();
     }
 
     void write(Ready ready) {

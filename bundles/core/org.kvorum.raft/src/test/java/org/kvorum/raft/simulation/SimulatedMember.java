@@ -10,10 +10,10 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.raft.BootstrapEntries;
 import org.kvorum.raft.ConfChange;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.EntryType;
-import org.kvorum.raft.Founding;
 import org.kvorum.raft.MemoryLog;
 import org.kvorum.raft.Message;
 import org.kvorum.raft.Raft;
@@ -58,9 +58,9 @@ final class SimulatedMember {
         this.raft = new Raft(config, log);
     }
 
-    /** Makes this member one of the founders of the cluster; this is on disk before the run starts. */
-    void found(List<ConfChange> founders) {
-        disk.found(Founding.of(founders));
+    /** Makes this member one of the initial members of the cluster; this is on disk before the run starts. */
+    void found(List<ConfChange> initialMembers) {
+        disk.found(BootstrapEntries.of(initialMembers));
     }
 
     // ------------------------------------------------------------ life cycle

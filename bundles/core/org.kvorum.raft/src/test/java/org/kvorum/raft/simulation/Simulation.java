@@ -48,14 +48,14 @@ final class Simulation {
         checkQuorum = random.nextBoolean();
         loss = random.nextInt(4) * 0.05;
         electionTicks = 5 + random.nextInt(6);
-        List<ConfChange> founders = new ArrayList<>();
+        List<ConfChange> initialMembers = new ArrayList<>();
         for (long id = 1; id <= 1 + random.nextInt(5); id++) {
-            founders.add(new ConfChange(0, ConfChangeType.ADD_NODE, id, Bytes.EMPTY));
+            initialMembers.add(new ConfChange(0, ConfChangeType.ADD_NODE, id, Bytes.EMPTY));
         }
         for (long id = 1; id <= IDS; id++) {
             members.put(id, new SimulatedMember(config(id), random, invariants, this::send));
         }
-        founders.forEach(founder -> member(founder.nodeId()).found(founders));
+        initialMembers.forEach(initialMember -> member(initialMember.nodeId()).found(initialMembers));
         // The other members wait with an empty log until they are added.
         members.values().forEach(SimulatedMember::start);
     }

@@ -12,18 +12,18 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.auth.Access;
 import org.kvorum.api.auth.Caller;
+import org.kvorum.api.auth.MethodAccess;
 import org.kvorum.api.auth.Tokens;
 import org.kvorum.api.env.Cancellable;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.kv.StatusCode;
-import org.kvorum.api.member.Member;
+import org.kvorum.api.member.AdmissionRequest;
+import org.kvorum.api.member.ApiMethod;
+import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MemberDiagnostics;
-import org.kvorum.api.member.Method;
-import org.kvorum.api.member.Request;
-import org.kvorum.api.rpc.LongMessage;
+import org.kvorum.api.rpc.LargeMessage;
 import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.rpc.RpcMethod;
@@ -36,7 +36,7 @@ import org.kvorum.command.RequestBytes;
 import org.kvorum.http.call.ServerErrors;
 import org.kvorum.http.grpc.Interceptor;
 import org.kvorum.http.grpc.MountedMethod;
-import org.kvorum.sockets.Defects;
+import org.kvorum.sockets.UnexpectedErrors;
 
 /**
  * Lets calls wait or refuses them like etcd's interceptors. Takes those to the admission whose handlers do not. Ends
@@ -47,9 +47,9 @@ public final class MemberGate implements Interceptor, AutoCloseable {
     public static final ServerErrors ERRORS = new ServerErrors("etcdserver: ");
 
     /** The methods that change nothing. A method of another bundle may change anything. */
-    private static final Set<String> READ_ONLY = Method.all().stream()
+    private static final Set<String> READ_ONLY = ApiMethod.all().stream()
             .filter(method -> !method.writes())
-            .map(Method::path)
+            .map(ApiMethod::path)
             .collect(Collectors.toUnmodifiableSet());
 
     /**
@@ -59,7 +59,7 @@ public final class MemberGate implements Interceptor, AutoCloseable {
     private static final int LEADERLESS_CHECKS = 2;
 
     /** The only methods that are served before the member has joined: they tell an operator why the others wait. */
-    private static final Set<String> ALWAYS_SERVED = Set.of(Method.STATUS.path(), Method.INSPECT.path());
+    private static final Set<String> ALWAYS_SERVED = Set.of(ApiMethod.STATUS.path(), ApiMethod.INSPECT.path());
 
     /** Clients can send any version, and its series in the metrics stays. Further versions share one. */
     private static final int VERSIONS_MAX = 100;
@@ -67,7 +67,7 @@ public final class MemberGate implements Interceptor, AutoCloseable {
     private static final int VERSION_CHARS_MAX = 64;
     private static final String OTHER_VERSIONS = "(others)";
 
-    private final Member member;
+    private final KvorumMember member;
     private final SlowCalls slowCalls;
     private final MemberDiagnostics diagnostics;
     private final Metrics.Counter requests;
@@ -90,7 +90,8 @@ public final class MemberGate implements Interceptor, AutoCloseable {
     private volatile boolean joinedAsVoter;
 
     /** Creates the gate. The caller closes the loop. */
-    public MemberGate(Member member, Metrics metrics, SlowCalls slowCalls, EventLoop loop, Duration electionTimeout) {
+    public MemberGate(
+            KvorumMember member, Metrics metrics, SlowCalls slowCalls, EventLoop loop, Duration electionTimeout) {
         this.member = member;
         this.slowCalls = slowCalls;
         this.diagnostics = member.diagnostics();
@@ -133,7 +134,7 @@ public final class MemberGate implements Interceptor, AutoCloseable {
             var refusal = refusal(mounted, context, request, unaryByVersion, "unary");
             if (refusal != null) {
                 reply.fail(refusal);
-            } else if (method.access() == Access.CHECKED_BY_METHOD) {
+            } else if (method.access() == MethodAccess.CHECKED_BY_METHOD) {
                 method.handler().handle(context, request, reply);
             } else {
                 var unused = member.admit(request(mounted), context.caller(), () -> {
@@ -141,7 +142,7 @@ public final class MemberGate implements Interceptor, AutoCloseable {
                             method.handler().handle(context, request, held);
                             return held.sending;
                         })
-                        .whenComplete(Defects.logged((sending, failure) -> {
+                        .whenComplete(UnexpectedErrors.logged((sending, failure) -> {
                             if (failure == null) {
                                 sending.accept(reply);
                             } else {
@@ -164,7 +165,7 @@ public final class MemberGate implements Interceptor, AutoCloseable {
         }
 
         @Override
-        public void send(LongMessage response) {
+        public void send(LargeMessage response) {
             sending.complete(reply -> reply.send(response));
         }
 
@@ -175,10 +176,10 @@ public final class MemberGate implements Interceptor, AutoCloseable {
     }
 
     /** Returns a call as the admission sees it, unless the handler passes it to the member itself. */
-    private static Request request(MountedMethod method) {
+    private static AdmissionRequest request(MountedMethod method) {
         var name = method.fullName();
-        return Request.withoutKeys(
-                new Method(name, !READ_ONLY.contains(name), method.method().access()), "");
+        return AdmissionRequest.withoutKeys(
+                new ApiMethod(name, !READ_ONLY.contains(name), method.method().access()), "");
     }
 
     @Override
@@ -204,7 +205,7 @@ public final class MemberGate implements Interceptor, AutoCloseable {
 
     private @Nullable RpcException streamRefusal(MountedMethod method, RpcContext context) {
         var refusal = refusal(method, context, Bytes.EMPTY, streamsByVersion, "stream");
-        if (refusal != null || method.method().access() == Access.CHECKED_BY_METHOD) {
+        if (refusal != null || method.method().access() == MethodAccess.CHECKED_BY_METHOD) {
             return refusal;
         }
         // The admission decides at once.
@@ -324,8 +325,8 @@ public final class MemberGate implements Interceptor, AutoCloseable {
 
     private static boolean servedByLearners(String method, Bytes request) {
         return ALWAYS_SERVED.contains(method)
-                || method.equals(Method.SNAPSHOT.path())
-                || (method.equals(Method.RANGE.path())
+                || method.equals(ApiMethod.SNAPSHOT.path())
+                || (method.equals(ApiMethod.RANGE.path())
                         && RangeRequest.decode(request).serializable());
     }
 

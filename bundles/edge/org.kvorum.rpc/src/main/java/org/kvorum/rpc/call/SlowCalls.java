@@ -8,7 +8,7 @@ import java.util.Deque;
 import java.util.List;
 import java.util.function.Supplier;
 import org.kvorum.api.env.Ticker;
-import org.kvorum.api.member.Method;
+import org.kvorum.api.member.ApiMethod;
 import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.SlowRequests;
 import org.kvorum.api.rpc.SlowRequests.SlowRequest;
@@ -96,7 +96,7 @@ public final class SlowCalls implements SlowRequests {
     }
 
     private static int count(String method, Bytes request) {
-        if (!method.equals(Method.TXN.path())) {
+        if (!method.equals(ApiMethod.TXN.path())) {
             return 1;
         }
         var txn = TxnRequest.decode(request);

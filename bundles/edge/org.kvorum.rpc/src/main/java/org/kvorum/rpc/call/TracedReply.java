@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc.call;
 
-import org.kvorum.api.rpc.LongMessage;
+import org.kvorum.api.rpc.LargeMessage;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.rpc.UnaryReply;
 import org.kvorum.api.telemetry.Tracer;
@@ -16,7 +16,7 @@ record TracedReply(UnaryReply reply, Tracer.Span span) implements UnaryReply {
     }
 
     @Override
-    public void send(LongMessage response) {
+    public void send(LargeMessage response) {
         reply.send(response);
         span.end("");
     }

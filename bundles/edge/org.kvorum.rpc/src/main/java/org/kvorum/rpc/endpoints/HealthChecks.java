@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.kvorum.api.member.Member;
+import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MemberCheck;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.bytes.Bytes;
@@ -18,13 +18,13 @@ import org.kvorum.text.JsonString;
 final class HealthChecks {
     private static final String OK = "";
 
-    private final Member member;
+    private final KvorumMember member;
     private final Metrics.Counter successes;
     private final Metrics.Counter failures;
     private final Metrics.Gauge states;
     private final Metrics.Counter outcomes;
 
-    HealthChecks(Member member, Metrics metrics) {
+    HealthChecks(KvorumMember member, Metrics metrics) {
         this.member = member;
         successes = metrics.counter("etcd_server_health_success", "The total number of successful health checks.");
         failures = metrics.counter("etcd_server_health_failures", "The total number of failed health checks.");

@@ -6,14 +6,14 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.EventLoop;
-import org.kvorum.api.member.Member;
+import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.telemetry.Exposition;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.http.web.HttpBody;
 import org.kvorum.http.web.HttpExchange;
 import org.kvorum.http.web.HttpRouter;
 import org.kvorum.http.web.Profiles;
-import org.kvorum.rpc.gateway.Gateway;
+import org.kvorum.rpc.gateway.JsonGateway;
 
 /** Selects the handler for a path. Thread-safe. */
 public final class HttpEndpoints {
@@ -24,12 +24,12 @@ public final class HttpEndpoints {
     private final HealthChecks health;
     private final Pages pages;
     private final AccessRules rules;
-    private final Member member;
+    private final KvorumMember member;
     private final Options options;
-    private final Supplier<Gateway> newGateway;
+    private final Supplier<JsonGateway> newGateway;
 
     /** Created by its first request, because reading the descriptors takes longer than the rest of the start. */
-    private @Nullable Gateway gateway;
+    private @Nullable JsonGateway gateway;
 
     /**
      * The settings of the endpoints.
@@ -53,7 +53,11 @@ public final class HttpEndpoints {
 
     /** Creates the endpoints of a member. */
     public HttpEndpoints(
-            Member member, Metrics metrics, Exposition exposition, Supplier<Gateway> newGateway, Options options) {
+            KvorumMember member,
+            Metrics metrics,
+            Exposition exposition,
+            Supplier<JsonGateway> newGateway,
+            Options options) {
         this.health = new HealthChecks(member, metrics);
         this.pages = new Pages(member, exposition, metrics, options.scrapes());
         this.rules = new AccessRules(options.cors(), options.hostWhitelist());
@@ -81,7 +85,7 @@ public final class HttpEndpoints {
         var path = exchange.path();
         var mount = options.pages().find(path);
         if (mount != null) {
-            // without the headers that allow pages of other origins to read the answer
+            // without the headers that allow pages of other origins to read the response
             return rules.refusesHost(exchange) ? HttpBody.IGNORED : forPages(exchange, mount);
         }
         boolean forGateway = options.gateway() && (path.startsWith(PREFIX) || path.startsWith(OLD_PREFIX));
@@ -179,7 +183,7 @@ public final class HttpEndpoints {
                 BODY_BYTES_MAX, body -> serve.accept(exchange), refusal -> exchange.text(413, refusal + "\n"));
     }
 
-    private synchronized Gateway gateway() {
+    private synchronized JsonGateway gateway() {
         if (gateway == null) {
             gateway = newGateway.get();
         }

@@ -8,21 +8,21 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.kvorum.api.member.Member;
+import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.telemetry.Exposition;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.http.call.Gzip;
 import org.kvorum.http.web.HttpExchange;
-import org.kvorum.sockets.Defects;
+import org.kvorum.sockets.UnexpectedErrors;
 import org.kvorum.text.JsonString;
 
 /** Serves the read-only pages: version, metrics and variables. */
 final class Pages {
     private static final String FILE_LIMIT = "process_max_fds ";
 
-    private final Member member;
+    private final KvorumMember member;
     private final Exposition exposition;
     private final Metrics metrics;
     private final Executor loop;
@@ -30,7 +30,7 @@ final class Pages {
     private final AtomicInteger scrapesInFlight = new AtomicInteger();
     private String shownVersion = "";
 
-    Pages(Member member, Exposition exposition, Metrics metrics, Executor loop) {
+    Pages(KvorumMember member, Exposition exposition, Metrics metrics, Executor loop) {
         this.member = member;
         this.loop = loop;
         this.exposition = exposition;
@@ -38,7 +38,7 @@ final class Pages {
         metrics.gauge(
                 "etcd_server_version",
                 "Which version is running. 1 for 'server_version' label with current version.",
-                List.of("server_version", Member.ETCD_VERSION),
+                List.of("server_version", KvorumMember.ETCD_VERSION),
                 () -> 1);
         metrics.gauge(
                 "etcd_server_is_learner",
@@ -62,7 +62,7 @@ final class Pages {
         exchange.answer(
                 200,
                 "application/json",
-                Bytes.utf8("{\"etcdserver\":" + JsonString.quote(Member.ETCD_VERSION) + ",\"etcdcluster\":"
+                Bytes.utf8("{\"etcdserver\":" + JsonString.quote(KvorumMember.ETCD_VERSION) + ",\"etcdcluster\":"
                         + JsonString.quote(status.clusterVersion().isEmpty() ? "not_decided" : status.clusterVersion())
                         + ",\"storage\":"
                         + JsonString.quote(status.storageVersion().isEmpty() ? "unknown" : status.storageVersion())
@@ -80,10 +80,10 @@ final class Pages {
                             return gzip ? new Exposition.Page(page.contentType(), Gzip.compress(page.body())) : page;
                         },
                         loop)
-                .whenComplete(Defects.logged((page, failure) -> {
+                .whenComplete(UnexpectedErrors.logged((page, failure) -> {
                     scrapesInFlight.decrementAndGet();
                     if (failure != null) {
-                        Defects.log("cannot make the page of the metrics", failure);
+                        UnexpectedErrors.log("cannot make the page of the metrics", failure);
                         scrapes.add(1, "500");
                         exchange.text(500, RpcException.of(failure).text() + "\n");
                     } else {
@@ -115,8 +115,8 @@ final class Pages {
     /** Answers with the variables of Go's expvar package, as far as they are meaningful here. */
     void variables(HttpExchange exchange) {
         var unused = CompletableFuture.supplyAsync(this::fileLimit, loop)
-                .whenComplete(Defects.logged((limit, failure) -> {
-                    Defects.log("cannot make the page of the metrics", failure);
+                .whenComplete(UnexpectedErrors.logged((limit, failure) -> {
+                    UnexpectedErrors.log("cannot make the page of the metrics", failure);
                     variables(exchange, failure == null ? limit : "0");
                 }));
     }

@@ -51,7 +51,7 @@ abstract sealed class GatewayCall extends CallContext implements HttpBody permit
     final HttpExchange exchange;
     final MountedMethod mounted;
     final MethodDescriptor descriptor;
-    final Gateway gateway;
+    final JsonGateway gateway;
     private final @Nullable Duration timeout;
 
     /** The memory of the last request; event loop only. */
@@ -71,7 +71,7 @@ abstract sealed class GatewayCall extends CallContext implements HttpBody permit
             HttpExchange exchange,
             MountedMethod mounted,
             MethodDescriptor descriptor,
-            Gateway gateway,
+            JsonGateway gateway,
             @Nullable String certificateUser) {
         super(mounted, gateway.interceptor, exchange.memory(), certificateUser, exchange::remoteAddress);
         this.exchange = exchange;
@@ -93,7 +93,7 @@ abstract sealed class GatewayCall extends CallContext implements HttpBody permit
         count((long) JsonRequest.COPIES * json.length());
         var request = JsonRequest.encode(descriptor.getInputType(), json);
         if (request.length() > gateway.requestBytesMax) {
-            throw Gateway.tooLarge(request.length(), gateway.requestBytesMax);
+            throw JsonGateway.tooLarge(request.length(), gateway.requestBytesMax);
         }
         count(gateway.interceptor.decodedBytes(mounted, request));
         converted = true;

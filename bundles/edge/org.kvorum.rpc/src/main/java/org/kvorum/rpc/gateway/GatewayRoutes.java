@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.member.Method;
+import org.kvorum.api.member.ApiMethod;
 import org.kvorum.proto.etcdserverpb.RpcProto;
 import org.kvorum.proto.v3electionpb.V3ElectionProto;
 import org.kvorum.proto.v3lockpb.V3LockProto;
@@ -20,7 +20,7 @@ final class GatewayRoutes {
     private final Map<String, MethodDescriptor> methods = new HashMap<>();
 
     GatewayRoutes() {
-        for (var method : Method.all()) {
+        for (var method : ApiMethod.all()) {
             method.routes().forEach(route -> methods.put("/v3/" + route, descriptor(method.path())));
         }
     }

@@ -16,7 +16,7 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.http.grpc.Interceptor;
 import org.kvorum.http.grpc.MountedMethod;
 import org.kvorum.http.web.HttpExchange;
-import org.kvorum.sockets.Defects;
+import org.kvorum.sockets.UnexpectedErrors;
 
 /** A stream over HTTP. The request body contains JSON objects; the response has one line of JSON for each message. */
 final class GatewayStream extends GatewayCall implements ResponseStream, Interceptor.Stream {
@@ -41,7 +41,7 @@ final class GatewayStream extends GatewayCall implements ResponseStream, Interce
             HttpExchange exchange,
             MountedMethod mounted,
             MethodDescriptor descriptor,
-            Gateway gateway,
+            JsonGateway gateway,
             @Nullable String certificateUser) {
         super(exchange, mounted, descriptor, gateway, certificateUser);
     }
@@ -53,10 +53,11 @@ final class GatewayStream extends GatewayCall implements ResponseStream, Interce
         if (delay == null) {
             openNow();
         } else {
-            var unused = delay.whenComplete(Defects.logged((done, failure) -> exchange.later(Duration.ZERO, () -> {
-                openNow();
-                catchUp();
-            })));
+            var unused =
+                    delay.whenComplete(UnexpectedErrors.logged((done, failure) -> exchange.later(Duration.ZERO, () -> {
+                        openNow();
+                        catchUp();
+                    })));
         }
     }
 
@@ -103,7 +104,7 @@ final class GatewayStream extends GatewayCall implements ResponseStream, Interce
         }
         int waiting = objects.pendingBytes() + earlyBytes;
         if (waiting > gateway.bodyBytesMax()) {
-            abort(Gateway.tooLarge(waiting, gateway.bodyBytesMax()));
+            abort(JsonGateway.tooLarge(waiting, gateway.bodyBytesMax()));
         }
     }
 
@@ -207,10 +208,10 @@ final class GatewayStream extends GatewayCall implements ResponseStream, Interce
             closed = true;
             mounted.metrics().handled(error.code());
             if (begun) {
-                exchange.part(Bytes.utf8("{\"error\":" + Gateway.status(error) + "}\n"));
+                exchange.part(Bytes.utf8("{\"error\":" + JsonGateway.status(error) + "}\n"));
                 exchange.end();
             } else {
-                Gateway.answer(exchange, error, true);
+                JsonGateway.answer(exchange, error, true);
             }
         }
         over();

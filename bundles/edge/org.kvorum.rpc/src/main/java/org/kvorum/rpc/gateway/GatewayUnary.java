@@ -8,19 +8,19 @@ import java.io.IOException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.kv.StatusCode;
-import org.kvorum.api.rpc.LongMessage;
+import org.kvorum.api.rpc.LargeMessage;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.UnaryReply;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.http.grpc.LongAnswers;
+import org.kvorum.http.grpc.LargeMessageSender;
 import org.kvorum.http.grpc.MountedMethod;
 import org.kvorum.http.grpc.PacedOutput;
 import org.kvorum.http.web.HttpBody;
 import org.kvorum.http.web.HttpExchange;
 
 /** Answers a unary call as JSON. */
-final class GatewayUnary extends GatewayCall implements UnaryReply, LongAnswers.Sink {
+final class GatewayUnary extends GatewayCall implements UnaryReply, LargeMessageSender.Sink {
     private final RpcMethod.Unary method;
     private final HttpBody body;
 
@@ -35,7 +35,7 @@ final class GatewayUnary extends GatewayCall implements UnaryReply, LongAnswers.
             MountedMethod mounted,
             RpcMethod.Unary method,
             MethodDescriptor descriptor,
-            Gateway gateway,
+            JsonGateway gateway,
             @Nullable String certificateUser) {
         super(exchange, mounted, descriptor, gateway, certificateUser);
         this.method = method;
@@ -118,7 +118,7 @@ final class GatewayUnary extends GatewayCall implements UnaryReply, LongAnswers.
     }
 
     @Override
-    public void send(LongMessage response) {
+    public void send(LargeMessage response) {
         var charged = charge(response, this);
         if (charged != null) {
             gateway.longAnswers.stream(charged, this);
@@ -139,7 +139,7 @@ final class GatewayUnary extends GatewayCall implements UnaryReply, LongAnswers.
     }
 
     @Override
-    public void stream(LongMessage response) {
+    public void stream(LargeMessage response) {
         try {
             write(response);
         } finally {
@@ -147,7 +147,7 @@ final class GatewayUnary extends GatewayCall implements UnaryReply, LongAnswers.
         }
     }
 
-    private void write(LongMessage response) {
+    private void write(LargeMessage response) {
         if (!answered.compareAndSet(false, true)) {
             return;
         }
@@ -184,7 +184,7 @@ final class GatewayUnary extends GatewayCall implements UnaryReply, LongAnswers.
             stopDeadline();
             mounted.metrics().sent(0);
             mounted.metrics().handled(error.code());
-            Gateway.answer(exchange, error, false);
+            JsonGateway.answer(exchange, error, false);
         }
     }
 }

@@ -11,10 +11,10 @@ import java.util.function.Supplier;
 import org.kvorum.api.auth.AuthStore;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.member.AdmissionRequest;
+import org.kvorum.api.member.ApiMethod;
 import org.kvorum.api.member.ApplyResult;
-import org.kvorum.api.member.Member;
-import org.kvorum.api.member.Method;
-import org.kvorum.api.member.Request;
+import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.RpcMethod;
@@ -37,48 +37,48 @@ import org.kvorum.proto.etcdserverpb.AuthenticateRequest;
 import org.kvorum.proto.etcdserverpb.AuthenticateResponse;
 
 /** {@code etcdserverpb.Auth}. Passwords are hashed here and never reach the log. */
-public final class AuthService extends MemberService {
+public final class AuthService extends MemberRpcService {
     private static final int NAME_BYTES = 32;
 
     /** Creates the service. */
-    public AuthService(Member member) {
+    public AuthService(KvorumMember member) {
         super("etcdserverpb.Auth", member);
     }
 
     @Override
     public List<RpcMethod> methods() {
         return List.of(
-                Calls.admitted(Method.AUTH_STATUS, this::status),
-                Calls.passed(Method.AUTHENTICATE, this::authenticate),
-                change(Method.AUTH_ENABLE),
-                change(Method.AUTH_DISABLE),
-                Calls.passed(Method.USER_ADD, this::addUser),
-                Calls.passed(Method.USER_GET, this::user),
-                list(Method.USER_LIST, AuthUserListResponse.USERS_FIELD_NUMBER, AuthStore::users),
-                change(Method.USER_DELETE),
-                Calls.passed(Method.USER_CHANGE_PASSWORD, this::changePassword),
-                change(Method.USER_GRANT_ROLE),
-                change(Method.USER_REVOKE_ROLE),
-                change(Method.ROLE_ADD),
-                Calls.passed(Method.ROLE_GET, this::role),
-                list(Method.ROLE_LIST, AuthRoleListResponse.ROLES_FIELD_NUMBER, AuthStore::roles),
-                change(Method.ROLE_DELETE),
-                change(Method.ROLE_GRANT_PERMISSION),
-                change(Method.ROLE_REVOKE_PERMISSION));
+                UnaryReplies.admitted(ApiMethod.AUTH_STATUS, this::status),
+                UnaryReplies.passed(ApiMethod.AUTHENTICATE, this::authenticate),
+                change(ApiMethod.AUTH_ENABLE),
+                change(ApiMethod.AUTH_DISABLE),
+                UnaryReplies.passed(ApiMethod.USER_ADD, this::addUser),
+                UnaryReplies.passed(ApiMethod.USER_GET, this::user),
+                list(ApiMethod.USER_LIST, AuthUserListResponse.USERS_FIELD_NUMBER, AuthStore::users),
+                change(ApiMethod.USER_DELETE),
+                UnaryReplies.passed(ApiMethod.USER_CHANGE_PASSWORD, this::changePassword),
+                change(ApiMethod.USER_GRANT_ROLE),
+                change(ApiMethod.USER_REVOKE_ROLE),
+                change(ApiMethod.ROLE_ADD),
+                UnaryReplies.passed(ApiMethod.ROLE_GET, this::role),
+                list(ApiMethod.ROLE_LIST, AuthRoleListResponse.ROLES_FIELD_NUMBER, AuthStore::roles),
+                change(ApiMethod.ROLE_DELETE),
+                change(ApiMethod.ROLE_GRANT_PERMISSION),
+                change(ApiMethod.ROLE_REVOKE_PERMISSION));
     }
 
     // ------------------------------------------------------------ logins
 
     private void status(RpcContext context, Bytes message, UnaryReply reply) {
         WireReader.check(message);
-        Calls.answer(member.linearizableRead(), reply, read -> begin(NAME_BYTES)
+        UnaryReplies.answer(member.linearizableRead(), reply, read -> begin(NAME_BYTES)
                 .bool(AuthStatusResponse.ENABLED_FIELD_NUMBER, auth().isEnabled())
                 .varint(AuthStatusResponse.AUTHREVISION_FIELD_NUMBER, auth().revision())
                 .toBytes());
     }
 
     private void authenticate(RpcContext context, Bytes message, UnaryReply reply) {
-        Calls.answer(
+        UnaryReplies.answer(
                 member.users()
                         .authenticate(
                                 WireReader.findText(AuthenticateRequest.NAME_FIELD_NUMBER, message),
@@ -93,17 +93,17 @@ public final class AuthService extends MemberService {
     // ------------------------------------------------------------ changes
 
     /** Returns a method whose requests are commands. */
-    private RpcMethod change(Method method) {
-        return Calls.passed(
+    private RpcMethod change(ApiMethod method) {
+        return UnaryReplies.passed(
                 method, (context, message, reply) -> answer(propose(decode(method, message), context), reply));
     }
 
-    private static AuthCommand decode(Method method, Bytes message) {
+    private static AuthCommand decode(ApiMethod method, Bytes message) {
         return Objects.requireNonNull(AuthCommand.decode(method.field(), message));
     }
 
     private void addUser(RpcContext context, Bytes message, UnaryReply reply) {
-        var request = (AuthCommand.UserAdd) decode(Method.USER_ADD, message);
+        var request = (AuthCommand.UserAdd) decode(ApiMethod.USER_ADD, message);
         answer(
                 request.noPassword()
                         ? propose(new AuthCommand.UserAdd(request.name(), true, ""), context)
@@ -116,7 +116,7 @@ public final class AuthService extends MemberService {
     }
 
     private void changePassword(RpcContext context, Bytes message, UnaryReply reply) {
-        var request = (AuthCommand.UserChangePassword) decode(Method.USER_CHANGE_PASSWORD, message);
+        var request = (AuthCommand.UserChangePassword) decode(ApiMethod.USER_CHANGE_PASSWORD, message);
         var password = WireReader.findText(AuthUserChangePasswordRequest.PASSWORD_FIELD_NUMBER, message);
         // As in etcd, a client may send a hash instead of a password.
         answer(
@@ -135,7 +135,7 @@ public final class AuthService extends MemberService {
     }
 
     private void answer(CompletableFuture<ApplyResult> result, UnaryReply reply) {
-        Calls.answer(result, reply, applied -> headers.only(((ApplyResult.Done) applied).revision()));
+        UnaryReplies.answer(result, reply, applied -> headers.only(((ApplyResult.Done) applied).revision()));
     }
 
     // ------------------------------------------------------------ users and roles
@@ -144,7 +144,7 @@ public final class AuthService extends MemberService {
     private void user(RpcContext context, Bytes message, UnaryReply reply) {
         var name = WireReader.findText(AuthUserGetRequest.NAME_FIELD_NUMBER, message);
         read(
-                Method.USER_GET,
+                ApiMethod.USER_GET,
                 RequestText.text("name", name),
                 caller -> name.equals(caller.username()),
                 context,
@@ -158,7 +158,7 @@ public final class AuthService extends MemberService {
         var name = WireReader.findText(AuthRoleGetRequest.ROLE_FIELD_NUMBER, message);
         Predicate<Caller> own =
                 caller -> auth().rolesOf(caller.username()).orElse(List.of()).contains(name);
-        read(Method.ROLE_GET, RequestText.text("role", name), own, context, reply, () -> {
+        read(ApiMethod.ROLE_GET, RequestText.text("role", name), own, context, reply, () -> {
             var out = begin(2 * NAME_BYTES);
             found(auth().permissionsOf(name), ErrorCode.ROLE_NOT_FOUND)
                     .forEach(permission -> out.message(AuthRoleGetResponse.PERM_FIELD_NUMBER, permission::writeTo));
@@ -167,17 +167,17 @@ public final class AuthService extends MemberService {
     }
 
     /** Returns a method that answers with names in the field. */
-    private RpcMethod list(Method method, int field, Function<AuthStore, List<String>> names) {
-        return Calls.admitted(method, (context, message, reply) -> {
+    private RpcMethod list(ApiMethod method, int field, Function<AuthStore, List<String>> names) {
+        return UnaryReplies.admitted(method, (context, message, reply) -> {
             WireReader.check(message);
-            Calls.answer(member.linearizableRead(), reply, read -> names(field, names.apply(auth()))
+            UnaryReplies.answer(member.linearizableRead(), reply, read -> names(field, names.apply(auth()))
                     .toBytes());
         });
     }
 
     /** Answers a request for root, or for the user whose own data it asks for. */
     private void read(
-            Method method,
+            ApiMethod method,
             String text,
             Predicate<Caller> own,
             RpcContext context,
@@ -186,10 +186,10 @@ public final class AuthService extends MemberService {
         var caller = context.caller();
         var admitted = member.linearizableRead()
                 .thenCompose(read -> member.admit(
-                        Request.withoutKeys(own.test(caller) ? method.forAnyUser() : method, text),
+                        AdmissionRequest.withoutKeys(own.test(caller) ? method.forAnyUser() : method, text),
                         caller,
                         () -> CompletableFuture.completedFuture(answer.get())));
-        Calls.answer(admitted, reply, WireWriter::toBytes);
+        UnaryReplies.answer(admitted, reply, WireWriter::toBytes);
     }
 
     private WireWriter names(int field, List<String> names) {

@@ -13,10 +13,10 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.kvorum.api.kv.ErrorCode;
-import org.kvorum.api.member.Member;
+import org.kvorum.api.member.ApiMethod;
+import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MemberChange;
 import org.kvorum.api.member.MemberInfo;
-import org.kvorum.api.member.Method;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.RpcMethod;
@@ -37,28 +37,28 @@ import org.kvorum.proto.etcdserverpb.MemberUpdateResponse;
 import org.kvorum.text.Url;
 
 /** {@code etcdserverpb.Cluster}. The headers of this service contain no revision. */
-public final class ClusterService extends MemberService {
+public final class ClusterService extends MemberRpcService {
     private static final int MEMBER_BYTES = 160;
 
     /** Creates the service. */
-    public ClusterService(Member member) {
+    public ClusterService(KvorumMember member) {
         super("etcdserverpb.Cluster", member);
     }
 
     @Override
     public List<RpcMethod> methods() {
         return List.of(
-                Calls.passed(Method.MEMBER_ADD, this::add),
-                Calls.passed(Method.MEMBER_REMOVE, this::remove),
-                Calls.passed(Method.MEMBER_UPDATE, this::update),
-                Calls.admitted(Method.MEMBER_LIST, this::list),
-                Calls.passed(Method.MEMBER_PROMOTE, this::promote));
+                UnaryReplies.passed(ApiMethod.MEMBER_ADD, this::add),
+                UnaryReplies.passed(ApiMethod.MEMBER_REMOVE, this::remove),
+                UnaryReplies.passed(ApiMethod.MEMBER_UPDATE, this::update),
+                UnaryReplies.admitted(ApiMethod.MEMBER_LIST, this::list),
+                UnaryReplies.passed(ApiMethod.MEMBER_PROMOTE, this::promote));
     }
 
     private void add(RpcContext context, Bytes message, UnaryReply reply) {
         var peerUrls = urls(MemberAddRequest.PEERURLS_FIELD_NUMBER, message);
         boolean learner = WireReader.findNumber(MemberAddRequest.ISLEARNER_FIELD_NUMBER, message) != 0;
-        Calls.answer(member.cluster().addMember(peerUrls, learner, context.caller()), reply, change -> {
+        UnaryReplies.answer(member.cluster().addMember(peerUrls, learner, context.caller()), reply, change -> {
             var out = headers.begin(0, (change.members().size() + 1) * MEMBER_BYTES);
             change.member()
                     .ifPresent(added -> out.message(MemberAddResponse.MEMBER_FIELD_NUMBER, body -> write(body, added)));
@@ -68,7 +68,7 @@ public final class ClusterService extends MemberService {
 
     private void remove(RpcContext context, Bytes message, UnaryReply reply) {
         long id = WireReader.findNumber(MemberRemoveRequest.ID_FIELD_NUMBER, message);
-        Calls.answer(
+        UnaryReplies.answer(
                 member.cluster().removeMember(id, context.caller()),
                 reply,
                 members(MemberRemoveResponse.MEMBERS_FIELD_NUMBER));
@@ -78,7 +78,7 @@ public final class ClusterService extends MemberService {
     private void update(RpcContext context, Bytes message, UnaryReply reply) {
         var peerUrls = urls(MemberUpdateRequest.PEERURLS_FIELD_NUMBER, message);
         long id = WireReader.findNumber(MemberUpdateRequest.ID_FIELD_NUMBER, message);
-        Calls.answer(
+        UnaryReplies.answer(
                 member.cluster().updateMember(id, peerUrls, context.caller()),
                 reply,
                 members(MemberUpdateResponse.MEMBERS_FIELD_NUMBER));
@@ -86,7 +86,7 @@ public final class ClusterService extends MemberService {
 
     private void promote(RpcContext context, Bytes message, UnaryReply reply) {
         long id = WireReader.findNumber(MemberPromoteRequest.ID_FIELD_NUMBER, message);
-        Calls.answer(
+        UnaryReplies.answer(
                 member.cluster().promoteMember(id, context.caller()),
                 reply,
                 members(MemberPromoteResponse.MEMBERS_FIELD_NUMBER));
@@ -96,7 +96,7 @@ public final class ClusterService extends MemberService {
         boolean linearizable = WireReader.findNumber(MemberListRequest.LINEARIZABLE_FIELD_NUMBER, message) != 0;
         CompletableFuture<?> caughtUp =
                 linearizable ? member.linearizableRead() : CompletableFuture.completedFuture(Boolean.TRUE);
-        Calls.answer(caughtUp, reply, done -> {
+        UnaryReplies.answer(caughtUp, reply, done -> {
             var members = member.cluster().members();
             return members(
                     headers.begin(0, members.size() * MEMBER_BYTES), MemberListResponse.MEMBERS_FIELD_NUMBER, members);

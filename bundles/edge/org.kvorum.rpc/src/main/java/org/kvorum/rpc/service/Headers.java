@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc.service;
 
-import org.kvorum.api.member.Member;
+import org.kvorum.api.member.KvorumMember;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireWriter;
 
@@ -10,10 +10,10 @@ final class Headers {
     /** The maximum size of a header, with its tag and length. */
     static final int BYTES_MAX = 2 + 4 * 11;
 
-    private final Member member;
+    private final KvorumMember member;
     private final Bytes ids;
 
-    Headers(Member member) {
+    Headers(KvorumMember member) {
         this.member = member;
         this.ids = new WireWriter(32)
                 .varint(1, member.clusterId())

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.kv.StatusCode;
-import org.kvorum.api.member.Method;
+import org.kvorum.api.member.ApiMethod;
 import org.kvorum.api.rpc.RequestStream;
 import org.kvorum.api.rpc.ResponseStream;
 import org.kvorum.api.rpc.RpcContext;
@@ -48,11 +48,11 @@ public final class HealthService implements RpcService {
     @Override
     public List<RpcMethod> methods() {
         return List.of(
-                Calls.admitted(Method.HEALTH_CHECK, this::check),
-                Calls.admitted(Method.HEALTH_LIST, this::list),
+                UnaryReplies.admitted(ApiMethod.HEALTH_CHECK, this::check),
+                UnaryReplies.admitted(ApiMethod.HEALTH_LIST, this::list),
                 new RpcMethod.ServerStreaming(
-                        Method.HEALTH_WATCH.name(),
-                        Method.HEALTH_WATCH.access(),
+                        ApiMethod.HEALTH_WATCH.name(),
+                        ApiMethod.HEALTH_WATCH.access(),
                         (context, responses) -> new Watch(responses)));
     }
 

@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.member.ApiMethod;
 import org.kvorum.api.member.BackupRange;
 import org.kvorum.api.member.Inspection;
-import org.kvorum.api.member.Member;
-import org.kvorum.api.member.Method;
+import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.RevisionTimes;
 import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.RpcMethod;
@@ -19,12 +19,12 @@ import org.kvorum.bytes.WireReader;
 import org.kvorum.raft.RaftStatus;
 
 /** {@code kvorum.Member}: the facts for a diagnosis, and the past, that etcd's methods do not have. */
-public final class InspectionService extends MemberService {
+public final class InspectionService extends MemberRpcService {
     private final InstantSource clock;
     private final long learnersMax;
 
     /** Creates the service. */
-    public InspectionService(Member member, InstantSource clock, long learnersMax) {
+    public InspectionService(KvorumMember member, InstantSource clock, long learnersMax) {
         super("kvorum.Member", member);
         this.clock = clock;
         this.learnersMax = learnersMax;
@@ -33,20 +33,21 @@ public final class InspectionService extends MemberService {
     @Override
     public List<RpcMethod> methods() {
         return List.of(
-                Calls.admitted(Method.INSPECT, this::inspect),
-                Calls.passed(Method.REVISION_TIMES, this::revisionTimes),
-                Calls.passed(Method.RANGE_BACKUP, this::rangeBackup));
+                UnaryReplies.admitted(ApiMethod.INSPECT, this::inspect),
+                UnaryReplies.passed(ApiMethod.REVISION_TIMES, this::revisionTimes),
+                UnaryReplies.passed(ApiMethod.RANGE_BACKUP, this::rangeBackup));
     }
 
     private void revisionTimes(RpcContext context, Bytes message, UnaryReply reply) {
         WireReader.check(message);
-        Calls.answer(member.keys().revisionTimes(context.caller()), reply, RevisionTimes::encode);
+        UnaryReplies.answer(member.keys().revisionTimes(context.caller()), reply, RevisionTimes::encode);
     }
 
     private void rangeBackup(RpcContext context, Bytes message, UnaryReply reply) {
         var request = BackupRange.decode(message);
-        if (!Calls.refused(request.keys().key().isEmpty() ? ErrorCode.EMPTY_KEY : null, reply)) {
-            Calls.answer(member.keys().rangeBackup(request, context.caller()), reply, new Responses(headers)::range);
+        if (!UnaryReplies.refused(request.keys().key().isEmpty() ? ErrorCode.EMPTY_KEY : null, reply)) {
+            UnaryReplies.answer(
+                    member.keys().rangeBackup(request, context.caller()), reply, new KvResponses(headers)::range);
         }
     }
 
@@ -58,7 +59,7 @@ public final class InspectionService extends MemberService {
         CompletableFuture<Long> lastIndex = fault.isPresent()
                 ? CompletableFuture.completedFuture(0L)
                 : member.diagnostics().raft().thenApply(RaftStatus::lastIndex);
-        Calls.answer(lastIndex, reply, index -> {
+        UnaryReplies.answer(lastIndex, reply, index -> {
             var inspection = new Inspection(
                     clock.instant(),
                     member.joined().isDone(),
@@ -87,7 +88,7 @@ public final class InspectionService extends MemberService {
                 status.enabled(),
                 learnersMax,
                 reports,
-                own == null ? List.of() : own.cluster().vacancies(),
+                own == null ? List.of() : own.cluster().pendingReplacements(),
                 status.history(),
                 status.quarantined());
     }

@@ -3,16 +3,16 @@ package org.kvorum.rpc.service;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.kvorum.api.auth.Access;
+import org.kvorum.api.auth.MethodAccess;
 import org.kvorum.api.env.FailPoints;
 import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.kv.RequestChecks;
 import org.kvorum.api.kv.WriteResult;
+import org.kvorum.api.member.ApiMethod;
 import org.kvorum.api.member.ApplyResult;
-import org.kvorum.api.member.Member;
+import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MemberKeys;
-import org.kvorum.api.member.Method;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.RpcException;
@@ -26,21 +26,21 @@ import org.kvorum.command.RangeRequest;
 import org.kvorum.command.TxnRequest;
 
 /** {@code etcdserverpb.KV}. */
-public final class KvService extends MemberService {
+public final class KvService extends MemberRpcService {
     private final MemberKeys keys;
-    private final Responses responses;
-    private final LongResponses longResponses;
+    private final KvResponses responses;
+    private final LargeKvResponses longResponses;
     private final RequestChecks checks;
     private final long requestBytesMax;
     private final FailPoints failPoints;
 
     /** Creates the service. */
-    public KvService(Member member, int txnOpsMax, long requestBytesMax, FailPoints failPoints) {
+    public KvService(KvorumMember member, int txnOpsMax, long requestBytesMax, FailPoints failPoints) {
         super("etcdserverpb.KV", member);
         this.failPoints = failPoints;
         this.keys = member.keys();
-        this.responses = new Responses(headers);
-        this.longResponses = new LongResponses(headers);
+        this.responses = new KvResponses(headers);
+        this.longResponses = new LargeKvResponses(headers);
         this.checks = new RequestChecks(txnOpsMax);
         this.requestBytesMax = requestBytesMax;
     }
@@ -48,22 +48,22 @@ public final class KvService extends MemberService {
     @Override
     public List<RpcMethod> methods() {
         return List.of(
-                Calls.passed(Method.RANGE, this::range),
+                UnaryReplies.passed(ApiMethod.RANGE, this::range),
                 new RpcMethod.ServerStreaming(
-                        Method.RANGE_STREAM.name(),
-                        Access.CHECKED_BY_METHOD,
+                        ApiMethod.RANGE_STREAM.name(),
+                        MethodAccess.CHECKED_BY_METHOD,
                         (context, out) ->
                                 new RangeStream(member, responses, requestBytesMax, context, out, failPoints)),
-                Calls.passed(Method.PUT, this::put),
-                Calls.passed(Method.DELETE_RANGE, this::deleteRange),
-                Calls.passed(Method.TXN, this::txn),
-                Calls.passed(Method.COMPACT, this::compact));
+                UnaryReplies.passed(ApiMethod.PUT, this::put),
+                UnaryReplies.passed(ApiMethod.DELETE_RANGE, this::deleteRange),
+                UnaryReplies.passed(ApiMethod.TXN, this::txn),
+                UnaryReplies.passed(ApiMethod.COMPACT, this::compact));
     }
 
     private void range(RpcContext context, Bytes message, UnaryReply reply) {
         var request = RangeRequest.decode(message);
-        if (!Calls.refused(RequestChecks.range(request), reply)) {
-            Calls.answer(
+        if (!UnaryReplies.refused(RequestChecks.range(request), reply)) {
+            UnaryReplies.answer(
                     keys.range(request, context.caller()),
                     reply,
                     result -> longResponses.of(rows(result)),
@@ -73,15 +73,15 @@ public final class KvService extends MemberService {
 
     private void put(RpcContext context, Bytes message, UnaryReply reply) {
         var request = PutRequest.decode(message);
-        if (!Calls.refused(RequestChecks.put(request), reply)) {
-            Calls.answer(member.propose(request, context.caller()), reply, this::written);
+        if (!UnaryReplies.refused(RequestChecks.put(request), reply)) {
+            UnaryReplies.answer(member.propose(request, context.caller()), reply, this::written);
         }
     }
 
     private void deleteRange(RpcContext context, Bytes message, UnaryReply reply) {
         var request = DeleteRangeRequest.decode(message);
-        if (!Calls.refused(RequestChecks.deleteRange(request), reply)) {
-            Calls.answer(
+        if (!UnaryReplies.refused(RequestChecks.deleteRange(request), reply)) {
+            UnaryReplies.answer(
                     member.propose(request, context.caller()),
                     reply,
                     result -> longResponses.of(((ApplyResult.Kv) result).result()),
@@ -91,8 +91,8 @@ public final class KvService extends MemberService {
 
     private void txn(RpcContext context, Bytes message, UnaryReply reply) {
         var request = TxnRequest.decode(message);
-        if (!Calls.refused(checks.txn(request), reply)) {
-            Calls.answer(keys.txn(request, context.caller()), reply, longResponses::of, this::written);
+        if (!UnaryReplies.refused(checks.txn(request), reply)) {
+            UnaryReplies.answer(keys.txn(request, context.caller()), reply, longResponses::of, this::written);
         }
     }
 
@@ -104,7 +104,7 @@ public final class KvService extends MemberService {
                     ? accepted.removed().thenApply(done -> accepted)
                     : CompletableFuture.completedFuture(accepted);
         });
-        Calls.answer(compacted, reply, accepted -> headers.only(accepted.revision()));
+        UnaryReplies.answer(compacted, reply, accepted -> headers.only(accepted.revision()));
     }
 
     private Bytes written(ApplyResult result) {

@@ -6,12 +6,12 @@ import java.util.List;
 import java.util.Queue;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.auth.Access;
+import org.kvorum.api.auth.MethodAccess;
 import org.kvorum.api.env.Futures;
 import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.member.ApiMethod;
 import org.kvorum.api.member.ApplyResult;
-import org.kvorum.api.member.Member;
-import org.kvorum.api.member.Method;
+import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.api.rpc.RequestStream;
 import org.kvorum.api.rpc.ResponseStream;
@@ -31,16 +31,16 @@ import org.kvorum.proto.etcdserverpb.LeaseStatus;
 import org.kvorum.proto.etcdserverpb.LeaseTimeToLiveRequest;
 import org.kvorum.proto.etcdserverpb.LeaseTimeToLiveResponse;
 import org.kvorum.rpc.call.MemberGate;
-import org.kvorum.sockets.Defects;
+import org.kvorum.sockets.UnexpectedErrors;
 
 /** {@code etcdserverpb.Lease}. */
-public final class LeaseService extends MemberService {
+public final class LeaseService extends MemberRpcService {
     private static final int LEASE_BYTES = 16;
 
     private final RandomGenerator random;
 
     /** Creates the service. {@code random} provides the ids that clients do not choose themselves. */
-    public LeaseService(Member member, RandomGenerator random) {
+    public LeaseService(KvorumMember member, RandomGenerator random) {
         super("etcdserverpb.Lease", member);
         this.random = random;
     }
@@ -48,11 +48,12 @@ public final class LeaseService extends MemberService {
     @Override
     public List<RpcMethod> methods() {
         return List.of(
-                Calls.passed(Method.LEASE_GRANT, this::grant),
-                Calls.passed(Method.LEASE_REVOKE, this::revoke),
-                new RpcMethod.Bidirectional(Method.LEASE_KEEP_ALIVE.name(), Access.CHECKED_BY_METHOD, KeepAlive::new),
-                Calls.passed(Method.LEASE_TIME_TO_LIVE, this::timeToLive),
-                Calls.passed(Method.LEASE_LEASES, this::leases));
+                UnaryReplies.passed(ApiMethod.LEASE_GRANT, this::grant),
+                UnaryReplies.passed(ApiMethod.LEASE_REVOKE, this::revoke),
+                new RpcMethod.Bidirectional(
+                        ApiMethod.LEASE_KEEP_ALIVE.name(), MethodAccess.CHECKED_BY_METHOD, KeepAlive::new),
+                UnaryReplies.passed(ApiMethod.LEASE_TIME_TO_LIVE, this::timeToLive),
+                UnaryReplies.passed(ApiMethod.LEASE_LEASES, this::leases));
     }
 
     private void grant(RpcContext context, Bytes message, UnaryReply reply) {
@@ -61,7 +62,7 @@ public final class LeaseService extends MemberService {
         if (request.id() == 0) {
             request = new LeaseGrantRequest(request.ttlSeconds(), random.nextLong(1, Long.MAX_VALUE));
         }
-        Calls.answer(member.propose(request, context.caller()), reply, result -> {
+        UnaryReplies.answer(member.propose(request, context.caller()), reply, result -> {
             var granted = (ApplyResult.LeaseGranted) result;
             return headers.begin(granted.revision(), 2 * LEASE_BYTES)
                     .varint(LeaseGrantResponse.ID_FIELD_NUMBER, granted.id())
@@ -72,7 +73,7 @@ public final class LeaseService extends MemberService {
 
     private void revoke(RpcContext context, Bytes message, UnaryReply reply) {
         var request = LeaseRevokeRequest.decode(message);
-        Calls.answer(
+        UnaryReplies.answer(
                 member.propose(request, context.caller()),
                 reply,
                 result -> headers.only(((ApplyResult.LeaseRevoked) result).revision()));
@@ -81,7 +82,7 @@ public final class LeaseService extends MemberService {
     private void timeToLive(RpcContext context, Bytes message, UnaryReply reply) {
         long id = WireReader.findNumber(LeaseTimeToLiveRequest.ID_FIELD_NUMBER, message);
         boolean keys = WireReader.findNumber(LeaseTimeToLiveRequest.KEYS_FIELD_NUMBER, message) != 0;
-        Calls.answer(member.leases().leaseTimeToLive(id, keys, context.caller()), reply, lease -> {
+        UnaryReplies.answer(member.leases().leaseTimeToLive(id, keys, context.caller()), reply, lease -> {
             var out = begin(4 * LEASE_BYTES)
                     .varint(LeaseTimeToLiveResponse.ID_FIELD_NUMBER, lease.id())
                     .varint(LeaseTimeToLiveResponse.TTL_FIELD_NUMBER, lease.remainingSeconds())
@@ -93,7 +94,7 @@ public final class LeaseService extends MemberService {
 
     private void leases(RpcContext context, Bytes message, UnaryReply reply) {
         WireReader.check(message);
-        Calls.answer(member.leases().leaseIds(context.caller()), reply, ids -> {
+        UnaryReplies.answer(member.leases().leaseIds(context.caller()), reply, ids -> {
             var out = begin(ids.size() * LEASE_BYTES);
             for (long id : ids) {
                 out.message(
@@ -105,8 +106,8 @@ public final class LeaseService extends MemberService {
     }
 
     /**
-     * A stream of renewals. Each one starts after the previous one is answered, so that the answers are in the order of
-     * the requests.
+     * A stream of renewals. Each one starts after the previous one is answered, so that the responses are in the order
+     * of the requests.
      */
     private final class KeepAlive implements RequestStream {
         /** More requests than any client has leases. etcd would stop reading; here, the stream ends. */
@@ -189,8 +190,8 @@ public final class LeaseService extends MemberService {
         }
 
         /**
-         * Renews leases until an answer is not available at once. This is a loop and not a recursion, because thousands
-         * of requests may be waiting.
+         * Renews leases until a response is not available at once. This is a loop and not a recursion, because
+         * thousands of requests may be waiting.
          */
         private void renewAll() {
             for (var next = takeNext(); next != null; next = takeNext()) {
@@ -199,7 +200,7 @@ public final class LeaseService extends MemberService {
                 long revision = member.keys().store().revision();
                 var renewal = member.leases().renewLease(id, context.caller());
                 boolean atOnce = renewal.isDone();
-                var unused = renewal.whenComplete(Defects.logged((ttl, failure) -> {
+                var unused = renewal.whenComplete(UnexpectedErrors.logged((ttl, failure) -> {
                     renewed(id, revision, ttl, failure);
                     if (!atOnce) {
                         renewAll();

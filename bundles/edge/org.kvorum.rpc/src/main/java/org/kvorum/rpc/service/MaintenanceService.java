@@ -3,14 +3,14 @@ package org.kvorum.rpc.service;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.kvorum.api.auth.Access;
+import org.kvorum.api.auth.MethodAccess;
 import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.kv.KvHash;
+import org.kvorum.api.member.AdmissionRequest;
+import org.kvorum.api.member.ApiMethod;
 import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.member.DowngradeAction;
-import org.kvorum.api.member.Member;
-import org.kvorum.api.member.Method;
-import org.kvorum.api.member.Request;
+import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.rpc.RpcMethod;
@@ -30,29 +30,29 @@ import org.kvorum.proto.etcdserverpb.MoveLeaderRequest;
 import org.kvorum.proto.etcdserverpb.StatusResponse;
 
 /** {@code etcdserverpb.Maintenance}. */
-public final class MaintenanceService extends MemberService {
+public final class MaintenanceService extends MemberRpcService {
     private static final int STATUS_BYTES = 256;
     private static final int ALARM_BYTES = 20;
 
     /** Creates the service. */
-    public MaintenanceService(Member member) {
+    public MaintenanceService(KvorumMember member) {
         super("etcdserverpb.Maintenance", member);
     }
 
     @Override
     public List<RpcMethod> methods() {
         return List.of(
-                Calls.passed(Method.ALARM, this::alarm),
-                Calls.admitted(Method.STATUS, this::status),
-                Calls.passed(Method.DEFRAGMENT, this::defragment),
-                Calls.admitted(Method.HASH, this::hash),
-                Calls.admitted(Method.HASH_KV, this::hashKv),
+                UnaryReplies.passed(ApiMethod.ALARM, this::alarm),
+                UnaryReplies.admitted(ApiMethod.STATUS, this::status),
+                UnaryReplies.passed(ApiMethod.DEFRAGMENT, this::defragment),
+                UnaryReplies.admitted(ApiMethod.HASH, this::hash),
+                UnaryReplies.admitted(ApiMethod.HASH_KV, this::hashKv),
                 new RpcMethod.ServerStreaming(
-                        Method.SNAPSHOT.name(),
-                        Access.CHECKED_BY_METHOD,
+                        ApiMethod.SNAPSHOT.name(),
+                        MethodAccess.CHECKED_BY_METHOD,
                         (context, responses) -> new SnapshotStream(member, context, responses)),
-                Calls.passed(Method.MOVE_LEADER, this::moveLeader),
-                Calls.passed(Method.DOWNGRADE, this::downgrade));
+                UnaryReplies.passed(ApiMethod.MOVE_LEADER, this::moveLeader),
+                UnaryReplies.passed(ApiMethod.DOWNGRADE, this::downgrade));
     }
 
     private void alarm(RpcContext context, Bytes message, UnaryReply reply) {
@@ -60,13 +60,13 @@ public final class MaintenanceService extends MemberService {
         var caller = context.caller();
         if (request.action() > AlarmRequest.DEACTIVATE || request.action() < AlarmRequest.GET) {
             var nothing = member.admit(
-                    Request.of(request),
+                    AdmissionRequest.of(request),
                     caller,
                     () -> CompletableFuture.completedFuture(
                             member.keys().store().revision()));
-            Calls.answer(nothing, reply, headers::only);
+            UnaryReplies.answer(nothing, reply, headers::only);
         } else {
-            Calls.answer(member.propose(request, caller), reply, result -> {
+            UnaryReplies.answer(member.propose(request, caller), reply, result -> {
                 var changed = (ApplyResult.Alarms) result;
                 return alarms(changed.alarms(), changed.revision());
             });
@@ -74,7 +74,7 @@ public final class MaintenanceService extends MemberService {
     }
 
     private void moveLeader(RpcContext context, Bytes message, UnaryReply reply) {
-        Calls.answer(
+        UnaryReplies.answer(
                 member.maintenance()
                         .moveLeader(
                                 WireReader.findNumber(MoveLeaderRequest.TARGETID_FIELD_NUMBER, message),
@@ -91,7 +91,7 @@ public final class MaintenanceService extends MemberService {
             reply.fail(RpcException.of(ErrorCode.UNKNOWN_METHOD));
             return;
         }
-        Calls.answer(
+        UnaryReplies.answer(
                 member.maintenance().downgrade(actions[action], target, context.caller()),
                 reply,
                 clusterVersion -> begin(2 * clusterVersion.length() + ALARM_BYTES)
@@ -118,7 +118,7 @@ public final class MaintenanceService extends MemberService {
         WireReader.check(message);
         var status = member.status();
         var out = headers.begin(status.revision(), STATUS_BYTES)
-                .string(StatusResponse.VERSION_FIELD_NUMBER, Member.ETCD_VERSION)
+                .string(StatusResponse.VERSION_FIELD_NUMBER, KvorumMember.ETCD_VERSION)
                 .varint(StatusResponse.DBSIZE_FIELD_NUMBER, status.dbSizeBytes())
                 .varint(StatusResponse.LEADER_FIELD_NUMBER, status.leader())
                 .varint(StatusResponse.RAFTINDEX_FIELD_NUMBER, status.committedIndex())
@@ -160,19 +160,19 @@ public final class MaintenanceService extends MemberService {
 
     private void defragment(RpcContext context, Bytes message, UnaryReply reply) {
         WireReader.check(message);
-        Calls.answer(member.maintenance().defragment(context.caller()), reply, done -> Bytes.EMPTY);
+        UnaryReplies.answer(member.maintenance().defragment(context.caller()), reply, done -> Bytes.EMPTY);
     }
 
     private void hash(RpcContext context, Bytes message, UnaryReply reply) {
         WireReader.check(message);
-        Calls.answer(member.offload(() -> member.keys().store().hash()), reply, hash -> begin(ALARM_BYTES)
+        UnaryReplies.answer(member.offload(() -> member.keys().store().hash()), reply, hash -> begin(ALARM_BYTES)
                 .varint(HashResponse.HASH_FIELD_NUMBER, Integer.toUnsignedLong(hash))
                 .toBytes());
     }
 
     private void hashKv(RpcContext context, Bytes message, UnaryReply reply) {
         long revision = WireReader.findNumber(HashKVRequest.REVISION_FIELD_NUMBER, message);
-        Calls.answer(member.offload(() -> member.keys().store().hashKv(revision)), reply, this::hashKv);
+        UnaryReplies.answer(member.offload(() -> member.keys().store().hashKv(revision)), reply, this::hashKv);
     }
 
     private Bytes hashKv(KvHash hash) {

@@ -6,7 +6,7 @@ import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.kv.StoredPairs;
-import org.kvorum.api.rpc.LongMessage;
+import org.kvorum.api.rpc.LargeMessage;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireWriter;
 
@@ -14,7 +14,7 @@ import org.kvorum.bytes.WireWriter;
  * A response with pairs that are still in the store. It is built field by field, like a message; embedded messages must
  * be built first.
  */
-final class PairsMessage implements LongMessage {
+final class PairsMessage implements LargeMessage {
     private static final int TAG_AND_LENGTH = 12;
 
     /** The size of the pieces in which pairs are read; a piece ends with the pair that reaches it. */

@@ -8,8 +8,8 @@ import org.kvorum.api.env.FailPoints;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.kv.RequestChecks;
 import org.kvorum.api.kv.StatusCode;
-import org.kvorum.api.member.Member;
-import org.kvorum.api.member.Request;
+import org.kvorum.api.member.AdmissionRequest;
+import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.rpc.RequestStream;
 import org.kvorum.api.rpc.ResponseStream;
 import org.kvorum.api.rpc.RpcContext;
@@ -17,7 +17,7 @@ import org.kvorum.api.rpc.RpcException;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.KeyValue;
 import org.kvorum.command.RangeRequest;
-import org.kvorum.sockets.Defects;
+import org.kvorum.sockets.UnexpectedErrors;
 
 /**
  * One call of {@code KV.RangeStream}: a large read in chunks. All have the revision of the first one. Each is read only
@@ -30,8 +30,8 @@ final class RangeStream implements RequestStream {
     private static final int ASCEND = 1;
     private static final Bytes ZERO = Bytes.of((byte) 0);
 
-    private final Member member;
-    private final Responses responses;
+    private final KvorumMember member;
+    private final KvResponses responses;
     private final long chunkBytes;
     private final RpcContext context;
     private final ResponseStream out;
@@ -46,8 +46,8 @@ final class RangeStream implements RequestStream {
     private @Nullable Runnable waiting;
 
     RangeStream(
-            Member member,
-            Responses responses,
+            KvorumMember member,
+            KvResponses responses,
             long chunkBytes,
             RpcContext context,
             ResponseStream out,
@@ -81,7 +81,9 @@ final class RangeStream implements RequestStream {
         chunkKeys = limited(request, FIRST_KEYS);
         var first = member.keys().range(part(request, request.key(), request.revision(), false), context.caller());
         // The limits are for the whole read. The first chunk comes before, because it waits for the latest permissions.
-        take(request, first.thenCompose(rows -> member.admit(Request.of(request), context.caller(), () -> first)));
+        take(
+                request,
+                first.thenCompose(rows -> member.admit(AdmissionRequest.of(request), context.caller(), () -> first)));
     }
 
     @Override
@@ -106,7 +108,7 @@ final class RangeStream implements RequestStream {
 
     private void take(RangeRequest request, CompletableFuture<RangeResult> result) {
         var unused = result.thenAccept(read -> chunk(request, KvService.rows(read)))
-                .whenComplete(Defects.logged((sent, failure) -> {
+                .whenComplete(UnexpectedErrors.logged((sent, failure) -> {
                     if (failure != null) {
                         out.fail(RpcException.of(failure));
                     }
@@ -126,7 +128,7 @@ final class RangeStream implements RequestStream {
             out.complete();
             return;
         }
-        var message = Responses.chunk(rows.kvs());
+        var message = KvResponses.chunk(rows.kvs());
         out.send(message);
         if (message.length() < chunkBytes / 2) {
             chunkKeys *= 2;

@@ -7,18 +7,18 @@ import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.member.Member;
+import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.rpc.RequestStream;
 import org.kvorum.api.rpc.ResponseStream;
 import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.RpcException;
-import org.kvorum.api.snapshot.SnapshotImage;
+import org.kvorum.api.snapshot.SnapshotContent;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireFormatException;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
 import org.kvorum.proto.etcdserverpb.SnapshotResponse;
-import org.kvorum.sockets.Defects;
+import org.kvorum.sockets.UnexpectedErrors;
 
 /**
  * One call of {@code Maintenance.Snapshot}: sends the database in chunks, and finally the digest of all chunks. A
@@ -36,13 +36,13 @@ final class SnapshotStream implements RequestStream {
 
     private static final int MESSAGE_OVERHEAD_BYTES = 64;
 
-    private final Member member;
+    private final KvorumMember member;
     private final RpcContext context;
     private final ResponseStream out;
     private final MessageDigest digest = sha256();
 
     // The next four fields are guarded by this.
-    private @Nullable SnapshotImage image;
+    private @Nullable SnapshotContent snapshot;
     private boolean running;
     private boolean wanted;
     private boolean over;
@@ -53,7 +53,7 @@ final class SnapshotStream implements RequestStream {
 
     private String version = "";
 
-    SnapshotStream(Member member, RpcContext context, ResponseStream out) {
+    SnapshotStream(KvorumMember member, RpcContext context, ResponseStream out) {
         this.context = context;
         this.member = member;
         this.out = out;
@@ -67,13 +67,15 @@ final class SnapshotStream implements RequestStream {
             out.fail(RpcException.of(e));
             return;
         }
-        var unused = member.maintenance().snapshot(context.caller()).whenComplete(Defects.logged((opened, failure) -> {
-            if (failure != null) {
-                out.fail(RpcException.of(failure));
-            } else {
-                begin(opened);
-            }
-        }));
+        var unused = member.maintenance()
+                .snapshot(context.caller())
+                .whenComplete(UnexpectedErrors.logged((opened, failure) -> {
+                    if (failure != null) {
+                        out.fail(RpcException.of(failure));
+                    } else {
+                        begin(opened);
+                    }
+                }));
     }
 
     @Override
@@ -84,7 +86,7 @@ final class SnapshotStream implements RequestStream {
         synchronized (this) {
             over = true;
             if (running) {
-                // The run closes the image that it reads.
+                // The run closes the snapshot that it reads.
                 return;
             }
         }
@@ -96,12 +98,12 @@ final class SnapshotStream implements RequestStream {
         run();
     }
 
-    private void begin(SnapshotImage opened) {
+    private void begin(SnapshotContent opened) {
         boolean late;
         synchronized (this) {
             late = over;
             if (!late) {
-                image = opened;
+                snapshot = opened;
                 remainingBytes = opened.sizeBytes();
                 piece = new byte[(int) Math.min(PIECE_BYTES, remainingBytes)];
                 version = member.status().storageVersion();
@@ -116,13 +118,13 @@ final class SnapshotStream implements RequestStream {
 
     /** Starts the next run, or lets the current one continue. */
     private void run() {
-        SnapshotImage source;
+        SnapshotContent source;
         synchronized (this) {
             wanted = true;
-            if (running || over || image == null) {
+            if (running || over || snapshot == null) {
                 return;
             }
-            source = image;
+            source = snapshot;
             running = true;
             wanted = false;
         }
@@ -132,7 +134,7 @@ final class SnapshotStream implements RequestStream {
         });
     }
 
-    private void readOn(SnapshotImage source) {
+    private void readOn(SnapshotContent source) {
         boolean finished;
         try {
             finished = sendRun(source);
@@ -161,7 +163,7 @@ final class SnapshotStream implements RequestStream {
     }
 
     /** Sends chunks while there is room. Returns whether the database is complete. */
-    private boolean sendRun(SnapshotImage source) {
+    private boolean sendRun(SnapshotContent source) {
         for (int i = 0; i < RUN_PIECES && 0 < remainingBytes; i++) {
             if (isOver() || !out.isReady()) {
                 return false;
@@ -172,12 +174,12 @@ final class SnapshotStream implements RequestStream {
     }
 
     /** Returns the next piece, which is valid until the next call. */
-    private Bytes read(SnapshotImage source) {
+    private Bytes read(SnapshotContent source) {
         int length = (int) Math.min(PIECE_BYTES, remainingBytes);
         var buffer = ByteBuffer.wrap(piece, 0, length);
         while (buffer.hasRemaining()) {
             if (source.read(buffer) < 0) {
-                throw new IllegalStateException("the image of the database ends early");
+                throw new IllegalStateException("the snapshot of the database ends early");
             }
         }
         digest.update(piece, 0, length);
@@ -207,11 +209,11 @@ final class SnapshotStream implements RequestStream {
     }
 
     private void finish() {
-        SnapshotImage done;
+        SnapshotContent done;
         synchronized (this) {
             over = true;
-            done = image;
-            image = null;
+            done = snapshot;
+            snapshot = null;
         }
         if (done != null) {
             done.close();

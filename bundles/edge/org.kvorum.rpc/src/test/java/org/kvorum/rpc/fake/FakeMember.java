@@ -32,10 +32,11 @@ import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.kv.TxnOpResult;
 import org.kvorum.api.kv.WriteResult;
 import org.kvorum.api.lease.Lessor;
+import org.kvorum.api.member.AdmissionRequest;
 import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.member.BackupRange;
 import org.kvorum.api.member.DowngradeAction;
-import org.kvorum.api.member.Member;
+import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MemberChange;
 import org.kvorum.api.member.MemberCluster;
 import org.kvorum.api.member.MemberDiagnostics;
@@ -46,11 +47,10 @@ import org.kvorum.api.member.MemberLeases;
 import org.kvorum.api.member.MemberMaintenance;
 import org.kvorum.api.member.MemberStatus;
 import org.kvorum.api.member.MemberUsers;
-import org.kvorum.api.member.Request;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.api.member.RevisionTimes;
 import org.kvorum.api.member.StorageState;
-import org.kvorum.api.snapshot.SnapshotImage;
+import org.kvorum.api.snapshot.SnapshotContent;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.watch.WatchHub;
 import org.kvorum.bytes.Bytes;
@@ -70,7 +70,7 @@ import org.kvorum.command.TxnRequest;
 
 /** A fake member, the only one of its cluster. */
 public final class FakeMember
-        implements Member, MemberKeys, MemberLeases, MemberCluster, MemberMaintenance, MemberUsers {
+        implements KvorumMember, MemberKeys, MemberLeases, MemberCluster, MemberMaintenance, MemberUsers {
     /** Its id, large enough to be negative as a signed number. */
     public static final long ID = 0x8e9e05c52164694dL;
 
@@ -88,7 +88,7 @@ public final class FakeMember
     private final List<AlarmRequest> alarms = new ArrayList<>();
     private final FakeHub hub = new FakeHub();
     private final Map<Long, MemberInfo> others = new ConcurrentSkipListMap<>();
-    private final AtomicInteger openImages = new AtomicInteger();
+    private final AtomicInteger openSnapshots = new AtomicInteger();
     private volatile byte[] database = new byte[0];
     private volatile String downgradeTarget = "";
     private long revision = 1;
@@ -113,7 +113,7 @@ public final class FakeMember
         return lastProposed;
     }
 
-    /** Sets the answer to the next renewal of a lease. */
+    /** Sets the response to the next renewal of a lease. */
     public synchronized void answerNextRenewalWith(CompletableFuture<Long> answer) {
         nextRenewal = answer;
     }
@@ -322,7 +322,8 @@ public final class FakeMember
     }
 
     @Override
-    public <T> CompletableFuture<T> admit(Request request, Caller caller, Supplier<CompletableFuture<T>> action) {
+    public <T> CompletableFuture<T> admit(
+            AdmissionRequest request, Caller caller, Supplier<CompletableFuture<T>> action) {
         return CompletableFuture.completedFuture(caller).thenCompose(admitted -> action.get());
     }
 
@@ -666,22 +667,22 @@ public final class FakeMember
         database = bytes.clone();
     }
 
-    /** Returns how many images of snapshots were not closed. */
-    public int openImages() {
-        return openImages.get();
+    /** Returns how many snapshots of snapshots were not closed. */
+    public int openSnapshots() {
+        return openSnapshots.get();
     }
 
     @Override
-    public CompletableFuture<SnapshotImage> snapshot(Caller caller) {
+    public CompletableFuture<SnapshotContent> snapshot(Caller caller) {
         var error = failure;
         if (error != null) {
             return CompletableFuture.failedFuture(new RequestException(error));
         }
-        openImages.incrementAndGet();
-        return CompletableFuture.completedFuture(new Image(ByteBuffer.wrap(database), openImages));
+        openSnapshots.incrementAndGet();
+        return CompletableFuture.completedFuture(new Snapshot(ByteBuffer.wrap(database), openSnapshots));
     }
 
-    private record Image(ByteBuffer content, AtomicInteger open) implements SnapshotImage {
+    private record Snapshot(ByteBuffer content, AtomicInteger open) implements SnapshotContent {
         @Override
         public long sizeBytes() {
             return content.capacity();

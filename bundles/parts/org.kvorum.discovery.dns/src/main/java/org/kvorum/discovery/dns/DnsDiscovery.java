@@ -12,7 +12,7 @@ import org.kvorum.client.net.NameServer;
 import org.kvorum.text.HostPort;
 import org.osgi.service.component.annotations.Component;
 
-/** Discovers the founders from the SRV records of {@code --discovery-srv}. */
+/** Discovers the initial members from the SRV records of {@code --discovery-srv}. */
 @Component(property = Discovery.MODE + "=" + DnsDiscovery.NAME)
 public final class DnsDiscovery implements Discovery {
     static final String NAME = "dns";

@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The discovery mode {@code dns}: the SRV records of a domain define the founders. Uses the DNS client of the JDK. */
+/**
+ * The discovery mode {@code dns}: the SRV records of a domain define the initial members. Uses the DNS client of the
+ * JDK.
+ */
 @NullMarked
 package org.kvorum.discovery.dns;
 

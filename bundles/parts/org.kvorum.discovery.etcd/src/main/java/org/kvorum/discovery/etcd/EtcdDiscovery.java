@@ -10,7 +10,9 @@ import org.kvorum.api.discovery.DiscoveryRequest;
 import org.kvorum.api.member.Setting;
 import org.osgi.service.component.annotations.Component;
 
-/** Discovers the founders in the registry {@code --discovery-token} of the etcd at {@code --discovery-endpoints}. */
+/**
+ * Discovers the initial members in the registry {@code --discovery-token} of the etcd at {@code --discovery-endpoints}.
+ */
 @Component(property = Discovery.MODE + "=" + EtcdDiscovery.NAME)
 public final class EtcdDiscovery implements Discovery {
     static final String NAME = "etcd";
@@ -35,7 +37,7 @@ public final class EtcdDiscovery implements Discovery {
             var keys = new RegistryKeys(request.settings().get(Setting.DISCOVERY_TOKEN));
             if (request.settings().get(Setting.INITIAL_CLUSTER_STATE).equals("existing")) {
                 throw new DiscoveryException(
-                        "a registry contains only founders: to join a running cluster, name its members"
+                        "a registry contains only initial members: to join a running cluster, name its members"
                                 + " in --initial-cluster instead of --discovery-endpoints");
             }
             long id = request.memberId(keys.token());

@@ -5,22 +5,22 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.stream.Collectors;
-import org.kvorum.api.client.Entry;
+import org.kvorum.api.client.KvEntry;
 import org.kvorum.api.discovery.DiscoveryException;
 
 /**
  * The contents of a registry at one revision. The first {@code size} entries, in the order of their creation, are the
- * founders of the cluster.
+ * initial members of the cluster.
  *
- * @param size the number of founders
+ * @param size the number of initial members
  * @param entries the registered members; a value has the name and the peer URLs, as in {@code --initial-cluster}
  * @param revision the revision at which the registry was read
  */
-record Registry(int size, List<Entry> entries, long revision) {
+record Registry(int size, List<KvEntry> entries, long revision) {
     Registry {
         entries = entries.stream()
                 .filter(entry -> entry.text().indexOf('=') > 0)
-                .sorted(Comparator.comparingLong(Entry::createRevision))
+                .sorted(Comparator.comparingLong(KvEntry::createRevision))
                 .toList();
     }
 
@@ -38,16 +38,16 @@ record Registry(int size, List<Entry> entries, long revision) {
     }
 
     /**
-     * Checks that a member is one of the founders, or can still become one.
+     * Checks that a member is one of the initial members, or can still become one.
      *
      * @throws DiscoveryException if the cluster is full without it
      */
     void requireSeat(String key) {
-        boolean seated =
-                founders().stream().anyMatch(entry -> entry.key().toStringUtf8().equals(key));
+        boolean seated = initialMembers().stream()
+                .anyMatch(entry -> entry.key().toStringUtf8().equals(key));
         if (!seated && entries.size() >= size) {
             throw new DiscoveryException("discovery: cluster is full: its " + size + " members are "
-                    + founders().stream().map(Entry::text).collect(Collectors.joining(",")));
+                    + initialMembers().stream().map(KvEntry::text).collect(Collectors.joining(",")));
         }
     }
 
@@ -56,23 +56,23 @@ record Registry(int size, List<Entry> entries, long revision) {
     }
 
     /**
-     * Returns the founders in the form of {@code --initial-cluster}.
+     * Returns the initial members in the form of {@code --initial-cluster}.
      *
      * @throws DiscoveryException if two have the same name
      */
     String initialCluster() {
-        var byName = new HashMap<String, Entry>();
-        for (var entry : founders()) {
+        var byName = new HashMap<String, KvEntry>();
+        for (var entry : initialMembers()) {
             var other = byName.put(entry.text().substring(0, entry.text().indexOf('=')), entry);
             if (other != null) {
                 throw new DiscoveryException("discovery: found duplicate name: " + other.text() + " and " + entry.text()
                         + "; give each member a --name of its own, and use a new token");
             }
         }
-        return founders().stream().map(Entry::text).collect(Collectors.joining(","));
+        return initialMembers().stream().map(KvEntry::text).collect(Collectors.joining(","));
     }
 
-    private List<Entry> founders() {
+    private List<KvEntry> initialMembers() {
         return entries.subList(0, Math.min(size, entries.size()));
     }
 }

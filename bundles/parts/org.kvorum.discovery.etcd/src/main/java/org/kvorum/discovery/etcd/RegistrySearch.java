@@ -5,12 +5,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import org.kvorum.api.client.Condition;
 import org.kvorum.api.client.Get;
+import org.kvorum.api.client.KeyEvent;
 import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.client.Put;
 import org.kvorum.api.client.Txn;
-import org.kvorum.api.client.WatchEvent;
+import org.kvorum.api.client.TxnCondition;
 import org.kvorum.api.client.WatchRequest;
 import org.kvorum.api.client.listener.WatchListener;
 import org.kvorum.api.discovery.DiscoveredCluster;
@@ -25,7 +25,7 @@ import org.kvorum.command.KeyRange;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Registers the member and waits until all other founders have registered, too. One step runs at a time. */
+/** Registers the member and waits until all other initial members have registered, too. One step runs at a time. */
 final class RegistrySearch {
     private static final Logger LOG = LoggerFactory.getLogger(RegistrySearch.class);
 
@@ -102,7 +102,8 @@ final class RegistrySearch {
 
     private CompletableFuture<Void> enter() {
         var key = Bytes.utf8(ownKey);
-        var create = Txn.when(Condition.number(key, Condition.Target.CREATE_REVISION, Condition.Relation.EQUAL, 0))
+        var create = Txn.when(
+                        TxnCondition.number(key, TxnCondition.Target.CREATE_REVISION, TxnCondition.Relation.EQUAL, 0))
                 .then(Put.of(ownKey, request.self()))
                 .otherwise(Get.of(KeyRange.single(key)));
         return client.keyValue().txn(create).thenAccept(done -> {
@@ -115,7 +116,7 @@ final class RegistrySearch {
         });
     }
 
-    /** Completes with the founders in the form of {@code --initial-cluster}. */
+    /** Completes with the initial members in the form of {@code --initial-cluster}. */
     private CompletableFuture<String> awaitOthers() {
         return read().thenCompose(registry -> {
             if (registry.isComplete()) {
@@ -135,7 +136,7 @@ final class RegistrySearch {
         var change = new CompletableFuture<Void>();
         var watching = client.watch().watch(WatchRequest.of(members()).from(after + 1), new WatchListener() {
             @Override
-            public void changed(long revision, List<WatchEvent> events) {
+            public void changed(long revision, List<KeyEvent> events) {
                 change.complete(null);
             }
 

@@ -51,7 +51,7 @@ final class EtcdDiscoveryTest {
     }
 
     @Test
-    void theFirstRegisteredMembersAreTheFounders() throws Exception {
+    void theFirstRegisteredMembersAreTheInitialMembers() throws Exception {
         var b = search("b");
         await(() -> service.watcherCount() == 1);
         var a = search("a");
@@ -83,7 +83,7 @@ final class EtcdDiscoveryTest {
     }
 
     @Test
-    void aSurplusMemberIsRefusedWithTheListOfFounders() {
+    void aSurplusMemberIsRefusedWithTheListOfInitialMembers() {
         service.put(REGISTRY + "_config/size", "1");
         service.put(REGISTRY + "members/1", "first=http://first:2380");
 
@@ -192,7 +192,7 @@ final class EtcdDiscoveryTest {
                 "--discovery-endpoints=|--discovery-mode=etcd needs --discovery-endpoints and --discovery-token",
                 "--discovery-token=https://discovery.etcd.io/abc|discovery: token is bad",
                 "--discovery-token=a/../b|discovery: token is bad",
-                "--initial-cluster-state=existing|a registry contains only founders",
+                "--initial-cluster-state=existing|a registry contains only initial members",
             })
     void refusesInvalidSettings(String flag, String complaint) {
         assertThatThrownBy(() -> get(search("a", flag)))

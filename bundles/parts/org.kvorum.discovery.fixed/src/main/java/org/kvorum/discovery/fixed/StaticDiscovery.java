@@ -9,7 +9,7 @@ import org.kvorum.api.discovery.DiscoveryRequest;
 import org.kvorum.api.member.Setting;
 import org.osgi.service.component.annotations.Component;
 
-/** Reads the founders from {@code --initial-cluster}. Completes immediately. */
+/** Reads the initial members from {@code --initial-cluster}. Completes immediately. */
 @Component(property = Discovery.MODE + "=" + StaticDiscovery.NAME)
 public final class StaticDiscovery implements Discovery {
     static final String NAME = "static";

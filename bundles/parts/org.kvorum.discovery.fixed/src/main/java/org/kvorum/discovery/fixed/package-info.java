@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The discovery mode {@code static}: {@code --initial-cluster} lists the founders. The package cannot be named
+ * The discovery mode {@code static}: {@code --initial-cluster} lists the initial members. The package cannot be named
  * {@code static}, which is a keyword.
  */
 @NullMarked

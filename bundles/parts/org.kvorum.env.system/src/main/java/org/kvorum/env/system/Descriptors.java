@@ -89,13 +89,13 @@ final class Descriptors {
     }
 
     private static long open() throws IOException {
-        var folder = PROCESS.resolve("fd");
-        // Since Linux 6.2, the size of the folder is the number of descriptors. Older versions need a listing.
-        long size = Files.size(folder);
+        var directory = PROCESS.resolve("fd");
+        // Since Linux 6.2, the size of the directory is the number of descriptors. Older versions need a listing.
+        long size = Files.size(directory);
         if (size > 0) {
             return size;
         }
-        try (var files = Files.list(folder)) {
+        try (var files = Files.list(directory)) {
             return files.count();
         }
     }

@@ -37,14 +37,14 @@ class DescriptorsTest {
     }
 
     @Test
-    void readsTheNumberOfOpenFilesFromTheKernel(@TempDir Path folder) throws IOException {
+    void readsTheNumberOfOpenFilesFromTheKernel(@TempDir Path directory) throws IOException {
         long before = Descriptors.free();
         if (before == Long.MAX_VALUE) {
             return;
         }
         var files = new FileChannel[50];
         for (int i = 0; i < files.length; i++) {
-            files[i] = FileChannel.open(folder, java.nio.file.StandardOpenOption.READ);
+            files[i] = FileChannel.open(directory, java.nio.file.StandardOpenOption.READ);
         }
         // Other threads of the tests may open and close files, too.
         assertThat(Descriptors.free()).isBetween(before - 60, before - 40);

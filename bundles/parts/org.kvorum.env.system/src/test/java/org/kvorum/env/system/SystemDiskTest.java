@@ -21,13 +21,13 @@ import org.kvorum.api.env.DiskLockedException;
 final class SystemDiskTest {
     @TempDir
     @SuppressWarnings("NullAway.Init")
-    Path folder;
+    Path dir;
 
     private final SystemDisk disk = new SystemDisk();
 
     @Test
     void readsWrittenDataAtItsPosition() throws IOException {
-        var path = folder.resolve("file");
+        var path = dir.resolve("file");
         try (var file = disk.openForWriting(path)) {
             file.write(ByteBuffer.wrap("log".getBytes(UTF_8)), 5);
             file.sync();
@@ -43,7 +43,7 @@ final class SystemDiskTest {
 
     @Test
     void preallocatesZerosAndTruncatesThem() throws IOException {
-        var path = folder.resolve("file");
+        var path = dir.resolve("file");
         try (var file = disk.openForWriting(path)) {
             file.write(ByteBuffer.wrap(new byte[] {1, 2, 3}), 0);
             file.preallocate((1 << 20) + 7);
@@ -58,7 +58,7 @@ final class SystemDiskTest {
 
     @Test
     void onlyTheOwnerHasAccess() throws IOException {
-        var directory = folder.resolve("a/b");
+        var directory = dir.resolve("a/b");
         disk.createDirectories(directory);
         disk.createDirectories(directory);
         disk.openForWriting(directory.resolve("file")).close();
@@ -70,31 +70,31 @@ final class SystemDiskTest {
 
     @Test
     void followsASymbolicLinkToADirectory() throws IOException {
-        disk.createDirectories(folder.resolve("real"));
-        Files.createSymbolicLink(folder.resolve("link"), folder.resolve("real"));
-        disk.createDirectories(folder.resolve("link"));
-        assertThat(disk.list(folder)).containsExactly("link", "real");
+        disk.createDirectories(dir.resolve("real"));
+        Files.createSymbolicLink(dir.resolve("link"), dir.resolve("real"));
+        disk.createDirectories(dir.resolve("link"));
+        assertThat(disk.list(dir)).containsExactly("link", "real");
     }
 
     @Test
     void listsRenamesAndDeletes() throws IOException {
         for (var name : new String[] {"c", "a", "b"}) {
-            disk.openForWriting(folder.resolve(name)).close();
+            disk.openForWriting(dir.resolve(name)).close();
         }
-        assertThat(disk.list(folder)).containsExactly("a", "b", "c");
-        disk.rename(folder.resolve("a"), folder.resolve("c"));
-        disk.delete(folder.resolve("b"));
-        disk.delete(folder.resolve("b"));
-        disk.syncDirectory(folder);
-        assertThat(disk.list(folder)).containsExactly("c");
-        assertThat(disk.exists(folder.resolve("b"))).isFalse();
-        assertThat(disk.list(folder.resolve("nowhere"))).isEmpty();
-        assertThatThrownBy(() -> disk.openForReading(folder.resolve("b"))).isInstanceOf(NoSuchFileException.class);
+        assertThat(disk.list(dir)).containsExactly("a", "b", "c");
+        disk.rename(dir.resolve("a"), dir.resolve("c"));
+        disk.delete(dir.resolve("b"));
+        disk.delete(dir.resolve("b"));
+        disk.syncDirectory(dir);
+        assertThat(disk.list(dir)).containsExactly("c");
+        assertThat(disk.exists(dir.resolve("b"))).isFalse();
+        assertThat(disk.list(dir.resolve("nowhere"))).isEmpty();
+        assertThatThrownBy(() -> disk.openForReading(dir.resolve("b"))).isInstanceOf(NoSuchFileException.class);
     }
 
     @Test
     void lockIsExclusiveWithinTheProcessUntilItIsReleased() throws Exception {
-        var path = folder.resolve("file");
+        var path = dir.resolve("file");
         var lock = disk.lock(path);
         assertThatThrownBy(() -> disk.lock(path)).isInstanceOf(DiskLockedException.class);
         assertThatThrownBy(() -> new SystemDisk().lock(path)).isInstanceOf(DiskLockedException.class);
@@ -105,8 +105,8 @@ final class SystemDiskTest {
 
     @Test
     void lockSurvivesTheClosingOfOtherHandlesAndARename() throws Exception {
-        var path = folder.resolve("file");
-        var renamed = folder.resolve("renamed");
+        var path = dir.resolve("file");
+        var renamed = dir.resolve("renamed");
         var lock = disk.lock(path);
         disk.openForReading(path).close();
         disk.rename(path, renamed);
@@ -120,7 +120,7 @@ final class SystemDiskTest {
 
     @Test
     void readingALockedFileAgainAndAgainTakesOneDescriptor() throws Exception {
-        var path = folder.resolve("file");
+        var path = dir.resolve("file");
         var system = (UnixOperatingSystemMXBean) ManagementFactory.getOperatingSystemMXBean();
         var lock = disk.lock(path);
         long before = system.getOpenFileDescriptorCount();

@@ -3,17 +3,17 @@ package org.kvorum.storage.bbolt;
 
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.storage.Cursor;
+import org.kvorum.api.storage.StoreCursor;
 import org.kvorum.bytes.Bytes;
 
 /** A cursor that returns parts of the pages. */
-final class BboltCursor implements Cursor {
+final class BboltCursor implements StoreCursor {
     private final BboltView view;
 
     /** {@code null} at the end, or for a bucket that does not exist. */
-    private @Nullable TreeCursor tree;
+    private @Nullable PageTreeCursor tree;
 
-    BboltCursor(@Nullable TreeCursor tree, BboltView view) {
+    BboltCursor(@Nullable PageTreeCursor tree, BboltView view) {
         this.tree = tree;
         this.view = view;
     }

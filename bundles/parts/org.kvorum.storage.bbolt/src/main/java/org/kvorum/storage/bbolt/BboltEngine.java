@@ -12,7 +12,7 @@ import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.DiskFile;
 import org.kvorum.api.env.DiskLockedException;
 import org.kvorum.api.snapshot.SnapshotException;
-import org.kvorum.api.storage.DamagedStoreException;
+import org.kvorum.api.storage.CorruptStoreException;
 import org.kvorum.api.storage.StorageEngine;
 import org.kvorum.api.storage.StorageException;
 import org.kvorum.api.storage.Store;
@@ -94,7 +94,7 @@ public final class BboltEngine implements StorageEngine {
                     e);
         } catch (SnapshotException e) {
             var opened = file.equals(place) ? "the database " : file + " as the database ";
-            throw new DamagedStoreException("cannot open " + opened + e.getMessage(), e);
+            throw new CorruptStoreException("cannot open " + opened + e.getMessage(), e);
         } catch (IOException e) {
             throw new StorageException(
                     "cannot open the database " + file + " (" + e.getMessage()
@@ -136,7 +136,7 @@ public final class BboltEngine implements StorageEngine {
         long root = Layout.FIRST_PAGE;
         var counted = new PageOutput(true);
         counted.page(Layout.LEAF, List.of());
-        output.meta(new Meta(Layout.PAGE_BYTES, root, root + 1, BboltImage.TRANSACTION, counted.seal()));
+        output.meta(new Meta(Layout.PAGE_BYTES, root, root + 1, BboltSnapshot.TRANSACTION, counted.seal()));
         output.page(Layout.LEAF, List.of());
         var making = directory.resolve(IN_MAKING);
         // Leave the remains of a crash alone: the start may still be refused, and must not have changed a file then.

@@ -10,8 +10,8 @@ import java.util.Map;
 import java.util.Objects;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.snapshot.BatchConsumer;
+import org.kvorum.api.snapshot.SnapshotContent;
 import org.kvorum.api.snapshot.SnapshotFormat;
-import org.kvorum.api.snapshot.SnapshotImage;
 import org.kvorum.api.storage.Bucket;
 import org.kvorum.api.storage.Store;
 import org.kvorum.api.storage.StoreOptions;
@@ -27,8 +27,8 @@ public final class BboltFormat implements SnapshotFormat {
     public BboltFormat() {}
 
     @Override
-    public SnapshotImage image(StoreView view, List<Bucket> buckets) {
-        return BboltImage.of(view, List.copyOf(buckets));
+    public SnapshotContent snapshot(StoreView view, List<Bucket> buckets) {
+        return BboltSnapshot.of(view, List.copyOf(buckets));
     }
 
     @Override

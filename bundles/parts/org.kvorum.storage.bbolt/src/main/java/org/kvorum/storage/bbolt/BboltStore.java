@@ -12,10 +12,10 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.DiskFile;
 import org.kvorum.api.snapshot.SnapshotException;
 import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.DamagedStoreException;
+import org.kvorum.api.storage.CorruptStoreException;
 import org.kvorum.api.storage.DatabaseSize;
 import org.kvorum.api.storage.Hints;
-import org.kvorum.api.storage.Scrubbed;
+import org.kvorum.api.storage.ScrubResult;
 import org.kvorum.api.storage.StorageException;
 import org.kvorum.api.storage.Store;
 import org.kvorum.api.storage.StoreOptions;
@@ -144,13 +144,13 @@ final class BboltStore implements Store {
 
     @Override
     public void write(WriteBatch batch) {
-        var changes = new TreeMap<Bytes, Changes>();
+        var changes = new TreeMap<Bytes, TreeChanges>();
         var bucket = Bucket.KEY;
-        @Nullable Changes ofBucket = null;
+        @Nullable TreeChanges ofBucket = null;
         for (var write : batch.writes()) {
             if (ofBucket == null || !write.bucket().equals(bucket)) {
                 bucket = write.bucket();
-                ofBucket = changes.computeIfAbsent(Bytes.utf8(bucket.name()), created -> new Changes());
+                ofBucket = changes.computeIfAbsent(Bytes.utf8(bucket.name()), created -> new TreeChanges());
             }
             ofBucket.add(write.key(), write.value());
         }
@@ -183,10 +183,10 @@ final class BboltStore implements Store {
     }
 
     @Override
-    public Scrubbed scrub(Bucket bucket, Bytes from, long bytesMax) {
+    public ScrubResult scrub(Bucket bucket, Bytes from, long bytesMax) {
         try (var view = new BboltView(acquire().uncached(), views)) {
             state.checkMeta();
-            return Scrubbed.byReading(view, bucket, from, bytesMax);
+            return ScrubResult.byReading(view, bucket, from, bytesMax);
         } catch (IOException e) {
             throw failure("read", e);
         }
@@ -235,12 +235,12 @@ final class BboltStore implements Store {
         return copied;
     }
 
-    /** Writes all pages from this one on anew. */
+    /** Writes all pages from this one on again. */
     private void moveFrom(long first) {
-        var buckets = new TreeMap<Bytes, Changes>();
+        var buckets = new TreeMap<Bytes, TreeChanges>();
         try {
-            new TreeCursor(state, state.read(state.root()), Bytes.EMPTY, Bytes.EMPTY)
-                    .forEachRemaining(name -> buckets.put(name, new Changes()));
+            new PageTreeCursor(state, state.read(state.root()), Bytes.EMPTY, Bytes.EMPTY)
+                    .forEachRemaining(name -> buckets.put(name, new TreeChanges()));
         } catch (IOException e) {
             throw failure("read", e);
         }
@@ -286,7 +286,7 @@ final class BboltStore implements Store {
      * @param changes the changes by the name of their bucket
      * @param moveFrom see {@link TreeUpdate}
      */
-    private void commit(SortedMap<Bytes, Changes> changes, long moveFrom) {
+    private void commit(SortedMap<Bytes, TreeChanges> changes, long moveFrom) {
         if (failed) {
             throw new StorageException("the database " + path
                     + " takes no more writes, because an earlier one failed: restart the member");
@@ -311,8 +311,8 @@ final class BboltStore implements Store {
     }
 
     /** Writes the changed trees, and returns the root of the next state. */
-    private long update(SortedMap<Bytes, Changes> changes, long moveFrom) throws IOException {
-        var values = new Changes();
+    private long update(SortedMap<Bytes, TreeChanges> changes, long moveFrom) throws IOException {
+        var values = new TreeChanges();
         for (var change : changes.entrySet()) {
             var old = state.bucket(change.getKey());
             var builder = new TreeBuilder(writer);
@@ -357,7 +357,7 @@ final class BboltStore implements Store {
 
     private StorageException failure(String what, Exception cause) {
         if (cause instanceof SnapshotException) {
-            return new DamagedStoreException(String.valueOf(cause.getMessage()), cause);
+            return new CorruptStoreException(String.valueOf(cause.getMessage()), cause);
         }
         return new StorageException(
                 "cannot " + what + " the database " + path + " (" + cause.getMessage()

@@ -6,9 +6,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.snapshot.SnapshotException;
 import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.Cursor;
-import org.kvorum.api.storage.DamagedStoreException;
+import org.kvorum.api.storage.CorruptStoreException;
 import org.kvorum.api.storage.StorageException;
+import org.kvorum.api.storage.StoreCursor;
 import org.kvorum.api.storage.StoreView;
 import org.kvorum.bytes.Bytes;
 
@@ -54,11 +54,12 @@ final class BboltView implements StoreView {
         var block = BLOCK.get();
         BLOCK.set(null);
         if (block == null || block.length < pages.meta().pageSize()) {
-            block = new byte[Math.max(TreeCursor.BLOCK_BYTES_MAX, pages.meta().pageSize())];
+            block = new byte
+                    [Math.max(PageTreeCursor.BLOCK_BYTES_MAX, pages.meta().pageSize())];
         }
         try {
             var root = keys.isEmpty() ? null : root(bucket);
-            var cursor = root == null ? null : TreeCursor.overwriting(pages, root, keys.get(0), block);
+            var cursor = root == null ? null : PageTreeCursor.overwriting(pages, root, keys.get(0), block);
             for (int i = 0; i < keys.size(); i++) {
                 receiver.accept(
                         i,
@@ -73,16 +74,16 @@ final class BboltView implements StoreView {
     }
 
     @Override
-    public Cursor cursor(Bucket bucket, Bytes from, Bytes to) {
+    public StoreCursor cursor(Bucket bucket, Bytes from, Bytes to) {
         try {
             var root = root(bucket);
-            return new BboltCursor(root == null ? null : new TreeCursor(pages, root, from, to), this);
+            return new BboltCursor(root == null ? null : new PageTreeCursor(pages, root, from, to), this);
         } catch (IOException e) {
             throw failure(e);
         }
     }
 
-    private @Nullable Page root(Bucket bucket) throws IOException {
+    private @Nullable TreePage root(Bucket bucket) throws IOException {
         var content = pages.bucket(Bytes.utf8(bucket.name()));
         if (content == null) {
             return null;
@@ -91,7 +92,7 @@ final class BboltView implements StoreView {
     }
 
     /** Returns a copy of the value, unless it fills most of an array that is not used again. */
-    private static @Nullable Bytes value(Page leaf, Bytes key, byte[] reused) {
+    private static @Nullable Bytes value(TreePage leaf, Bytes key, byte[] reused) {
         int index = leaf.firstFrom(key);
         if (index == leaf.count() || leaf.compareKey(index, key) != 0) {
             return null;
@@ -103,7 +104,7 @@ final class BboltView implements StoreView {
 
     StorageException failure(IOException cause) {
         if (cause instanceof SnapshotException) {
-            return new DamagedStoreException(String.valueOf(cause.getMessage()), cause);
+            return new CorruptStoreException(String.valueOf(cause.getMessage()), cause);
         }
         return new StorageException(
                 "cannot read the database: " + cause.getMessage()

@@ -9,7 +9,7 @@ package org.kvorum.storage.bbolt;
  * @param count the number of children, at least 1
  * @param pages the number of pages to read, from the first child on. The last child may have overflow pages behind them
  */
-record Block(Page branch, int first, int count, int pages) {
+record Block(TreePage branch, int first, int count, int pages) {
     /**
      * The largest distance of neighbours, in pages. A branch does not tell whether overflow pages or foreign ones lie
      * between them.
@@ -23,7 +23,7 @@ record Block(Page branch, int first, int count, int pages) {
      * @param countMax positive, and not beyond the last child
      * @param pagesMax positive
      */
-    static Block of(Page branch, int first, long end, int countMax, int pagesMax) {
+    static Block of(TreePage branch, int first, long end, int countMax, int pagesMax) {
         int count = 0;
         int pages = 0;
         while (count < countMax) {
@@ -42,7 +42,7 @@ record Block(Page branch, int first, int count, int pages) {
     }
 
     /** Returns the number of pages from a child to the next one; 0 if that does not follow closely. */
-    private static int distance(Page branch, int child, long end) {
+    private static int distance(TreePage branch, int child, long end) {
         if (child + 1 == branch.count() || Long.compareUnsigned(branch.child(child + 1), end) >= 0) {
             return 0;
         }

@@ -13,30 +13,31 @@ import org.kvorum.bytes.Bytes;
  * @param sequence a number that programs may keep in a bucket; etcd does not use it
  * @param inline the only page of a small bucket, which is stored in the value
  */
-record BucketValue(long root, long sequence, @Nullable Page inline) {
+record BucketValue(long root, long sequence, @Nullable TreePage inline) {
     /**
      * Decodes and checks the value.
      *
      * @param at the position of the value in its page
      */
-    static BucketValue decode(Bytes value, int at, String name) throws Damage {
+    static BucketValue decode(Bytes value, int at, String name) throws CorruptPageException {
         if (value.length() < Layout.BUCKET_HEADER_BYTES) {
-            throw new Damage(at, "bucket " + name + " has only " + value.length() + " bytes");
+            throw new CorruptPageException(at, "bucket " + name + " has only " + value.length() + " bytes");
         }
-        var numbers = Page.numbers(value);
+        var numbers = TreePage.numbers(value);
         long root = numbers.getLong(0);
         long sequence = numbers.getLong(Long.BYTES);
         int rest = value.length() - Layout.BUCKET_HEADER_BYTES;
         if (root != 0) {
             if (rest != 0) {
-                throw new Damage(at, "bucket " + name + " has a tree and " + rest + " bytes of its own");
+                throw new CorruptPageException(at, "bucket " + name + " has a tree and " + rest + " bytes of its own");
             }
             return new BucketValue(root, sequence, null);
         }
         try {
-            return new BucketValue(0, sequence, Page.inline(value.slice(Layout.BUCKET_HEADER_BYTES, value.length())));
-        } catch (Damage e) {
-            throw new Damage(
+            return new BucketValue(
+                    0, sequence, TreePage.inline(value.slice(Layout.BUCKET_HEADER_BYTES, value.length())));
+        } catch (CorruptPageException e) {
+            throw new CorruptPageException(
                     at + Layout.BUCKET_HEADER_BYTES + e.offset,
                     "in the page inside bucket " + name + ": " + e.getMessage());
         }

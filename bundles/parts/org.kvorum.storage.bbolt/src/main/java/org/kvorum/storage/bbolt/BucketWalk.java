@@ -6,7 +6,7 @@ import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.Cursor;
+import org.kvorum.api.storage.StoreCursor;
 import org.kvorum.api.storage.StoreView;
 import org.kvorum.bytes.Bytes;
 
@@ -22,7 +22,7 @@ final class BucketWalk implements AutoCloseable {
     private @Nullable OpenBucket current;
     private long root;
 
-    private record OpenBucket(Bytes name, Cursor cursor, TreeBuilder records) {}
+    private record OpenBucket(Bytes name, StoreCursor cursor, TreeBuilder records) {}
 
     BucketWalk(StoreView view, List<Bucket> buckets, PageOutput output) {
         this.view = view;

@@ -54,25 +54,25 @@ record Meta(int pageSize, long root, long freelist, long end, long transaction, 
     /**
      * Decodes a meta page.
      *
-     * @throws Damage if it is not valid
+     * @throws CorruptPageException if it is not valid
      */
-    static Meta decode(ByteBuffer page) throws Damage {
+    static Meta decode(ByteBuffer page) throws CorruptPageException {
         int magic = page.getInt(16);
         int version = page.getInt(20);
         long found = page.getLong(Layout.PAGE_HEADER_BYTES + CHECKED_BYTES);
         if (magic != MAGIC) {
-            throw new Damage(16, "magic number is " + Integer.toHexString(magic));
+            throw new CorruptPageException(16, "magic number is " + Integer.toHexString(magic));
         }
         if (version != VERSION) {
-            throw new Damage(20, "version is " + Integer.toUnsignedString(version) + ", not " + VERSION);
+            throw new CorruptPageException(20, "version is " + Integer.toUnsignedString(version) + ", not " + VERSION);
         }
         if (found != checksum(page, CHECKED_BYTES)) {
-            throw new Damage(Layout.PAGE_HEADER_BYTES + CHECKED_BYTES, "checksum does not match");
+            throw new CorruptPageException(Layout.PAGE_HEADER_BYTES + CHECKED_BYTES, "checksum does not match");
         }
         boolean sealed = page.getLong(SEAL_AT + Long.BYTES) == checksum(page, SEALED_BYTES);
         if (!sealed && (page.getLong(SEAL_AT) != 0 || page.getLong(SEAL_AT + Long.BYTES) != 0)) {
-            // Otherwise damage here would turn off the check of all other pages.
-            throw new Damage(SEAL_AT, "the checksum of the seal does not match");
+            // Otherwise corruption here would turn off the check of all other pages.
+            throw new CorruptPageException(SEAL_AT, "the checksum of the seal does not match");
         }
         return new Meta(
                 page.getInt(24),

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 final class PageCache {
     static final PageCache NONE = new PageCache(0);
 
-    private final AtomicReferenceArray<@Nullable Page> slots;
+    private final AtomicReferenceArray<@Nullable TreePage> slots;
 
     /**
      * The ids of the pages in the slots, so that a search for another page does not need to read the page. May be late.
@@ -37,11 +37,11 @@ final class PageCache {
     }
 
     @Nullable
-    Page find(long id) {
+    TreePage find(long id) {
         return slots.length() == 0 || ids.getPlain(slot(id)) != (int) id ? null : inSlot(id);
     }
 
-    private @Nullable Page inSlot(long id) {
+    private @Nullable TreePage inSlot(long id) {
         var page = slots.get(slot(id));
         return page != null && page.id() == id ? page : null;
     }
@@ -50,14 +50,14 @@ final class PageCache {
      * Keeps a page that was read, if it was the last one of its slot before, too. So a request for many keys does not
      * replace pages that are read often.
      */
-    void offer(Page page) {
+    void offer(TreePage page) {
         if (slots.length() != 0 && candidates.getAndSet(slot(page.id()), (int) page.id()) == (int) page.id()) {
             keep(page);
         }
     }
 
     /** Keeps the page instead of another one. Pages with overflow pages are not kept, because they may be large. */
-    void keep(Page page) {
+    void keep(TreePage page) {
         if (slots.length() != 0 && page.pages() == 1) {
             int slot = slot(page.id());
             slots.set(slot, page);

@@ -94,7 +94,7 @@ final class PageEncoder {
         }
     }
 
-    /** Returns {@link Page#checksum} for an encoded page. */
+    /** Returns {@link TreePage#checksum} for an encoded page. */
     static int checksum(List<ByteBuffer> encoded, List<Item> items) {
         var crc = new CRC32C();
         long rest = bytes(items);

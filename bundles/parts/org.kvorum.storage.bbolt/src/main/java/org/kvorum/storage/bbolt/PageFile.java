@@ -80,7 +80,7 @@ final class PageFile {
     }
 
     /** Reads the used part of a page, with its overflow pages, and checks it. */
-    Page read(long id) throws IOException {
+    TreePage read(long id) throws IOException {
         var cached = cache.find(id);
         if (cached != null) {
             return cached;
@@ -91,7 +91,7 @@ final class PageFile {
     }
 
     /** Reads a page like {@link #read(long)}, but a leaf is read into the array, and is not cached. */
-    Page read(long id, byte[] buffer) throws IOException {
+    TreePage read(long id, byte[] buffer) throws IOException {
         var cached = cache.find(id);
         if (cached != null) {
             return cached;
@@ -107,12 +107,12 @@ final class PageFile {
     }
 
     /** Reads a block into the array at once, and checks its pages, without caching them. */
-    List<Page> read(Block block, byte[] buffer) throws IOException {
+    List<TreePage> read(Block block, byte[] buffer) throws IOException {
         int pageSize = meta.pageSize();
         int length = block.pages() * pageSize;
         long first = block.id(0);
         fill(source, file, ByteBuffer.wrap(buffer, 0, length), first * pageSize);
-        var pages = new ArrayList<Page>(block.count());
+        var pages = new ArrayList<TreePage>(block.count());
         for (int i = 0; i < block.count(); i++) {
             int start = (int) (block.id(i) - first) * pageSize;
             pages.add(pageIn(block.id(i), Bytes.wrap(buffer, start, length - start)));
@@ -121,10 +121,10 @@ final class PageFile {
     }
 
     /** Returns the checked page that begins with these bytes of the file. */
-    private Page pageIn(long id, Bytes bytes) throws IOException {
+    private TreePage pageIn(long id, Bytes bytes) throws IOException {
         try {
             return checked(id, bytes);
-        } catch (Damage e) {
+        } catch (CorruptPageException e) {
             throw failure(id, e);
         }
     }
@@ -142,54 +142,56 @@ final class PageFile {
         }
         try {
             return BucketValue.decode(page.value(index), page.valueAt(index), name.toStringUtf8());
-        } catch (Damage e) {
+        } catch (CorruptPageException e) {
             throw failure(page.id(), e);
         }
     }
 
-    /** Returns the exception for damage in a page. */
-    SnapshotException failure(long id, Damage damage) {
-        return failure(file, id, meta.pageSize(), damage);
+    /** Returns the exception for corruption in a page. */
+    SnapshotException failure(long id, CorruptPageException corruption) {
+        return failure(file, id, meta.pageSize(), corruption);
     }
 
-    /** Returns the exception for damage whose place is unknown. */
+    /** Returns the exception for corruption whose place is unknown. */
     SnapshotException failure(String finding) {
         return new SnapshotException(file + ": " + finding);
     }
 
-    private static SnapshotException failure(Path file, long id, int pageSize, Damage damage) {
-        return new SnapshotException(file + ": page " + id + " is damaged at its byte " + damage.offset + " (byte "
-                + (id * pageSize + damage.offset) + " of the file): " + damage.getMessage());
+    private static SnapshotException failure(Path file, long id, int pageSize, CorruptPageException corruption) {
+        return new SnapshotException(file + ": page " + id + " is corrupt at its byte " + corruption.offset + " (byte "
+                + (id * pageSize + corruption.offset) + " of the file): " + corruption.getMessage());
     }
 
     /** Checks a page, and reads its overflow pages as far as they are used. */
-    private Page checked(long id, Bytes page) throws IOException, Damage {
+    private TreePage checked(long id, Bytes page) throws IOException, CorruptPageException {
         long start = id * meta.pageSize();
-        var header = Page.Header.of(page);
+        var header = TreePage.Header.of(page);
         header.check(id);
         if (header.overflow() >= meta.end() - id) {
-            throw new Damage(
+            throw new CorruptPageException(
                     Layout.OVERFLOW_AT, "its " + header.overflow() + " overflow pages go beyond page " + meta.end());
         }
         long room = (header.overflow() + 1) * meta.pageSize();
         if (header.tableEnd() > room) {
-            throw new Damage(Layout.COUNT_AT, header.count() + " elements do not fit into " + room + " bytes");
+            throw new CorruptPageException(
+                    Layout.COUNT_AT, header.count() + " elements do not fit into " + room + " bytes");
         }
         var bytes = extended(page, start, header.tableEnd());
-        long end = Page.end(bytes, header, room);
+        long end = TreePage.end(bytes, header, room);
         if (end > Integer.MAX_VALUE - Long.BYTES) {
-            throw new Damage(Layout.OVERFLOW_AT, "holds " + end + " bytes, more than fit into memory");
+            throw new CorruptPageException(Layout.OVERFLOW_AT, "holds " + end + " bytes, more than fit into memory");
         }
         if (header.count() == 0) {
             checkEmpty(bytes.slice(0, meta.pageSize()));
         }
         var whole = extended(bytes, start, (int) end);
         if (sums == null) {
-            return Page.of(whole, header);
+            return TreePage.of(whole, header);
         }
-        var found = Page.written(whole);
+        var found = TreePage.written(whole);
         if (!sums.matches(found)) {
-            throw new Damage(0, "its checksum has changed since it was written, or since the start of the member");
+            throw new CorruptPageException(
+                    0, "its checksum has changed since it was written, or since the start of the member");
         }
         return found;
     }
@@ -197,10 +199,10 @@ final class PageFile {
     /**
      * Checks that an empty leaf contains only zeros, as bbolt writes it. Otherwise the number of its elements was lost.
      */
-    private static void checkEmpty(Bytes page) throws Damage {
+    private static void checkEmpty(Bytes page) throws CorruptPageException {
         for (int i = Layout.PAGE_HEADER_BYTES; i < page.length(); i++) {
             if (page.at(i) != 0) {
-                throw new Damage(Layout.COUNT_AT, "has no elements but is not empty");
+                throw new CorruptPageException(Layout.COUNT_AT, "has no elements but is not empty");
             }
         }
     }
@@ -222,14 +224,14 @@ final class PageFile {
     }
 
     private static Meta newest(DiskFile source, Path file) throws IOException {
-        Damage damage;
+        CorruptPageException corruption;
         try {
             var first = metaAt(source, file, 0);
             return second(source, file, first.pageSize())
                     .filter(second -> Long.compareUnsigned(second.transaction(), first.transaction()) > 0)
                     .orElse(first);
-        } catch (Damage e) {
-            damage = e;
+        } catch (CorruptPageException e) {
+            corruption = e;
         }
         // without the first meta page, the page size is unknown: try all positions where the second one may start
         for (int pageSize = PAGE_BYTES_MIN; pageSize <= PAGE_BYTES_MAX; pageSize *= 2) {
@@ -238,29 +240,29 @@ final class PageFile {
                 return second.get();
             }
         }
-        var reason = damage.getMessage() + "; and no second meta page was found: this is not a bbolt database";
-        throw failure(file, 0, 0, new Damage(damage.offset, reason));
+        var reason = corruption.getMessage() + "; and no second meta page was found: this is not a bbolt database";
+        throw failure(file, 0, 0, new CorruptPageException(corruption.offset, reason));
     }
 
     /** Returns the second meta page for this page size, if it is valid. */
     private static Optional<Meta> second(DiskFile source, Path file, int pageSize) throws IOException {
         try {
             return Optional.of(metaAt(source, file, pageSize)).filter(meta -> meta.pageSize() == pageSize);
-        } catch (Damage e) {
+        } catch (CorruptPageException e) {
             return Optional.empty();
         }
     }
 
-    private static Meta metaAt(DiskFile source, Path file, long start) throws IOException, Damage {
+    private static Meta metaAt(DiskFile source, Path file, long start) throws IOException, CorruptPageException {
         if (source.size() < start + Meta.BYTES) {
-            throw new Damage(0, "the file has only " + source.size() + " bytes");
+            throw new CorruptPageException(0, "the file has only " + source.size() + " bytes");
         }
         var bytes = new byte[Meta.BYTES];
         fill(source, file, ByteBuffer.wrap(bytes), start);
-        var meta = Meta.decode(Page.numbers(Bytes.wrap(bytes)));
+        var meta = Meta.decode(TreePage.numbers(Bytes.wrap(bytes)));
         int size = meta.pageSize();
         if (size < PAGE_BYTES_MIN || size > PAGE_BYTES_MAX || Integer.bitCount(size) != 1) {
-            throw new Damage(24, "the page size is " + Integer.toUnsignedString(size));
+            throw new CorruptPageException(24, "the page size is " + Integer.toUnsignedString(size));
         }
         return meta;
     }

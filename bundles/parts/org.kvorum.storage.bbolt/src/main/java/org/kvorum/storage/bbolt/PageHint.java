@@ -79,7 +79,7 @@ final class PageHint {
     }
 
     /** Returns whether a branch is as it was, and all its children were there. */
-    boolean knows(Page branch) {
+    boolean knows(TreePage branch) {
         if (length(branch.id()) == 0 || checksum(branch.id()) != branch.checksum()) {
             return false;
         }

@@ -123,7 +123,7 @@ final class PageSpace {
     }
 
     /** Removes a page with its overflow pages from the newest state. */
-    void remove(Page page) {
+    void remove(TreePage page) {
         int id = (int) page.id();
         var run = new Run(id, id + page.pages());
         used.clear(run.start(), run.end());

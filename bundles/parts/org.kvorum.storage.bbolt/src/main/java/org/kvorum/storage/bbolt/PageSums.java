@@ -48,7 +48,7 @@ final class PageSums {
         return sums[id];
     }
 
-    boolean matches(Page page) {
+    boolean matches(TreePage page) {
         var known = sums;
         return page.id() < known.length && known[(int) page.id()] == page.checksum();
     }

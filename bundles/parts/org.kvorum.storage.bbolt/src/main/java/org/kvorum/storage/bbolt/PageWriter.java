@@ -59,7 +59,7 @@ final class PageWriter implements PageSink {
             var buffers = PageEncoder.encode(id, flags, items, pages, pageBytes);
             space.written(id, (int) pages, flags == Layout.LEAF, PageEncoder.checksum(buffers, items));
             if (pages == 1) {
-                cache.keep(Page.written(Bytes.wrap(buffers.get(0).array())));
+                cache.keep(TreePage.written(Bytes.wrap(buffers.get(0).array())));
             }
             for (var buffer : buffers) {
                 int length = buffer.remaining();

@@ -16,7 +16,7 @@ import org.kvorum.bytes.Bytes;
 /** Reads the root and the tree of each bucket in order, and checks everything that a {@link PageHint} does not know. */
 final class TreeReader {
     /**
-     * The maximum depth. Branches have at least two children, so this is enough for any disk; a deeper tree is damaged.
+     * The maximum depth. Branches have at least two children, so this is enough for any disk; a deeper tree is corrupt.
      */
     private static final int DEPTH_MAX = 64;
 
@@ -29,7 +29,7 @@ final class TreeReader {
     private final byte[] buffer;
 
     /**
-     * The pages that were read. A second reference to a page means that the tree is damaged and may contain a cycle.
+     * The pages that were read. A second reference to a page means that the tree is corrupt and may contain a cycle.
      */
     private final BitSet used = new BitSet();
 
@@ -41,7 +41,8 @@ final class TreeReader {
 
     /** Creates a reader; without a target, it only checks the file. */
     TreeReader(PageFile pages, @Nullable RecordConsumer target) {
-        this.buffer = new byte[Math.max(TreeCursor.BLOCK_BYTES_MAX, pages.meta().pageSize())];
+        this.buffer =
+                new byte[Math.max(PageTreeCursor.BLOCK_BYTES_MAX, pages.meta().pageSize())];
         this.pages = pages;
         this.target = target;
     }
@@ -61,7 +62,8 @@ final class TreeReader {
     /** Reads all buckets and returns the pages that they use, including the root. */
     BitSet read() throws IOException {
         if (!pages.contains(pages.root())) {
-            throw pages.failure(0, new Damage(32, "the root is page " + Long.toUnsignedString(pages.root())));
+            throw pages.failure(
+                    0, new CorruptPageException(32, "the root is page " + Long.toUnsignedString(pages.root())));
         }
         walk(pages.read(pages.root()), Bytes.EMPTY, Bytes.EMPTY, 0, null);
         long seal = pages.meta().seal();
@@ -94,13 +96,13 @@ final class TreeReader {
      * @param to the upper limit, exclusive; empty for no limit
      * @param bucket the owner of the tree; {@code null} for the tree of all buckets
      */
-    private int walk(Page page, Bytes from, Bytes to, int depth, @Nullable Bucket bucket) throws IOException {
+    private int walk(TreePage page, Bytes from, Bytes to, int depth, @Nullable Bucket bucket) throws IOException {
         try {
             use((int) page.id(), page.pages(), page.checksum());
             pagesRead += page.pages();
             checkInterval(page, from, to);
             if (depth == DEPTH_MAX) {
-                throw new Damage(0, "is too deep in the tree");
+                throw new CorruptPageException(0, "is too deep in the tree");
             }
             if (!page.leaf()) {
                 return skipLeaves(page, to, depth, bucket) ? 1 : children(page, to, depth, bucket) + 1;
@@ -114,7 +116,7 @@ final class TreeReader {
                 records(bucket, page);
             }
             return 0;
-        } catch (Damage e) {
+        } catch (CorruptPageException e) {
             throw pages.failure(page.id(), e);
         }
     }
@@ -123,7 +125,8 @@ final class TreeReader {
      * Takes the leaves below a branch from the hint, if it knows them. The last leaves of the keys, and those of other
      * buckets, are always read: they change so often that their pages come back to the same places.
      */
-    private boolean skipLeaves(Page branch, Bytes to, int depth, @Nullable Bucket bucket) throws Damage {
+    private boolean skipLeaves(TreePage branch, Bytes to, int depth, @Nullable Bucket bucket)
+            throws CorruptPageException {
         if (hint == null
                 || !Bucket.KEY.equals(bucket)
                 || depth + 1 != keysDepth
@@ -139,13 +142,15 @@ final class TreeReader {
     }
 
     /** Reads the trees below a branch. They must have the same height: a pointer that skips a level hides keys. */
-    private int children(Page branch, Bytes to, int depth, @Nullable Bucket bucket) throws IOException, Damage {
+    private int children(TreePage branch, Bytes to, int depth, @Nullable Bucket bucket)
+            throws IOException, CorruptPageException {
         int height = 0;
-        var block = new ArrayDeque<Page>();
+        var block = new ArrayDeque<TreePage>();
         for (int i = 0; i < branch.count(); i++) {
             long child = branch.child(i);
             if (!pages.contains(child)) {
-                throw new Damage(branch.elementAt(i) + 8, "child " + i + " is page " + Long.toUnsignedString(child));
+                throw new CorruptPageException(
+                        branch.elementAt(i) + 8, "child " + i + " is page " + Long.toUnsignedString(child));
             }
             boolean dropped = bucket != null && target == null;
             if (dropped && block.isEmpty() && i > 0 && height == 0) {
@@ -165,37 +170,39 @@ final class TreeReader {
         return height;
     }
 
-    private static Damage otherHeight(Page branch, int child) {
-        return new Damage(branch.elementAt(child) + 8, "child " + child + " has another height than the one before");
+    private static CorruptPageException otherHeight(TreePage branch, int child) {
+        return new CorruptPageException(
+                branch.elementAt(child) + 8, "child " + child + " has another height than the one before");
     }
 
-    private void use(int first, int length, int checksum) throws Damage {
+    private void use(int first, int length, int checksum) throws CorruptPageException {
         for (int id = first; id < first + length; id++) {
             if (used.get(id)) {
-                throw new Damage(0, "is part of the tree twice");
+                throw new CorruptPageException(0, "is part of the tree twice");
             }
         }
         used.set(first, first + length);
         sums.add(first, checksum);
     }
 
-    private static void checkInterval(Page page, Bytes from, Bytes to) throws Damage {
+    private static void checkInterval(TreePage page, Bytes from, Bytes to) throws CorruptPageException {
         if (page.count() == 0) {
             return;
         }
         if (page.key(0).compareTo(from) < 0) {
-            throw new Damage(page.keyAt(0), "the first key is less than the key in the parent page");
+            throw new CorruptPageException(page.keyAt(0), "the first key is less than the key in the parent page");
         }
         int last = page.count() - 1;
         if (!to.isEmpty() && page.key(last).compareTo(to) >= 0) {
-            throw new Damage(page.keyAt(last), "the last key is not less than the next key in the parent page");
+            throw new CorruptPageException(
+                    page.keyAt(last), "the last key is not less than the next key in the parent page");
         }
     }
 
-    private void buckets(Page leaf) throws IOException, Damage {
+    private void buckets(TreePage leaf) throws IOException, CorruptPageException {
         for (int i = 0; i < leaf.count(); i++) {
             if (!leaf.bucket(i)) {
-                throw new Damage(leaf.elementAt(i), "the root contains a record that is not a bucket");
+                throw new CorruptPageException(leaf.elementAt(i), "the root contains a record that is not a bucket");
             }
             bucket(new Bucket(name(leaf, i)), leaf.value(i), leaf.valueAt(i));
         }
@@ -206,23 +213,23 @@ final class TreeReader {
      *
      * @param at the position of the value in its page
      */
-    private void bucket(Bucket bucket, Bytes value, int at) throws IOException, Damage {
+    private void bucket(Bucket bucket, Bytes value, int at) throws IOException, CorruptPageException {
         buckets.add(bucket);
         var content = BucketValue.decode(value, at, bucket.name());
         if (content.inline() != null) {
             records(bucket, content.inline());
         } else if (!pages.contains(content.root())) {
-            throw new Damage(
+            throw new CorruptPageException(
                     at, "bucket " + bucket.name() + " begins at page " + Long.toUnsignedString(content.root()));
         } else {
             walk(pages.read(content.root()), Bytes.EMPTY, Bytes.EMPTY, 0, bucket);
         }
     }
 
-    private void records(Bucket bucket, Page leaf) throws IOException, Damage {
+    private void records(Bucket bucket, TreePage leaf) throws IOException, CorruptPageException {
         for (int i = 0; i < leaf.count(); i++) {
             if (leaf.bucket(i)) {
-                throw new Damage(leaf.elementAt(i), "bucket " + bucket.name() + " holds another bucket");
+                throw new CorruptPageException(leaf.elementAt(i), "bucket " + bucket.name() + " holds another bucket");
             }
             if (target != null) {
                 target.accept(bucket, leaf.key(i), leaf.value(i));
@@ -230,14 +237,14 @@ final class TreeReader {
         }
     }
 
-    private static String name(Page leaf, int index) throws Damage {
+    private static String name(TreePage leaf, int index) throws CorruptPageException {
         try {
             return StandardCharsets.UTF_8
                     .newDecoder()
                     .decode(ByteBuffer.wrap(leaf.key(index).toByteArray()))
                     .toString();
         } catch (CharacterCodingException e) {
-            throw new Damage(leaf.keyAt(index), "the name of bucket " + index + " is not valid UTF-8");
+            throw new CorruptPageException(leaf.keyAt(index), "the name of bucket " + index + " is not valid UTF-8");
         }
     }
 }

@@ -6,7 +6,7 @@ import org.kvorum.bytes.Bytes;
 
 /**
  * Builds the next state of a tree. Pages without changes stay in the file where they are; only the others are read and
- * written anew.
+ * written again.
  */
 final class TreeUpdate {
     /** No page is moved. */
@@ -15,7 +15,7 @@ final class TreeUpdate {
     private final PageFile pages;
     private final PageSpace space;
     private final TreeBuilder target;
-    private final Changes changes;
+    private final TreeChanges changes;
     private final int flags;
     private final long moveFrom;
 
@@ -24,9 +24,9 @@ final class TreeUpdate {
      *
      * @param pages the current state of the file
      * @param flags the flags of new records
-     * @param moveFrom all pages with this id or a higher one are written anew, to free the end of the file
+     * @param moveFrom all pages with this id or a higher one are written again, to free the end of the file
      */
-    TreeUpdate(PageFile pages, PageSpace space, TreeBuilder target, Changes changes, int flags, long moveFrom) {
+    TreeUpdate(PageFile pages, PageSpace space, TreeBuilder target, TreeChanges changes, int flags, long moveFrom) {
         this.pages = pages;
         this.space = space;
         this.target = target;
@@ -43,7 +43,7 @@ final class TreeUpdate {
     }
 
     /** Adds the records of a page that is stored in the value of its bucket, with their changes. */
-    void applyInline(Page page) {
+    void applyInline(TreePage page) {
         merge(page, Bytes.EMPTY);
     }
 
@@ -52,7 +52,7 @@ final class TreeUpdate {
         mergeRest(Bytes.EMPTY);
     }
 
-    private int height(Page root) throws IOException {
+    private int height(TreePage root) throws IOException {
         int height = 0;
         for (var page = root; !page.leaf(); page = pages.read(page.child(0))) {
             height++;
@@ -66,7 +66,7 @@ final class TreeUpdate {
      * @param key the key of the page in its parent
      * @param to the upper limit of its keys, exclusive; empty for no limit
      */
-    private void visit(Page page, Bytes key, int height, Bytes to) throws IOException {
+    private void visit(TreePage page, Bytes key, int height, Bytes to) throws IOException {
         if (page.leaf()) {
             if (canStay(page) && target.addPage(0, key, page.id(), page.pages() > 1)) {
                 mergeRest(to);
@@ -91,7 +91,7 @@ final class TreeUpdate {
      * Returns whether all changes come after the last record of a leaf that is full. So appended records do not move
      * large values before them.
      */
-    private boolean canStay(Page leaf) {
+    private boolean canStay(TreePage leaf) {
         if (leaf.count() == 0 || leaf.id() >= moveFrom) {
             return false;
         }
@@ -120,7 +120,7 @@ final class TreeUpdate {
         return false;
     }
 
-    private void merge(Page leaf, Bytes to) {
+    private void merge(TreePage leaf, Bytes to) {
         for (int i = 0; i < leaf.count(); i++) {
             while (changes.hasNext(to) && leaf.compareKey(i, changes.peek().key()) > 0) {
                 add(changes.next());
@@ -141,7 +141,7 @@ final class TreeUpdate {
         }
     }
 
-    private void add(Changes.Change change) {
+    private void add(TreeChanges.Change change) {
         var value = change.value();
         if (value != null) {
             target.add(change.key(), value, flags);

@@ -51,7 +51,7 @@ final class BboltEngineTest extends StorageEngineContract {
     }
 
     @Test
-    void aFileOfAnotherUserIsNotCalledDamaged(@TempDir Path directory) {
+    void aFileOfAnotherUserIsNotCalledCorrupt(@TempDir Path directory) {
         var disk = new SystemEnvironment().disk();
         // root may open all files, so the refusal is simulated
         var refusing = (Disk) Proxy.newProxyInstance(
@@ -64,6 +64,6 @@ final class BboltEngineTest extends StorageEngineContract {
         assertThatThrownBy(() -> new BboltEngine().on(refusing).open(new StoreOptions(directory, 1 << 20, true)))
                 .isInstanceOf(StorageException.class)
                 .hasMessageContaining("permission denied")
-                .hasMessageNotContaining("damaged");
+                .hasMessageNotContaining("corrupt");
     }
 }

@@ -28,7 +28,7 @@ class BlockTest {
             children.add(new Item(Bytes.bigEndian(children.size()), Bytes.EMPTY, Long.parseLong(id)));
         }
         var encoded = PageEncoder.encode(2, Layout.BRANCH, children, 1, Layout.PAGE_BYTES);
-        var branch = Page.written(Bytes.copyOf(encoded.get(0)));
+        var branch = TreePage.written(Bytes.copyOf(encoded.get(0)));
 
         var block = Block.of(branch, 0, END, Math.min(countMax, children.size()), pagesMax);
 

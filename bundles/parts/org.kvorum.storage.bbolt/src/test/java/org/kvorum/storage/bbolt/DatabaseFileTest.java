@@ -19,14 +19,14 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.DamagedStoreException;
+import org.kvorum.api.storage.CorruptStoreException;
 import org.kvorum.api.storage.Store;
 import org.kvorum.api.storage.StoreOptions;
 import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.env.system.SystemEnvironment;
 
-/** The file of the engine: its damage is never served, and its size is the real one. */
+/** The file of the engine: its corruption is never served, and its size is the real one. */
 final class DatabaseFileTest {
     private static final int PAGE = 4096;
 
@@ -45,7 +45,7 @@ final class DatabaseFileTest {
             overwrite(at, (byte) (whole[at] ^ 1 << dice.nextInt(8)));
             try (var store = open()) {
                 assertThat(records(store).equals(expected)).as("byte %d", at).isTrue();
-            } catch (DamagedStoreException e) {
+            } catch (CorruptStoreException e) {
                 refused++;
             }
             overwrite(at, whole[at]);
@@ -66,7 +66,7 @@ final class DatabaseFileTest {
                     assertThat(records(store).equals(expected))
                             .as("byte %d", at)
                             .isTrue();
-                } catch (DamagedStoreException e) {
+                } catch (CorruptStoreException e) {
                     refused++;
                 }
                 overwrite(at, whole[at]);
@@ -91,7 +91,7 @@ final class DatabaseFileTest {
         for (int at = 2 * PAGE; at < before.length; at += PAGE) {
             if (!Arrays.equals(before, at, at + PAGE, after, at, at + PAGE)) {
                 overwrite(at, Arrays.copyOfRange(before, at, at + PAGE));
-                assertThatThrownBy(this::open).isInstanceOf(DamagedStoreException.class);
+                assertThatThrownBy(this::open).isInstanceOf(CorruptStoreException.class);
                 overwrite(at, Arrays.copyOfRange(after, at, at + PAGE));
                 lost++;
             }

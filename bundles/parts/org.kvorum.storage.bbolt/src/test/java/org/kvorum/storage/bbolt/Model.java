@@ -9,7 +9,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.Cursor;
+import org.kvorum.api.storage.StoreCursor;
 import org.kvorum.api.storage.StoreView;
 import org.kvorum.bytes.Bytes;
 
@@ -55,7 +55,7 @@ record Model(SortedMap<String, TreeMap<Bytes, Bytes>> buckets) implements StoreV
     }
 
     @Override
-    public Cursor cursor(Bucket bucket, Bytes from, Bytes to) {
+    public StoreCursor cursor(Bucket bucket, Bytes from, Bytes to) {
         if (!from.isEmpty() || !to.isEmpty()) {
             throw new UnsupportedOperationException("a snapshot takes everything");
         }
@@ -69,7 +69,7 @@ record Model(SortedMap<String, TreeMap<Bytes, Bytes>> buckets) implements StoreV
     @Override
     public void close() {}
 
-    private static final class WholeCursor implements Cursor {
+    private static final class WholeCursor implements StoreCursor {
         private final Iterator<Map.Entry<Bytes, Bytes>> entries;
         private Map.Entry<Bytes, Bytes> current = Map.entry(Bytes.EMPTY, Bytes.EMPTY);
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.snapshot.SnapshotException;
 import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.DamagedStoreException;
+import org.kvorum.api.storage.CorruptStoreException;
 import org.kvorum.api.storage.Hints;
 import org.kvorum.api.storage.Store;
 import org.kvorum.api.storage.StoreOptions;
@@ -24,13 +24,13 @@ import org.kvorum.env.sim.MemoryDisk;
 
 /** A store that is opened with a hint reads little, and is the same store as without it. */
 final class PageHintTest {
-    private static final Path FOLDER = Path.of("/data");
-    private static final Path FILE = FOLDER.resolve(BboltEngine.FILE);
-    private static final Path HINT = FOLDER.resolve("pages.hint");
+    private static final Path DIRECTORY = Path.of("/data");
+    private static final Path FILE = DIRECTORY.resolve(BboltEngine.FILE);
+    private static final Path HINT = DIRECTORY.resolve("pages.hint");
     private static final int RECORDS = 4000;
 
     private final MemoryDisk disk = new MemoryDisk();
-    private final Hints hints = Hints.in(disk, FOLDER, 1);
+    private final Hints hints = Hints.in(disk, DIRECTORY, 1);
     private final SplittableRandom random = new SplittableRandom(1);
     private long next;
 
@@ -45,7 +45,7 @@ final class PageHintTest {
     void olderHintGivesTheSamePagesAndReadsOnlyWhatHasChanged() throws IOException {
         assertThat(pagesRead()).isLessThan(RECORDS / 10);
         for (int round = 0; round < 20; round++) {
-            try (var store = open(Hints.in(disk, FOLDER, Long.MAX_VALUE))) {
+            try (var store = open(Hints.in(disk, DIRECTORY, Long.MAX_VALUE))) {
                 append(store, 10);
                 store.write(new WriteBatch().delete(Bucket.KEY, Bytes.bigEndian(random.nextInt(RECORDS / 10))));
             }
@@ -71,8 +71,8 @@ final class PageHintTest {
         var value = Bytes.EMPTY;
         int refused = 0;
         for (int round = 0; round < 6; round++) {
-            try (var store =
-                    open(Hints.in(disk, FOLDER, round == 3 ? 1 : Long.MAX_VALUE).unread())) {
+            try (var store = open(
+                    Hints.in(disk, DIRECTORY, round == 3 ? 1 : Long.MAX_VALUE).unread())) {
                 for (int write = 0; write < 2; write++) {
                     value = value(3000);
                     store.write(new WriteBatch().put(Bucket.KEY, key, value));
@@ -88,7 +88,7 @@ final class PageHintTest {
     }
 
     @Test
-    void damageInASkippedLeafIsFoundWhenItIsRead() {
+    void corruptionInASkippedLeafIsFoundWhenItIsRead() {
         var content = Objects.requireNonNull(disk.contentOf(FILE));
         int middle = content.length / 2 / Layout.PAGE_BYTES * Layout.PAGE_BYTES;
         content[middle + 100] ^= 1;
@@ -96,13 +96,13 @@ final class PageHintTest {
 
         try (var store = open(hints)) {
             assertThatThrownBy(() -> store.scrub(Bucket.KEY, Bytes.EMPTY, Long.MAX_VALUE))
-                    .isInstanceOf(DamagedStoreException.class);
+                    .isInstanceOf(CorruptStoreException.class);
         }
-        assertThatThrownBy(() -> open(hints.unread())).isInstanceOf(DamagedStoreException.class);
+        assertThatThrownBy(() -> open(hints.unread())).isInstanceOf(CorruptStoreException.class);
     }
 
     @Test
-    void damagedHintIsIgnored() {
+    void corruptHintIsIgnored() {
         var content = Objects.requireNonNull(disk.contentOf(HINT));
         content[content.length / 2] ^= 1;
         disk.setContent(HINT, content);
@@ -138,7 +138,7 @@ final class PageHintTest {
     }
 
     private Store open(Hints used) {
-        return new BboltEngine().on(disk).open(new StoreOptions(FOLDER, 1 << 20, true, used));
+        return new BboltEngine().on(disk).open(new StoreOptions(DIRECTORY, 1 << 20, true, used));
     }
 
     private void append(Store store, int count) {

@@ -162,7 +162,7 @@ final class RealFileTest {
     /** The last transaction only set a sequence, so the previous meta page has the same records. */
     @ParameterizedTest
     @ValueSource(ints = {1024, 16384})
-    void readsTheOtherMetaPageIfOneIsDamaged(int pageSize) throws IOException {
+    void readsTheOtherMetaPageIfOneIsCorrupt(int pageSize) throws IOException {
         for (int start : new int[] {0, pageSize}) {
             var file = SnapshotFiles.resource("bbolt-" + pageSize + ".db.gz");
             Arrays.fill(file, start + 16, start + Meta.BYTES, (byte) 0x55);

@@ -95,15 +95,15 @@ final class RoundTripTest {
         var format = new BboltFormat();
         var empty = new Model().put("key", Bytes.EMPTY, Bytes.EMPTY);
         var tooLong = new Model().put("key", bytes(32769, dice), Bytes.EMPTY);
-        assertThatThrownBy(() -> format.image(empty, empty.names())).isInstanceOf(IllegalArgumentException.class);
-        assertThatThrownBy(() -> format.image(tooLong, tooLong.names()))
+        assertThatThrownBy(() -> format.snapshot(empty, empty.names())).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> format.snapshot(tooLong, tooLong.names()))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("32769");
     }
 
     @Test
     void refusesABucketThatIsNamedTwice() {
-        assertThatThrownBy(() -> new BboltFormat().image(new Model(), List.of(Bucket.KEY, Bucket.KEY)))
+        assertThatThrownBy(() -> new BboltFormat().snapshot(new Model(), List.of(Bucket.KEY, Bucket.KEY)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("twice");
     }
@@ -159,32 +159,32 @@ final class RoundTripTest {
     }
 
     @Test
-    void imageHasTheSameBytesAfterEachRewind() {
+    void snapshotHasTheSameBytesAfterEachRewind() {
         var model = new Model();
         for (int i = 0; i < 100; i++) {
             model.put("key", Bytes.bigEndian(i), bytes(dice.nextInt(10_000), dice));
         }
         var expected = SnapshotFiles.write(model, dice);
-        try (var image = new BboltFormat().image(model, model.names())) {
+        try (var snapshot = new BboltFormat().snapshot(model, model.names())) {
             for (int length : new int[] {50_001, expected.length, expected.length}) {
                 var read = ByteBuffer.allocate(length);
-                assertThat(image.read(read)).isEqualTo(length);
+                assertThat(snapshot.read(read)).isEqualTo(length);
                 assertThat(read.array()).isEqualTo(Arrays.copyOf(expected, length));
-                image.rewind();
+                snapshot.rewind();
             }
         }
     }
 
     @Test
-    void imageMayBeClosedHalfway() {
+    void snapshotMayBeClosedHalfway() {
         var model = new Model();
         for (int i = 0; i < 1000; i++) {
             model.put("key", Bytes.bigEndian(i), bytes(100, dice));
         }
-        var image = new BboltFormat().image(model, model.names());
-        assertThat(image.read(ByteBuffer.allocate(10_000))).isEqualTo(10_000);
-        image.close();
-        image.close();
-        assertThat(image.read(ByteBuffer.allocate(1))).isEqualTo(-1);
+        var snapshot = new BboltFormat().snapshot(model, model.names());
+        assertThat(snapshot.read(ByteBuffer.allocate(10_000))).isEqualTo(10_000);
+        snapshot.close();
+        snapshot.close();
+        assertThat(snapshot.read(ByteBuffer.allocate(1))).isEqualTo(-1);
     }
 }

@@ -19,16 +19,16 @@ final class SnapshotFiles {
 
     private SnapshotFiles() {}
 
-    /** Returns the whole image, read in pieces of random size. */
+    /** Returns the whole snapshot, read in pieces of random size. */
     static byte[] write(Model model, RandomGenerator dice) {
-        try (var image = new BboltFormat().image(model, model.names())) {
+        try (var snapshot = new BboltFormat().snapshot(model, model.names())) {
             var bytes = new ByteArrayOutputStream();
             var buffer = ByteBuffer.allocate(40_000);
-            while (image.read(buffer.clear().limit(dice.nextInt(1, buffer.capacity()))) > 0) {
+            while (snapshot.read(buffer.clear().limit(dice.nextInt(1, buffer.capacity()))) > 0) {
                 bytes.write(buffer.array(), 0, buffer.position());
             }
-            if (bytes.size() != image.sizeBytes()) {
-                throw new AssertionError(bytes.size() + " bytes, announced as " + image.sizeBytes());
+            if (bytes.size() != snapshot.sizeBytes()) {
+                throw new AssertionError(bytes.size() + " bytes, announced as " + snapshot.sizeBytes());
             }
             return bytes.toByteArray();
         }

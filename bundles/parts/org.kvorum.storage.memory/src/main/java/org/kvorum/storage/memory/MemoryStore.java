@@ -5,9 +5,9 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.Cursor;
 import org.kvorum.api.storage.StorageException;
 import org.kvorum.api.storage.Store;
+import org.kvorum.api.storage.StoreCursor;
 import org.kvorum.api.storage.StoreView;
 import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.bytes.Bytes;
@@ -83,8 +83,8 @@ final class MemoryStore implements Store {
         }
 
         @Override
-        public Cursor cursor(Bucket bucket, Bytes from, Bytes to) {
-            return new TreeCursor(trees.get(bucket), from, to);
+        public StoreCursor cursor(Bucket bucket, Bytes from, Bytes to) {
+            return new MemoryCursor(trees.get(bucket), from, to);
         }
 
         @Override

@@ -7,11 +7,11 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.kvorum.api.storage.DamagedStoreException;
+import org.kvorum.api.storage.CorruptStoreException;
 import org.rocksdb.RocksDBException;
 
 /**
- * Finds out whether batches are lost. RocksDB takes a damaged or missing end of its log or its manifest for an
+ * Finds out whether batches are lost. RocksDB takes a corrupt or missing end of its log or its manifest for an
  * incomplete write, and opens without it.
  *
  * <p>Each batch adds one to a record, so the record is the number of batches that the database has, also if some in the
@@ -38,7 +38,7 @@ final class BatchCount implements AutoCloseable {
     /**
      * Returns how many batches the store in the directory must have at least.
      *
-     * @throws DamagedStoreException if the file is damaged, or a database exists without it
+     * @throws CorruptStoreException if the file is corrupt, or a database exists without it
      */
     static long expected(Path directory) throws IOException {
         var path = directory.resolve(FILE);
@@ -50,19 +50,19 @@ final class BatchCount implements AutoCloseable {
         }
         var content = ByteBuffer.wrap(Files.exists(path) ? Files.readAllBytes(path) : new byte[0]);
         if (content.limit() != FILE_BYTES || content.getLong(0) != ~content.getLong(Long.BYTES)) {
-            throw new DamagedStoreException(path + " is missing or invalid");
+            throw new CorruptStoreException(path + " is missing or invalid");
         }
         return content.getLong(0);
     }
 
-    /** @throws DamagedStoreException if the database has fewer batches than expected */
+    /** @throws CorruptStoreException if the database has fewer batches than expected */
     BatchCount(Database database, long expected) throws RocksDBException, IOException {
         var record = database.rocks().get(KEY);
         count = record == null
                 ? 0
                 : ByteBuffer.wrap(record).order(ByteOrder.LITTLE_ENDIAN).getLong();
         if (count < expected) {
-            throw new DamagedStoreException("the store " + database.directory() + " has " + count + " batches, but "
+            throw new CorruptStoreException("the store " + database.directory() + " has " + count + " batches, but "
                     + expected + " were written");
         }
         file = new RandomAccessFile(database.directory().resolve(FILE).toFile(), "rw");

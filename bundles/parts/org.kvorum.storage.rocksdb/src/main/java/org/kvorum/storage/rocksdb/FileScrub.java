@@ -3,7 +3,7 @@ package org.kvorum.storage.rocksdb;
 
 import java.util.Comparator;
 import java.util.List;
-import org.kvorum.api.storage.Scrubbed;
+import org.kvorum.api.storage.ScrubResult;
 import org.kvorum.bytes.Bytes;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.LiveFileMetaData;
@@ -18,10 +18,10 @@ import org.rocksdb.SstFileReader;
  * turn, the compaction has verified it. A position has the numbers of the next file and of the last one.
  */
 record FileScrub(Database database) {
-    Scrubbed step(Bytes from, long bytesMax) throws RocksDBException {
+    ScrubResult step(Bytes from, long bytesMax) throws RocksDBException {
         if (from.isEmpty()) {
             var files = files();
-            return new Scrubbed(0, files.isEmpty() ? Bytes.EMPTY : position(0, number(files.get(files.size() - 1))));
+            return new ScrubResult(0, files.isEmpty() ? Bytes.EMPTY : position(0, number(files.get(files.size() - 1))));
         }
         database.rocks().disableFileDeletions();
         try {
@@ -31,18 +31,18 @@ record FileScrub(Database database) {
         }
     }
 
-    private Scrubbed verify(long first, long last, long bytesMax) throws RocksDBException {
+    private ScrubResult verify(long first, long last, long bytesMax) throws RocksDBException {
         long bytes = 0;
         for (var file : files()) {
             if (first <= number(file) && number(file) <= last) {
                 if (bytesMax <= bytes) {
-                    return new Scrubbed(bytes, position(number(file), last));
+                    return new ScrubResult(bytes, position(number(file), last));
                 }
                 verify(file);
                 bytes += file.size();
             }
         }
-        return new Scrubbed(bytes, Bytes.EMPTY);
+        return new ScrubResult(bytes, Bytes.EMPTY);
     }
 
     private static void verify(LiveFileMetaData file) throws RocksDBException {

@@ -38,13 +38,13 @@ final class Gate {
         lock.readLock().lock();
         try {
             if (closed) {
-                throw Failures.closed(directory);
+                throw RocksErrors.closed(directory);
             }
             return call.run();
         } catch (RocksDBException e) {
-            throw Failures.of(action, directory, e);
+            throw RocksErrors.of(action, directory, e);
         } catch (IOException e) {
-            throw Failures.of(action, directory, e);
+            throw RocksErrors.of(action, directory, e);
         } finally {
             lock.readLock().unlock();
         }

@@ -32,7 +32,7 @@ final class NativeLibrary {
         }
         var temporary = Path.of(System.getProperty("java.io.tmpdir"));
         try {
-            // the name for which RocksDB looks in a folder
+            // the name for which RocksDB looks in a directory
             var name = Environment.getJniLibraryFileName("rocksdbjni");
             loadThrough(Files.createTempDirectory(temporary, "kvorum-rocksdb").toAbsolutePath(), name);
         } catch (UnsupportedOperationException e) {
@@ -41,26 +41,26 @@ final class NativeLibrary {
         } catch (IOException | UnsatisfiedLinkError e) {
             throw new StorageException(
                     "cannot load the native library of the storage engine rocksdb (" + e + "): it needs libstdc++, and "
-                            + temporary + " must be writable and not mounted with noexec; choose another folder with"
-                            + " KVORUM_JAVA_OPTS=-Djava.io.tmpdir=FOLDER",
+                            + temporary + " must be writable and not mounted with noexec; choose another directory with"
+                            + " KVORUM_JAVA_OPTS=-Djava.io.tmpdir=DIRECTORY",
                     e);
         }
         keepUntilExit();
     }
 
-    private static void loadThrough(Path folder, String name) throws IOException {
-        var file = folder.resolve(name);
+    private static void loadThrough(Path directory, String name) throws IOException {
+        var file = directory.resolve(name);
         try {
             var checksum = unpack(file);
             // Two copies of the library in a process share some of their static data, so they must be equal.
             if (!System.getProperty(LOADED, checksum).equals(checksum)) {
                 throw new StorageException("this process has loaded another version of RocksDB: restart it");
             }
-            RocksDB.loadLibrary(List.of(folder.toString()));
+            RocksDB.loadLibrary(List.of(directory.toString()));
             System.setProperty(LOADED, checksum);
         } finally {
             Files.deleteIfExists(file);
-            Files.delete(folder);
+            Files.delete(directory);
         }
     }
 

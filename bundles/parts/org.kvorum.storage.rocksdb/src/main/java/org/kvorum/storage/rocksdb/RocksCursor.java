@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.Cursor;
+import org.kvorum.api.storage.StoreCursor;
 import org.kvorum.bytes.Bytes;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
@@ -17,7 +17,7 @@ import org.rocksdb.Snapshot;
  * An iterator of RocksDB over a part of a bucket. It copies a value only if it is asked for. The methods are
  * synchronized, because another thread may close the view.
  */
-final class RocksCursor implements Cursor {
+final class RocksCursor implements StoreCursor {
     private final Path directory;
     private final Consumer<RocksCursor> onClose;
     private final int prefixLength;
@@ -64,7 +64,7 @@ final class RocksCursor implements Cursor {
             case AT_END -> {
                 // an iterator that has failed keeps its status
             }
-            case CLOSED -> throw Failures.closed(directory);
+            case CLOSED -> throw RocksErrors.closed(directory);
         }
         key = null;
         value = null;
@@ -76,7 +76,7 @@ final class RocksCursor implements Cursor {
         try {
             iterator.status();
         } catch (RocksDBException e) {
-            throw Failures.of("read", directory, e);
+            throw RocksErrors.of("read", directory, e);
         }
         return false;
     }
@@ -102,7 +102,7 @@ final class RocksCursor implements Cursor {
 
     private void requireRecord() {
         if (state == State.CLOSED) {
-            throw Failures.closed(directory);
+            throw RocksErrors.closed(directory);
         }
         if (state != State.AT_RECORD) {
             throw new IllegalStateException("the cursor is not at a record");

@@ -9,7 +9,7 @@ import java.util.function.LongSupplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.Scrubbed;
+import org.kvorum.api.storage.ScrubResult;
 import org.kvorum.api.storage.StorageException;
 import org.kvorum.api.storage.Store;
 import org.kvorum.api.storage.StoreOptions;
@@ -55,9 +55,9 @@ final class RocksStore implements Store {
                 }
             }
         } catch (RocksDBException e) {
-            throw Failures.of("open", options.directory(), e);
+            throw RocksErrors.of("open", options.directory(), e);
         } catch (IOException e) {
-            throw Failures.of("open", options.directory(), e);
+            throw RocksErrors.of("open", options.directory(), e);
         }
     }
 
@@ -151,10 +151,10 @@ final class RocksStore implements Store {
 
     /** A file has records of several buckets, so all files are verified with the bucket {@code key}. */
     @Override
-    public Scrubbed scrub(Bucket bucket, Bytes from, long bytesMax) {
+    public ScrubResult scrub(Bucket bucket, Bytes from, long bytesMax) {
         return gate.pass("verify", () -> {
             if (!bucket.equals(Bucket.KEY)) {
-                return new Scrubbed(0, Bytes.EMPTY);
+                return new ScrubResult(0, Bytes.EMPTY);
             }
             // After a flush, no record depends on the write-ahead log, which is not verified.
             if (from.isEmpty() && roomBytes() <= freeBytes.getAsLong()) {
@@ -175,9 +175,9 @@ final class RocksStore implements Store {
                     compaction.close();
                 }
             } catch (RocksDBException e) {
-                throw Failures.of("close", database.directory(), e);
+                throw RocksErrors.of("close", database.directory(), e);
             } catch (IOException e) {
-                throw Failures.of("close", database.directory(), e);
+                throw RocksErrors.of("close", database.directory(), e);
             }
         });
     }

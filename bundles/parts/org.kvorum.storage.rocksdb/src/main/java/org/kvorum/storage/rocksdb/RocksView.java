@@ -6,7 +6,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.Cursor;
+import org.kvorum.api.storage.StoreCursor;
 import org.kvorum.api.storage.StoreView;
 import org.kvorum.bytes.Bytes;
 import org.rocksdb.ReadOptions;
@@ -38,7 +38,7 @@ final class RocksView implements StoreView {
     }
 
     @Override
-    public Cursor cursor(Bucket bucket, Bytes from, Bytes to) {
+    public StoreCursor cursor(Bucket bucket, Bytes from, Bytes to) {
         return gate.pass("read", () -> {
             var cursor = new RocksCursor(database, snapshot, bucket, from, to, cursors::remove);
             cursors.add(cursor);

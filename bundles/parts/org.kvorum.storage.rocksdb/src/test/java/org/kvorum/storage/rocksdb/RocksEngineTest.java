@@ -172,10 +172,10 @@ final class RocksEngineTest extends StorageEngineContract {
     }
 
     @Test
-    void aFileOfAnotherUserIsNoDamage() {
+    void aFileOfAnotherUserIsNoCorruption() {
         var text = "Found options incompatible with filesystem: IO error: While open CURRENT: Permission denied";
         var error = new RocksDBException(text, new Status(Status.Code.InvalidArgument, Status.SubCode.None, text));
-        assertThat(Failures.of("open", directory, error))
+        assertThat(RocksErrors.of("open", directory, error))
                 .isExactlyInstanceOf(StorageException.class)
                 .hasMessageContaining("chown");
     }

@@ -8,7 +8,7 @@ import jetbrains.exodus.ByteIterable;
 import jetbrains.exodus.env.Store;
 import jetbrains.exodus.env.Transaction;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.storage.DamagedStoreException;
+import org.kvorum.api.storage.CorruptStoreException;
 import org.kvorum.bytes.Bytes;
 
 /**
@@ -46,7 +46,7 @@ record Tree(Store records, @Nullable Store pieces) {
         var stored = joined(transaction, key, record);
         var value = stored.slice(0, Math.max(0, stored.length() - Integer.BYTES));
         if (!stored.slice(value.length(), stored.length()).equals(checksum(key, value))) {
-            throw new DamagedStoreException(
+            throw new CorruptStoreException(
                     "the checksum of a record in " + records.getEnvironment().getLocation() + " does not match");
         }
         return value;
@@ -56,7 +56,7 @@ record Tree(Store records, @Nullable Store pieces) {
     void checkCount(Transaction transaction, long found) {
         long written = records.count(transaction);
         if (found != written) {
-            throw new DamagedStoreException("the bucket " + records.getName() + " in "
+            throw new CorruptStoreException("the bucket " + records.getName() + " in "
                     + records.getEnvironment().getLocation() + " has " + found + " records instead of " + written);
         }
     }
@@ -84,7 +84,7 @@ record Tree(Store records, @Nullable Store pieces) {
             }
             piece = others.get(transaction, pieceKey(number, key));
             if (piece == null) {
-                throw new DamagedStoreException("piece " + number + " of a large value in "
+                throw new CorruptStoreException("piece " + number + " of a large value in "
                         + records.getEnvironment().getLocation() + " is missing");
             }
         }

@@ -4,11 +4,11 @@ package org.kvorum.storage.xodus;
 import jetbrains.exodus.ByteIterable;
 import jetbrains.exodus.env.Transaction;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.storage.Cursor;
+import org.kvorum.api.storage.StoreCursor;
 import org.kvorum.bytes.Bytes;
 
 /** A cursor with an upper limit. */
-final class XodusCursor implements Cursor {
+final class XodusCursor implements StoreCursor {
     private final XodusStore store;
     private final Tree tree;
     private final Transaction transaction;

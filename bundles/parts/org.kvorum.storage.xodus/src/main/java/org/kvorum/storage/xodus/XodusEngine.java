@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import jetbrains.exodus.env.EnvironmentConfig;
 import jetbrains.exodus.env.EnvironmentImpl;
 import jetbrains.exodus.env.Environments;
-import org.kvorum.api.storage.DamagedStoreException;
+import org.kvorum.api.storage.CorruptStoreException;
 import org.kvorum.api.storage.StorageEngine;
 import org.kvorum.api.storage.StorageException;
 import org.kvorum.api.storage.Store;
@@ -71,8 +71,8 @@ public final class XodusEngine implements StorageEngine {
         if (String.valueOf(cause.getMessage()).contains(LOCKED)) {
             return new StorageException(finding + ": stop the process that uses it", cause);
         }
-        return XodusStore.isDamage(cause)
-                ? new DamagedStoreException(finding, cause)
+        return XodusStore.isCorruption(cause)
+                ? new CorruptStoreException(finding, cause)
                 : new StorageException(finding + ": check that its disk works and has free space", cause);
     }
 

@@ -16,8 +16,8 @@ import jetbrains.exodus.env.Transaction;
 import jetbrains.exodus.env.TransactionFinishedException;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.DamagedStoreException;
-import org.kvorum.api.storage.Scrubbed;
+import org.kvorum.api.storage.CorruptStoreException;
+import org.kvorum.api.storage.ScrubResult;
 import org.kvorum.api.storage.StorageException;
 import org.kvorum.api.storage.Store;
 import org.kvorum.api.storage.StoreView;
@@ -98,7 +98,7 @@ final class XodusStore implements Store {
      * been read from the files, or written, since then.
      */
     @Override
-    public Scrubbed scrub(Bucket bucket, Bytes from, long bytesMax) {
+    public ScrubResult scrub(Bucket bucket, Bytes from, long bytesMax) {
         try (var view = view()) {
             if (from.isEmpty() && trees.containsKey(bucket)) {
                 var log = environment.getLog();
@@ -107,7 +107,7 @@ final class XodusStore implements Store {
                 }
                 checkLastPage();
             }
-            return Scrubbed.byReading(view, bucket, from, bytesMax);
+            return ScrubResult.byReading(view, bucket, from, bytesMax);
         } catch (ExodusException e) {
             throw failure("read", e);
         }
@@ -125,7 +125,7 @@ final class XodusStore implements Store {
         }
         var stored = new byte[length];
         if (log.readBytes(stored, tip.pageAddress) < length || !Arrays.equals(stored, 0, length, written, 0, length)) {
-            throw new DamagedStoreException(
+            throw new CorruptStoreException(
                     "the end of the last file in " + environment.getLocation() + " has changed since it was written");
         }
     }
@@ -220,7 +220,7 @@ final class XodusStore implements Store {
      * Returns whether Xodus has read something invalid. It follows the addresses, types and lengths in its files
      * without checking them, so that can cause nearly any exception. Not so a failure of the disk, or a closed view.
      */
-    static boolean isDamage(RuntimeException failure) {
+    static boolean isCorruption(RuntimeException failure) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof IOException
                     || cause instanceof OutOfDiskSpaceException
@@ -233,11 +233,11 @@ final class XodusStore implements Store {
     }
 
     StorageException failure(String what, RuntimeException cause) {
-        if (cause instanceof DamagedStoreException damage) {
-            return damage;
+        if (cause instanceof CorruptStoreException corruption) {
+            return corruption;
         }
-        if (environment.isOpen() && isDamage(cause)) {
-            return new DamagedStoreException(
+        if (environment.isOpen() && isCorruption(cause)) {
+            return new CorruptStoreException(
                     "cannot " + what + " the store in " + environment.getLocation() + " (" + cause + ")", cause);
         }
         var reason = cause instanceof ExodusException && cause.getCause() != null ? cause.getCause() : cause;

@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.AtomicReferenceArray;
 import jetbrains.exodus.env.Transaction;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.Cursor;
 import org.kvorum.api.storage.StorageException;
+import org.kvorum.api.storage.StoreCursor;
 import org.kvorum.api.storage.StoreView;
 import org.kvorum.bytes.Bytes;
 
@@ -18,7 +18,7 @@ import org.kvorum.bytes.Bytes;
 final class XodusView implements StoreView {
     private static final int IDLE_MAX = 8;
 
-    private static final Cursor NO_RECORDS = new Cursor() {
+    private static final StoreCursor NO_RECORDS = new StoreCursor() {
         @Override
         public boolean next() {
             return false;
@@ -68,7 +68,7 @@ final class XodusView implements StoreView {
     }
 
     @Override
-    public Cursor cursor(Bucket bucket, Bytes from, Bytes to) {
+    public StoreCursor cursor(Bucket bucket, Bytes from, Bytes to) {
         var tree = trees.get(bucket);
         if (tree == null) {
             return NO_RECORDS;

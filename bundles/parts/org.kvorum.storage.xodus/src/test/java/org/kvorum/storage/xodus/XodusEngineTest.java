@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.DamagedStoreException;
+import org.kvorum.api.storage.CorruptStoreException;
 import org.kvorum.api.storage.StorageEngine;
 import org.kvorum.api.storage.StorageException;
 import org.kvorum.api.storage.Store;
@@ -71,14 +71,14 @@ final class XodusEngineTest extends StorageEngineContract {
     }
 
     @Test
-    void refusesADamagedStore() throws IOException {
+    void refusesACorruptStore() throws IOException {
         try (var store = open()) {
             store.write(new WriteBatch().put(Bucket.KEY, Bytes.bigEndian(1), Bytes.utf8("value")));
         }
         var file = logFile();
         Files.write(file, new byte[(int) Files.size(file)]);
         assertThatThrownBy(this::open)
-                .isInstanceOf(DamagedStoreException.class)
+                .isInstanceOf(CorruptStoreException.class)
                 .hasMessageContaining(directory.toString());
     }
 
@@ -96,7 +96,7 @@ final class XodusEngineTest extends StorageEngineContract {
         try (var store = open();
                 var view = store.view()) {
             assertThatThrownBy(() -> view.get(Bucket.KEY, Bytes.bigEndian(1)))
-                    .isInstanceOf(DamagedStoreException.class);
+                    .isInstanceOf(CorruptStoreException.class);
         }
     }
 
@@ -138,16 +138,16 @@ final class XodusEngineTest extends StorageEngineContract {
     }
 
     @Test
-    void aReadOfAnOverwrittenFileIsDamage() throws IOException {
+    void aReadOfAnOverwrittenFileIsCorruption() throws IOException {
         try (var store = new XodusStore(environment())) {
             fill(store);
         }
         try (var store = new XodusStore(environment())) {
-            damageFirstFile();
+            corruptionFirstFile();
             try (var view = store.view();
                     var cursor = view.cursor(Bucket.KEY, Bytes.EMPTY, Bytes.EMPTY)) {
                 assertThatThrownBy(() -> view.get(Bucket.KEY, Bytes.bigEndian(0)))
-                        .isInstanceOf(DamagedStoreException.class)
+                        .isInstanceOf(CorruptStoreException.class)
                         .hasMessageContaining("cannot read the store in " + directory);
                 assertThatThrownBy(cursor::next).isInstanceOf(StorageException.class);
             }
@@ -166,7 +166,7 @@ final class XodusEngineTest extends StorageEngineContract {
         return (EnvironmentImpl) Environments.newInstance(directory.toFile(), config);
     }
 
-    private void damageFirstFile() throws IOException {
+    private void corruptionFirstFile() throws IOException {
         try (var files = Files.list(directory)) {
             var first = files.filter(file -> file.toString().endsWith(".xd"))
                     .min(Path::compareTo)

@@ -25,8 +25,8 @@ import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberStatus;
 import org.kvorum.api.member.RepairReport;
-import org.kvorum.api.transport.LeaseReply;
 import org.kvorum.api.transport.PeerClient;
+import org.kvorum.api.transport.PeerLeaseResponse;
 import org.kvorum.api.transport.PeerQuestion;
 import org.kvorum.api.transport.PeerUnavailableException;
 import org.kvorum.api.transport.PeerVersions;
@@ -36,7 +36,7 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireFormatException;
 import org.kvorum.raft.Message;
 import org.kvorum.raft.RaftCodec;
-import org.kvorum.sockets.Defects;
+import org.kvorum.sockets.UnexpectedErrors;
 
 /** Sends requests to peers over HTTP/1.1. */
 public final class HttpPeerClient implements PeerClient {
@@ -87,7 +87,7 @@ public final class HttpPeerClient implements PeerClient {
     }
 
     @Override
-    public CompletionStage<LeaseReply> renewLease(List<String> urls, long leaseId, Duration timeout) {
+    public CompletionStage<PeerLeaseResponse> renewLease(List<String> urls, long leaseId, Duration timeout) {
         return ask(
                 urls,
                 timeout,
@@ -96,7 +96,7 @@ public final class HttpPeerClient implements PeerClient {
     }
 
     @Override
-    public CompletionStage<LeaseReply> leaseTimeToLive(
+    public CompletionStage<PeerLeaseResponse> leaseTimeToLive(
             List<String> urls, long leaseId, boolean withKeys, Duration timeout) {
         return ask(
                 urls,
@@ -105,12 +105,12 @@ public final class HttpPeerClient implements PeerClient {
                 reply -> lease(reply, LeaseMessages::readAlive));
     }
 
-    private static LeaseReply lease(HttpReply reply, Function<Bytes, LeaseReply> read) {
+    private static PeerLeaseResponse lease(HttpReply reply, Function<Bytes, PeerLeaseResponse> read) {
         return switch (reply.status()) {
             case 200 -> read.apply(reply.body());
-            case 404 -> new LeaseReply.NotFound();
-            case 408 -> new LeaseReply.Behind();
-            default -> new LeaseReply.Refused(reply.text());
+            case 404 -> new PeerLeaseResponse.NotFound();
+            case 408 -> new PeerLeaseResponse.Behind();
+            default -> new PeerLeaseResponse.Refused(reply.text());
         };
     }
 
@@ -239,7 +239,7 @@ public final class HttpPeerClient implements PeerClient {
     }
 
     /**
-     * Sends the request to one URL after the other until there is a valid answer. A valid refusal is an answer, too.
+     * Sends the request to one URL after the other until there is a valid answer. A valid refusal is a response, too.
      */
     private <T> CompletionStage<T> ask(
             List<String> urls, Duration timeout, Supplier<FullHttpRequest> request, Function<HttpReply, T> read) {
@@ -268,30 +268,31 @@ public final class HttpPeerClient implements PeerClient {
             answer.completeExceptionally(new PeerUnavailableException(String.valueOf(e.getMessage())));
             return;
         }
-        var unused = requests.send(url, request.get(), timeout).whenComplete(Defects.logged((reply, failure) -> {
-            var reason = String.valueOf(failure);
-            if (failure == null) {
-                try {
-                    answer.complete(read.apply(reply));
-                    return;
-                } catch (PeerUnavailableException
-                        | JsonParseException
-                        | IllegalStateException
-                        | UnsupportedOperationException
-                        | ClassCastException
-                        | NumberFormatException
-                        | NullPointerException
-                        | WireFormatException e) {
-                    reason = String.valueOf(e.getMessage());
-                }
-            }
-            if (next + 1 < urls.size()) {
-                askNext(urls, next + 1, timeout, request, read, answer);
-            } else {
-                answer.completeExceptionally(
-                        new PeerUnavailableException("no answer from " + url.text() + ": " + reason));
-            }
-        }));
+        var unused = requests.send(url, request.get(), timeout)
+                .whenComplete(UnexpectedErrors.logged((reply, failure) -> {
+                    var reason = String.valueOf(failure);
+                    if (failure == null) {
+                        try {
+                            answer.complete(read.apply(reply));
+                            return;
+                        } catch (PeerUnavailableException
+                                | JsonParseException
+                                | IllegalStateException
+                                | UnsupportedOperationException
+                                | ClassCastException
+                                | NumberFormatException
+                                | NullPointerException
+                                | WireFormatException e) {
+                            reason = String.valueOf(e.getMessage());
+                        }
+                    }
+                    if (next + 1 < urls.size()) {
+                        askNext(urls, next + 1, timeout, request, read, answer);
+                    } else {
+                        answer.completeExceptionally(
+                                new PeerUnavailableException("no answer from " + url.text() + ": " + reason));
+                    }
+                }));
     }
 
     private static FullHttpRequest get(String path) {

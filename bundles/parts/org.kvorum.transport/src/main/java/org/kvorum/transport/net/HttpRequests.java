@@ -26,8 +26,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.sockets.Defects;
 import org.kvorum.sockets.FailedWrites;
+import org.kvorum.sockets.UnexpectedErrors;
 
 /** Sends requests with short answers, and reuses their connections. Loop only. */
 @SuppressWarnings("FutureReturnValueIgnored") // a failure closes the connection, and the close is handled
@@ -51,9 +51,9 @@ public final class HttpRequests {
     /**
      * Sends a request and releases it.
      *
-     * @param timeout the time until the answer must be complete
-     * @return completes on the loop, exceptionally if there is no answer; if the caller completes it, the connection is
-     *     closed
+     * @param timeout the time until the response must be complete
+     * @return completes on the loop, exceptionally if there is no response; if the caller completes it, the connection
+     *     is closed
      */
     public CompletableFuture<HttpReply> send(PeerUrl url, FullHttpRequest request, Duration timeout) {
         assert loop.executor().inEventLoop();
@@ -128,12 +128,12 @@ public final class HttpRequests {
     private static final class Failures extends ChannelInboundHandlerAdapter {
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            Defects.log("a connection to a peer is closed after an error", cause);
+            UnexpectedErrors.log("a connection to a peer is closed after an error", cause);
             context.close();
         }
     }
 
-    /** One request and its answer. */
+    /** One request and its response. */
     private final class Exchange {
         private final PeerUrl url;
         private @Nullable FullHttpRequest request;

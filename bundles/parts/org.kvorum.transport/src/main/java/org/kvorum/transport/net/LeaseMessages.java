@@ -6,7 +6,7 @@ import static org.kvorum.bytes.WireReader.VARINT;
 
 import java.util.ArrayList;
 import java.util.List;
-import org.kvorum.api.transport.LeaseReply;
+import org.kvorum.api.transport.PeerLeaseResponse;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
@@ -32,7 +32,7 @@ public final class LeaseMessages {
     }
 
     /** Returns a {@code LeaseKeepAliveResponse}. */
-    public static Bytes renewed(LeaseReply.Renewed reply) {
+    public static Bytes renewed(PeerLeaseResponse.Renewed reply) {
         return new WireWriter(32)
                 .varint(2, reply.leaseId())
                 .varint(3, reply.ttlSeconds())
@@ -40,7 +40,7 @@ public final class LeaseMessages {
     }
 
     /** Reads a {@code LeaseKeepAliveResponse}. */
-    public static LeaseReply.Renewed readRenewed(Bytes bytes) {
+    public static PeerLeaseResponse.Renewed readRenewed(Bytes bytes) {
         long id = 0;
         long ttl = 0;
         var in = new WireReader(bytes);
@@ -52,7 +52,7 @@ public final class LeaseMessages {
                 default -> in.skip();
             }
         }
-        return new LeaseReply.Renewed(id, ttl);
+        return new PeerLeaseResponse.Renewed(id, ttl);
     }
 
     /** Returns a {@code LeaseInternalRequest}. */
@@ -82,7 +82,7 @@ public final class LeaseMessages {
     }
 
     /** Returns a {@code LeaseInternalResponse}. As in etcd, its header is present but empty. */
-    public static Bytes alive(LeaseReply.Alive reply) {
+    public static Bytes alive(PeerLeaseResponse.Alive reply) {
         return new WireWriter(64)
                 .message(1, out -> {
                     out.bytesPresent(1, Bytes.EMPTY)
@@ -95,11 +95,11 @@ public final class LeaseMessages {
     }
 
     /** Reads a {@code LeaseInternalResponse}. */
-    public static LeaseReply.Alive readAlive(Bytes bytes) {
+    public static PeerLeaseResponse.Alive readAlive(Bytes bytes) {
         return readTimeToLive(WireReader.findMessageOrEmpty(1, bytes));
     }
 
-    private static LeaseReply.Alive readTimeToLive(Bytes bytes) {
+    private static PeerLeaseResponse.Alive readTimeToLive(Bytes bytes) {
         long id = 0;
         long remaining = 0;
         long granted = 0;
@@ -115,6 +115,6 @@ public final class LeaseMessages {
                 default -> in.skip();
             }
         }
-        return new LeaseReply.Alive(id, remaining, granted, keys);
+        return new PeerLeaseResponse.Alive(id, remaining, granted, keys);
     }
 }

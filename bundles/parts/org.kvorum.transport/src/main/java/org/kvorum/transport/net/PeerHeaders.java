@@ -94,7 +94,7 @@ public final class PeerHeaders {
         return theirs.isPresent() && minCluster.compareTo(theirs.get()) <= 0;
     }
 
-    /** Returns whether the answer to a message says that its sender was removed from the cluster. */
+    /** Returns whether the response to a message says that its sender was removed from the cluster. */
     public static boolean saysRemoved(int status, String text) {
         return status == 403 && !text.contains(WRONG_RECEIVER);
     }

@@ -39,7 +39,7 @@ public final class PeerLoop implements AutoCloseable {
     private final EventLoopGroup group;
     private final EventLoop loop;
     private final Sockets sockets;
-    private final ElsewhereResolver resolver;
+    private final OffLoopResolver resolver;
     private final PeerSecurity security;
 
     private PeerLoop(Sockets sockets, Executor names, PeerSecurity security) {
@@ -48,7 +48,7 @@ public final class PeerLoop implements AutoCloseable {
         this.group =
                 new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("kvorum-peers", true), sockets.handlers());
         this.loop = group.next();
-        this.resolver = new ElsewhereResolver(names);
+        this.resolver = new OffLoopResolver(names);
     }
 
     /**

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.member.FeatureGate;
 import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.Setting;
-import org.kvorum.sockets.Defects;
+import org.kvorum.sockets.UnexpectedErrors;
 import org.kvorum.tls.AddressCheck;
 import org.kvorum.tls.AllowedNames;
 import org.kvorum.tls.CertificateCheck;
@@ -115,7 +115,7 @@ public final class PeerSecurity implements AutoCloseable {
 
     /** Returns a handler for a connection that a peer has opened. */
     ChannelHandler newServerHandler() throws IOException {
-        return server().newHandler(false, Defects::include);
+        return server().newHandler(false, UnexpectedErrors::include);
     }
 
     private synchronized ServerTls server() throws IOException {

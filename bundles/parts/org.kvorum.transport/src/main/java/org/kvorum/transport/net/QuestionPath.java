@@ -6,7 +6,7 @@ import org.kvorum.api.transport.PeerQuestion;
 
 /** The name of a question as a path: {@code PREFIX/SENDER/TOPIC/TICKET}. Only members of Kvorum use it. */
 public final class QuestionPath {
-    /** The beginning of the path that requests an answer. */
+    /** The beginning of the path that requests a response. */
     public static final String ANSWER = "/kvorum/question/";
 
     /** The beginning of the path that fetches the question. */

@@ -9,9 +9,9 @@ import java.time.Instant;
 import java.util.HashMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.kvorum.api.member.MaintenanceStatus;
 import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.member.Replacement;
-import org.kvorum.api.member.Upkeep;
 
 /** The report of a member with {@code --auto-repair} in JSON. Only members of Kvorum request it. */
 public final class RepairMessage {
@@ -38,10 +38,11 @@ public final class RepairMessage {
         json.addProperty("leads", report.leads());
         json.addProperty("confirmed", report.confirmed());
         json.add("cluster", write(report.cluster()));
-        json.addProperty("defragmentation", report.upkeep().defragmentation().name());
-        json.addProperty("hasRoom", report.upkeep().hasRoom());
-        json.addProperty("delayMillis", report.upkeep().delayMillis());
-        json.addProperty("resting", report.upkeep().resting());
+        json.addProperty(
+                "defragmentation", report.maintenance().defragmentation().name());
+        json.addProperty("hasRoom", report.maintenance().hasRoom());
+        json.addProperty("delayMillis", report.maintenance().delayMillis());
+        json.addProperty("resting", report.maintenance().resting());
         return json.toString();
     }
 
@@ -49,7 +50,7 @@ public final class RepairMessage {
         var json = new JsonObject();
         json.addProperty("id", Long.toUnsignedString(cluster.id()));
         json.addProperty("token", cluster.token());
-        json.add("vacancies", JsonParser.parseString(JsonAnswers.members(cluster.vacancies())));
+        json.add("pendingReplacements", JsonParser.parseString(JsonResponses.members(cluster.pendingReplacements())));
         var replacements = new JsonObject();
         cluster.replacements().forEach((id, mark) -> {
             var each = new JsonObject();
@@ -79,7 +80,7 @@ public final class RepairMessage {
         return new RepairReport.Cluster(
                 Long.parseUnsignedLong(json.get("id").getAsString()),
                 json.get("token").getAsLong(),
-                HttpPeerClient.readMembers(json.get("vacancies")),
+                HttpPeerClient.readMembers(json.get("pendingReplacements")),
                 replacements,
                 json.getAsJsonArray("forcedOut").asList().stream()
                         .map(id -> Long.parseUnsignedLong(id.getAsString()))
@@ -102,8 +103,8 @@ public final class RepairMessage {
                 json.get("leads").getAsBoolean(),
                 json.get("confirmed").getAsBoolean(),
                 cluster(json.getAsJsonObject("cluster")),
-                new Upkeep(
-                        constant(json.get("defragmentation"), Upkeep.Defragmentation.ACTIVE),
+                new MaintenanceStatus(
+                        constant(json.get("defragmentation"), MaintenanceStatus.Defragmentation.ACTIVE),
                         json.get("hasRoom").getAsBoolean(),
                         json.get("delayMillis").getAsLong(),
                         json.get("resting").getAsBoolean()));

@@ -10,7 +10,7 @@ import org.kvorum.api.env.EventLoop;
 
 /**
  * A loop on the thread of the connections. A message from a peer then reaches the state that it changes without waking
- * another thread, and so does the answer. It ends earlier than the thread.
+ * another thread, and so does the response. It ends earlier than the thread.
  */
 final class SharedLoop implements EventLoop {
     private final io.netty.channel.EventLoop thread;

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.transport.DatabaseSource;
 import org.kvorum.api.transport.SendFailure;
 import org.kvorum.raft.Message;
-import org.kvorum.sockets.Defects;
+import org.kvorum.sockets.UnexpectedErrors;
 import org.kvorum.transport.codec.StreamKind;
 import org.kvorum.transport.net.PeerUrl;
 import org.kvorum.transport.net.PeerUrls;
@@ -22,7 +22,7 @@ public final class Peer {
     private static final Duration PROBE_MARGIN = Duration.ofSeconds(1);
 
     private final long id;
-    private final Local local;
+    private final TransportContext local;
     private final PeerUrls urls;
     private final boolean remote;
     private final Activity activity;
@@ -37,7 +37,7 @@ public final class Peer {
     private @Nullable ScheduledFuture<?> probes;
 
     /** Creates the peer without connecting to it. */
-    public Peer(long id, List<PeerUrl> urls, boolean remote, Local local) {
+    public Peer(long id, List<PeerUrl> urls, boolean remote, TransportContext local) {
         this.id = id;
         this.local = local;
         this.urls = new PeerUrls(urls);
@@ -69,7 +69,7 @@ public final class Peer {
         messagesIn.dial();
         appendsIn.dial();
         long beat = local.options().readTimeout().toNanos() / 3;
-        heartbeats = Defects.watched(local.loop()
+        heartbeats = UnexpectedErrors.watched(local.loop()
                 .executor()
                 .scheduleWithFixedDelay(
                         () -> {
@@ -81,7 +81,7 @@ public final class Peer {
                         TimeUnit.NANOSECONDS));
         long probe =
                 Math.max(beat, local.options().readTimeout().minus(PROBE_MARGIN).toNanos());
-        probes = Defects.watched(
+        probes = UnexpectedErrors.watched(
                 local.loop().executor().scheduleWithFixedDelay(prober::probe, probe, probe, TimeUnit.NANOSECONDS));
     }
 

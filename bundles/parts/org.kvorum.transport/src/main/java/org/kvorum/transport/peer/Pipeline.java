@@ -11,7 +11,7 @@ import java.util.Deque;
 import org.kvorum.api.transport.SendFailure;
 import org.kvorum.raft.Message;
 import org.kvorum.raft.RaftCodec;
-import org.kvorum.sockets.Defects;
+import org.kvorum.sockets.UnexpectedErrors;
 import org.kvorum.transport.net.HttpReply;
 import org.kvorum.transport.net.PeerHeaders;
 import org.kvorum.transport.net.PeerUrl;
@@ -27,14 +27,14 @@ final class Pipeline {
     private static final Logger LOG = LoggerFactory.getLogger(Pipeline.class);
 
     private final long peerId;
-    private final Local local;
+    private final TransportContext local;
     private final PeerUrls urls;
     private final Activity activity;
     private final Deque<Message> queue = new ArrayDeque<>();
     private int inFlight;
     private boolean closed;
 
-    Pipeline(long peerId, Local local, PeerUrls urls, Activity activity) {
+    Pipeline(long peerId, TransportContext local, PeerUrls urls, Activity activity) {
         this.peerId = peerId;
         this.local = local;
         this.urls = urls;
@@ -72,7 +72,7 @@ final class Pipeline {
         request.headers().set(HttpHeaderNames.CONTENT_TYPE, "application/protobuf");
         var unused = local.requests()
                 .send(url, request, local.options().readTimeout())
-                .whenComplete(Defects.logged((reply, failure) -> {
+                .whenComplete(UnexpectedErrors.logged((reply, failure) -> {
                     inFlight--;
                     if (failure == null) {
                         answered(url, bytes.length(), reply);

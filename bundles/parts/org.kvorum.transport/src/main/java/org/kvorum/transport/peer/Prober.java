@@ -9,7 +9,7 @@ import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.regex.Pattern;
 import org.kvorum.api.env.Futures;
-import org.kvorum.sockets.Defects;
+import org.kvorum.sockets.UnexpectedErrors;
 import org.kvorum.transport.net.HttpReply;
 import org.kvorum.transport.net.PeerUrls;
 import org.slf4j.Logger;
@@ -22,7 +22,7 @@ final class Prober {
     private static final Duration CLOCK_DIFFERENCE_MAX = Duration.ofSeconds(1);
 
     private final long peerId;
-    private final Local local;
+    private final TransportContext local;
     private final PeerUrls urls;
     private boolean asked;
     private boolean asking;
@@ -30,7 +30,7 @@ final class Prober {
     /** The round-trip time of the last successful probe. */
     private Duration roundTrip = Duration.ZERO;
 
-    Prober(long peerId, Local local, PeerUrls urls) {
+    Prober(long peerId, TransportContext local, PeerUrls urls) {
         this.peerId = peerId;
         this.local = local;
         this.urls = urls;
@@ -57,7 +57,7 @@ final class Prober {
         local.headers().stamp(request.headers());
         var unused = local.requests()
                 .send(urls.pick(), request, local.options().readTimeout())
-                .whenComplete(Defects.logged((reply, failure) -> {
+                .whenComplete(UnexpectedErrors.logged((reply, failure) -> {
                     asking = false;
                     if (failure == null && reply.status() == 200) {
                         answered(reply, local.environment().ticker().nanos() - begun);

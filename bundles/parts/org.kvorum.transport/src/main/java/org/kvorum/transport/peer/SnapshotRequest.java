@@ -26,8 +26,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.raft.Message;
 import org.kvorum.raft.RaftCodec;
-import org.kvorum.sockets.Defects;
 import org.kvorum.sockets.FailedWrites;
+import org.kvorum.sockets.UnexpectedErrors;
 import org.kvorum.transport.net.PeerUrl;
 import org.kvorum.transport.net.ResumeMessage;
 
@@ -42,7 +42,7 @@ final class SnapshotRequest {
     /** The receiver reads the whole database before it answers, at least this fast. */
     private static final long CHECKED_BYTES_PER_SECOND = 64 << 20;
 
-    private final Local local;
+    private final TransportContext local;
     private final PeerUrl url;
     private final Content content;
     private final Outcome outcome;
@@ -82,7 +82,7 @@ final class SnapshotRequest {
      *
      * @param offset where the reader stands, if the request resumes the transfer
      */
-    SnapshotRequest(Local local, PeerUrl url, Content content, OptionalLong offset, Outcome outcome) {
+    SnapshotRequest(TransportContext local, PeerUrl url, Content content, OptionalLong offset, Outcome outcome) {
         this.local = local;
         this.url = url;
         this.content = content;
@@ -188,7 +188,7 @@ final class SnapshotRequest {
     private void expect(Duration timeout, String otherwise) {
         cancelTimer();
         if (!over) {
-            timer = Defects.watched(
+            timer = UnexpectedErrors.watched(
                     local.loop().executor().schedule(() -> broken(otherwise), timeout.toNanos(), TimeUnit.NANOSECONDS));
         }
     }
@@ -239,7 +239,7 @@ final class SnapshotRequest {
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            Defects.log("a connection to a peer is closed after an error", cause);
+            UnexpectedErrors.log("a connection to a peer is closed after an error", cause);
             broken(cause.toString());
         }
     }

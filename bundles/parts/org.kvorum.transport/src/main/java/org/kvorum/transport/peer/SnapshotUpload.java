@@ -12,7 +12,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.transport.DatabaseSource;
 import org.kvorum.raft.Message;
-import org.kvorum.sockets.Defects;
+import org.kvorum.sockets.UnexpectedErrors;
 import org.kvorum.transport.net.PeerHeaders;
 import org.kvorum.transport.net.PeerUrl;
 import org.kvorum.transport.net.PeerUrls;
@@ -32,12 +32,12 @@ final class SnapshotUpload implements SnapshotRequest.Outcome {
     private static final int BREAKS_MAX = 50;
 
     /** After a break, the peer must answer within this many read timeouts: a minute by default. */
-    private static final int PATIENCE_TIMEOUTS = 12;
+    private static final int TIMEOUT_TIMEOUTS = 12;
 
     private static final long PAUSE_MILLIS = 250;
 
     private final long peerId;
-    private final Local local;
+    private final TransportContext local;
     private final PeerUrls urls;
     private final Activity activity;
     private final DatabaseSource database;
@@ -53,7 +53,7 @@ final class SnapshotUpload implements SnapshotRequest.Outcome {
     /** Creates the upload, which closes the database at its end. {@code ended} is called when nothing more is sent. */
     SnapshotUpload(
             long peerId,
-            Local local,
+            TransportContext local,
             PeerUrls urls,
             Activity activity,
             Message.InstallSnapshot message,
@@ -118,7 +118,7 @@ final class SnapshotUpload implements SnapshotRequest.Outcome {
     private void askSoon(String failure) {
         urls.failed(url);
         url = urls.pick();
-        var unused = Defects.watched(
+        var unused = UnexpectedErrors.watched(
                 local.loop().executor().schedule(() -> ask(failure), PAUSE_MILLIS, TimeUnit.MILLISECONDS));
     }
 
@@ -131,17 +131,19 @@ final class SnapshotUpload implements SnapshotRequest.Outcome {
         local.headers().stamp(question.headers());
         ResumeMessage.setTransfer(question.headers(), content.id());
         var timeout = local.options().readTimeout();
-        var unused = local.requests().send(url, question, timeout).whenComplete(Defects.logged((reply, error) -> {
-            if (error == null) {
-                ResumeMessage.offset(reply.headers())
-                        .filter(offset -> offset <= content.sizeBytes())
-                        .ifPresentOrElse(this::seek, () -> end(failure));
-            } else if (!over && nanos() - brokenNanos < PATIENCE_TIMEOUTS * timeout.toNanos()) {
-                askSoon(failure);
-            } else {
-                end(failure + "; then " + error);
-            }
-        }));
+        var unused = local.requests()
+                .send(url, question, timeout)
+                .whenComplete(UnexpectedErrors.logged((reply, error) -> {
+                    if (error == null) {
+                        ResumeMessage.offset(reply.headers())
+                                .filter(offset -> offset <= content.sizeBytes())
+                                .ifPresentOrElse(this::seek, () -> end(failure));
+                    } else if (!over && nanos() - brokenNanos < TIMEOUT_TIMEOUTS * timeout.toNanos()) {
+                        askSoon(failure);
+                    } else {
+                        end(failure + "; then " + error);
+                    }
+                }));
     }
 
     private void seek(long offset) {

@@ -25,8 +25,8 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.WireFormatException;
 import org.kvorum.raft.Message;
 import org.kvorum.sockets.ConnectionFailures;
-import org.kvorum.sockets.Defects;
 import org.kvorum.sockets.FailedWrites;
+import org.kvorum.sockets.UnexpectedErrors;
 import org.kvorum.transport.codec.StreamDecoder;
 import org.kvorum.transport.codec.StreamKind;
 import org.kvorum.transport.net.PeerBackoff;
@@ -49,7 +49,7 @@ final class StreamInlet {
 
     private final long peerId;
     private final StreamKind kind;
-    private final Local local;
+    private final TransportContext local;
     private final PeerUrls urls;
     private final Activity activity;
     private final PeerBackoff backoff;
@@ -69,7 +69,7 @@ final class StreamInlet {
     /** The last logged refusal. It is logged only once, because further attempts usually get the same one. */
     private String toldRefusal = "";
 
-    StreamInlet(long peerId, StreamKind kind, Local local, PeerUrls urls, Activity activity) {
+    StreamInlet(long peerId, StreamKind kind, TransportContext local, PeerUrls urls, Activity activity) {
         this.peerId = peerId;
         this.kind = kind;
         this.local = local;
@@ -169,7 +169,7 @@ final class StreamInlet {
 
     private void retryLater() {
         assert retry == null && channel == null : "two tries at once";
-        retry = Defects.watched(
+        retry = UnexpectedErrors.watched(
                 local.loop().executor().schedule(this::dial, backoff.next().toNanos(), TimeUnit.NANOSECONDS));
     }
 

@@ -49,13 +49,13 @@ public final class StreamOutlet {
 
     private final long peerId;
     private final StreamKind kind;
-    private final Local local;
+    private final TransportContext local;
     private final Activity activity;
     private final Deque<Message> queue = new ArrayDeque<>();
     private long queuedBytes;
     private @Nullable Attachment attachment;
 
-    StreamOutlet(long peerId, StreamKind kind, Local local, Activity activity) {
+    StreamOutlet(long peerId, StreamKind kind, TransportContext local, Activity activity) {
         this.peerId = peerId;
         this.kind = kind;
         this.local = local;

@@ -51,6 +51,6 @@ final class GatheredBody implements RequestBody {
 
     @Override
     public void aborted() {
-        // no answer is possible
+        // no response is possible
     }
 }

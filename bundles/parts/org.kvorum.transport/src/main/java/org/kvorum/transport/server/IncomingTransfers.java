@@ -9,9 +9,9 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.raft.Message;
-import org.kvorum.sockets.Defects;
+import org.kvorum.sockets.UnexpectedErrors;
 import org.kvorum.transport.net.ResumeMessage;
-import org.kvorum.transport.peer.Local;
+import org.kvorum.transport.peer.TransportContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -28,7 +28,7 @@ final class IncomingTransfers {
      */
     private static final int KEPT_TIMEOUTS = 60;
 
-    private final Local local;
+    private final TransportContext local;
     private final Map<Long, Transfer> running = new HashMap<>();
     private @Nullable Transfer waiting;
     private @Nullable ScheduledFuture<?> expiry;
@@ -37,7 +37,7 @@ final class IncomingTransfers {
     /** A database that arrives in one or more requests. */
     static final class Transfer {
         final Message.InstallSnapshot message;
-        final SnapshotFile file;
+        final ReceivedSnapshotFile file;
 
         /** The bytes that were passed to the file. */
         long receivedBytes;
@@ -48,7 +48,8 @@ final class IncomingTransfers {
         /** Ends the request that runs. */
         private Runnable interrupt;
 
-        private Transfer(Optional<Long> id, Message.InstallSnapshot message, SnapshotFile file, Runnable interrupt) {
+        private Transfer(
+                Optional<Long> id, Message.InstallSnapshot message, ReceivedSnapshotFile file, Runnable interrupt) {
             this.id = id;
             this.message = message;
             this.file = file;
@@ -56,7 +57,7 @@ final class IncomingTransfers {
         }
     }
 
-    IncomingTransfers(Local local) {
+    IncomingTransfers(TransportContext local) {
         this.local = local;
     }
 
@@ -69,7 +70,7 @@ final class IncomingTransfers {
     Transfer begin(Optional<Long> id, Message.InstallSnapshot message, OptionalLong sizeBytes, Runnable interrupt) {
         dropWaiting();
         var environment = local.environment();
-        var file = new SnapshotFile(
+        var file = new ReceivedSnapshotFile(
                 environment.disk(),
                 local.options().snapDirectory(),
                 message.snapshot().index(),
@@ -119,7 +120,8 @@ final class IncomingTransfers {
         dropWaiting();
         waiting = transfer;
         long nanos = KEPT_TIMEOUTS * local.options().readTimeout().toNanos();
-        expiry = Defects.watched(local.loop().executor().schedule(this::dropWaiting, nanos, TimeUnit.NANOSECONDS));
+        expiry = UnexpectedErrors.watched(
+                local.loop().executor().schedule(this::dropWaiting, nanos, TimeUnit.NANOSECONDS));
     }
 
     /** Forgets a transfer; the caller commits or discards its file. */

@@ -39,7 +39,7 @@ final class PeerConnection extends SimpleChannelInboundHandler<Object> {
     private static final long LINGER_SECONDS = 5;
     private static final int SMALL_BYTES = 32 * 1024;
 
-    private final Function<Exchange, RequestBody> router;
+    private final Function<PeerExchange, RequestBody> router;
     private final Consumer<Throwable> broken;
     private final MemoryBudget.Pool memory;
     private @Nullable Turn turn;
@@ -52,7 +52,7 @@ final class PeerConnection extends SimpleChannelInboundHandler<Object> {
      * @param memory counts the bodies that have not arrived completely
      * @param broken called for faults in the code; failures of the connection only end it
      */
-    PeerConnection(Function<Exchange, RequestBody> router, MemoryBudget.Pool memory, Consumer<Throwable> broken) {
+    PeerConnection(Function<PeerExchange, RequestBody> router, MemoryBudget.Pool memory, Consumer<Throwable> broken) {
         this.memory = memory;
         this.router = router;
         this.broken = broken;
@@ -70,7 +70,7 @@ final class PeerConnection extends SimpleChannelInboundHandler<Object> {
         }
         if (part instanceof HttpRequest request) {
             if (turn != null || !context.channel().isWritable()) {
-                // The protocol does not allow another request before the answer is read.
+                // The protocol does not allow another request before the response is read.
                 context.close();
                 return;
             }
@@ -120,8 +120,8 @@ final class PeerConnection extends SimpleChannelInboundHandler<Object> {
         context.close();
     }
 
-    /** A request from its first byte to the end of both its body and its answer. */
-    private final class Turn implements Exchange {
+    /** A request from its first byte to the end of both its body and its response. */
+    private final class Turn implements PeerExchange {
         private final Channel channel;
         private final HttpRequest request;
         private @Nullable RequestBody body;
@@ -140,7 +140,7 @@ final class PeerConnection extends SimpleChannelInboundHandler<Object> {
                 taker.part(content.content());
                 if (!count(taker.bytes())) {
                     aborted();
-                    answer(HttpAnswers.text(503, "not enough memory for the request; try again"));
+                    answer(HttpResponses.text(503, "not enough memory for the request; try again"));
                 }
             }
             if (content instanceof LastHttpContent) {
@@ -207,7 +207,7 @@ final class PeerConnection extends SimpleChannelInboundHandler<Object> {
             }
             channel.writeAndFlush(response);
             if (!keep) {
-                // Do not close at once: with unread bytes, the peer could lose the answer.
+                // Do not close at once: with unread bytes, the peer could lose the response.
                 turnOffAfterLinger();
             }
             overIfBoth();

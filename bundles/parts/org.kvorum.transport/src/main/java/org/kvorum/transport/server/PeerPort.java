@@ -18,16 +18,16 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.MemoryBudget.Share;
 import org.kvorum.api.env.Origin;
-import org.kvorum.api.transport.IdleHandler;
 import org.kvorum.api.transport.PeerService;
-import org.kvorum.sockets.Admission;
+import org.kvorum.api.transport.RecoveringPeerHandler;
+import org.kvorum.sockets.ConnectionLimiter;
 import org.kvorum.sockets.FailedWrites;
 import org.kvorum.sockets.ListenFailure;
 import org.kvorum.sockets.RequestDecoder;
 import org.kvorum.sockets.SocketFile;
 import org.kvorum.transport.net.PeerLoop;
 import org.kvorum.transport.net.PeerUrl;
-import org.kvorum.transport.peer.Local;
+import org.kvorum.transport.peer.TransportContext;
 
 /** The port to which peers connect. Opening and closing it blocks. */
 @SuppressWarnings("FutureReturnValueIgnored") // a failure closes the connection, and the close is handled
@@ -44,11 +44,11 @@ public final class PeerPort implements AutoCloseable {
     private final List<Path> socketFiles = new ArrayList<>();
     private final ChannelGroup connections;
     private boolean secure;
-    private volatile @Nullable IdleEndpoints idle;
+    private volatile @Nullable RecoveringEndpoints idle;
     private volatile @Nullable RaftEndpoints raft;
 
     /** Selects the receiver of each request's body. */
-    private volatile Function<Exchange, RequestBody> router = PeerPort::refuse;
+    private volatile Function<PeerExchange, RequestBody> router = PeerPort::refuse;
 
     /**
      * Creates a port that does not listen yet.
@@ -79,7 +79,7 @@ public final class PeerPort implements AutoCloseable {
         if (url.unix()) {
             SocketFile.deleteLeftover(Path.of(url.host()));
         }
-        var acceptor = new Admission(() -> environment.admits(Origin.OPERATION));
+        var acceptor = new ConnectionLimiter(() -> environment.admits(Origin.OPERATION));
         var bound = loop.bind(url, acceptor, pipeline()).awaitUninterruptibly();
         if (!bound.isSuccess()) {
             throw new IOException(ListenFailure.reason(bound.cause()), bound.cause());
@@ -91,28 +91,28 @@ public final class PeerPort implements AutoCloseable {
     }
 
     /** Answers requests from now on. */
-    public void serve(Local local, Directory directory, PeerService service) {
+    public void serve(TransportContext local, Directory directory, PeerService service) {
         var endpoints = new RaftEndpoints(local, directory);
         raft = endpoints;
-        router = new Router(endpoints, new QuestionEndpoints(local, service))::open;
+        router = new PeerRouter(endpoints, new QuestionEndpoints(local, service))::open;
     }
 
     /** Answers for a member that waits for its repair, from now on. */
-    public void idle(IdleHandler handler) {
-        var endpoints = new IdleEndpoints(loop, handler);
+    public void idle(RecoveringPeerHandler handler) {
+        var endpoints = new RecoveringEndpoints(loop, handler);
         idle = endpoints;
         router = endpoints::open;
     }
 
-    /** Lets the idle member receive snapshots. */
-    public void receiveSnapshots(Local local, Directory directory) {
+    /** Lets the recovering member receive snapshots. */
+    public void receiveSnapshots(TransportContext local, Directory directory) {
         var endpoints = new RaftEndpoints(local, directory);
         raft = endpoints;
         Objects.requireNonNull(idle, "the port is not idle").receiveSnapshots(endpoints);
     }
 
-    static RequestBody refuse(Exchange exchange) {
-        Runnable answer = () -> exchange.answer(HttpAnswers.text(503, "the member is starting; try again"));
+    static RequestBody refuse(PeerExchange exchange) {
+        Runnable answer = () -> exchange.answer(HttpResponses.text(503, "the member is starting; try again"));
         return new GatheredBody(0, body -> answer.run(), answer);
     }
 

@@ -13,20 +13,20 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.kvorum.api.kv.KvHash;
-import org.kvorum.api.transport.LeaseReply;
+import org.kvorum.api.transport.PeerLeaseResponse;
 import org.kvorum.api.transport.PeerQuestion;
 import org.kvorum.api.transport.PeerService;
 import org.kvorum.api.transport.PromoteReply;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireFormatException;
-import org.kvorum.sockets.Defects;
-import org.kvorum.transport.net.JsonAnswers;
+import org.kvorum.sockets.UnexpectedErrors;
+import org.kvorum.transport.net.JsonResponses;
 import org.kvorum.transport.net.LeaseMessages;
 import org.kvorum.transport.net.PeerHeaders;
 import org.kvorum.transport.net.QuestionPath;
 import org.kvorum.transport.net.RepairMessage;
 import org.kvorum.transport.net.StatusMessage;
-import org.kvorum.transport.peer.Local;
+import org.kvorum.transport.peer.TransportContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -41,18 +41,18 @@ final class QuestionEndpoints {
                     "yyyy-MM-dd'T'HH:mm:ss.SSSSSSSSS'Z'", Locale.ROOT)
             .withZone(ZoneOffset.UTC);
 
-    private final Local local;
+    private final TransportContext local;
     private final PeerService service;
 
-    QuestionEndpoints(Local local, PeerService service) {
+    QuestionEndpoints(TransportContext local, PeerService service) {
         this.local = local;
         this.service = service;
     }
 
-    void answer(Exchange exchange, Bytes body) {
+    void answer(PeerExchange exchange, Bytes body) {
         var path = exchange.path();
         switch (path) {
-            case "/raft/probing" -> exchange.answer(HttpAnswers.of(200, TEXT, probing()));
+            case "/raft/probing" -> exchange.answer(HttpResponses.of(200, TEXT, probing()));
             case "/members" -> get(exchange, this::members);
             case "/version" -> get(exchange, this::version);
             case StatusMessage.PATH -> get(exchange, this::status);
@@ -71,7 +71,7 @@ final class QuestionEndpoints {
                 } else if (path.startsWith(QuestionPath.FETCH)) {
                     named(exchange, QuestionPath.FETCH, question -> exchange.answer(text(service.question(question))));
                 } else {
-                    exchange.answer(HttpAnswers.notFound());
+                    exchange.answer(HttpResponses.notFound());
                 }
             }
         }
@@ -82,76 +82,76 @@ final class QuestionEndpoints {
                 + NOW.format(local.environment().clock().instant()) + "\"}\n");
     }
 
-    private void members(Exchange exchange) {
-        exchange.answer(withCluster(json(JsonAnswers.members(service.members()) + "\n")));
+    private void members(PeerExchange exchange) {
+        exchange.answer(withCluster(json(JsonResponses.members(service.members()) + "\n")));
     }
 
-    private void version(Exchange exchange) {
-        exchange.answer(json(JsonAnswers.versions(service.versions())));
+    private void version(PeerExchange exchange) {
+        exchange.answer(json(JsonResponses.versions(service.versions())));
     }
 
-    private void status(Exchange exchange) {
+    private void status(PeerExchange exchange) {
         var status = service.status();
         exchange.answer(
                 status.revision() == 0
-                        ? HttpAnswers.text(503, "the member has no usable store; it only votes")
+                        ? HttpResponses.text(503, "the member has no usable store; it only votes")
                         : withCluster(json(StatusMessage.write(status))));
     }
 
-    private void repair(Exchange exchange) {
+    private void repair(PeerExchange exchange) {
         later(
                 exchange,
                 service.repairReport(),
-                report -> report.map(known -> json(RepairMessage.write(known))).orElseGet(HttpAnswers::notFound),
-                HttpAnswers.internalError());
+                report -> report.map(known -> json(RepairMessage.write(known))).orElseGet(HttpResponses::notFound),
+                HttpResponses.internalError());
     }
 
-    private void database(Exchange exchange, Bytes body) {
+    private void database(PeerExchange exchange, Bytes body) {
         PeerHeaders.id(exchange.path().substring(RepairMessage.DATABASE_PATH.length()))
                 .ifPresentOrElse(
                         to -> later(
                                 exchange,
                                 service.sendDatabase(to),
-                                sent -> HttpAnswers.noContent(),
-                                HttpAnswers.internalError()),
-                        () -> exchange.answer(HttpAnswers.notFound()));
+                                sent -> HttpResponses.noContent(),
+                                HttpResponses.internalError()),
+                        () -> exchange.answer(HttpResponses.notFound()));
     }
 
-    private static void named(Exchange exchange, String prefix, Consumer<PeerQuestion> handler) {
+    private static void named(PeerExchange exchange, String prefix, Consumer<PeerQuestion> handler) {
         if (exchange.is("POST")) {
             QuestionPath.read(prefix, exchange.path())
-                    .ifPresentOrElse(handler, () -> exchange.answer(HttpAnswers.notFound()));
+                    .ifPresentOrElse(handler, () -> exchange.answer(HttpResponses.notFound()));
         } else {
-            exchange.answer(HttpAnswers.methodNotAllowed("POST"));
+            exchange.answer(HttpResponses.methodNotAllowed("POST"));
         }
     }
 
-    /** The answer may take hours. The {@link ReceivingTimeout} spares a connection that is not being read. */
-    private void answerOf(Exchange exchange, PeerQuestion question) {
+    /** The response may take hours. The {@link ReceivingTimeout} spares a connection that is not being read. */
+    private void answerOf(PeerExchange exchange, PeerQuestion question) {
         var connection = exchange.channel().config();
         connection.setAutoRead(false);
         var answer = service.answer(question).whenComplete((text, failure) -> connection.setAutoRead(true));
-        later(exchange, answer, QuestionEndpoints::text, HttpAnswers.internalError());
+        later(exchange, answer, QuestionEndpoints::text, HttpResponses.internalError());
     }
 
     private static FullHttpResponse text(Optional<String> text) {
-        return text.map(known -> HttpAnswers.of(200, TEXT, Bytes.utf8(known))).orElseGet(HttpAnswers::notFound);
+        return text.map(known -> HttpResponses.of(200, TEXT, Bytes.utf8(known))).orElseGet(HttpResponses::notFound);
     }
 
-    private void downgrade(Exchange exchange) {
+    private void downgrade(PeerExchange exchange) {
         later(
                 exchange,
                 service.downgradeEnabled(),
-                enabled -> withCluster(HttpAnswers.of(200, TEXT, Bytes.utf8(String.valueOf(enabled)))),
-                withCluster(HttpAnswers.internalError()));
+                enabled -> withCluster(HttpResponses.of(200, TEXT, Bytes.utf8(String.valueOf(enabled)))),
+                withCluster(HttpResponses.internalError()));
     }
 
-    private void hash(Exchange exchange, Bytes body) {
+    private void hash(PeerExchange exchange, Bytes body) {
         var cluster = exchange.request().headers().get(PeerHeaders.CLUSTER_ID);
         if (cluster != null
                 && !cluster.isEmpty()
                 && !cluster.equals(local.headers().clusterId())) {
-            exchange.answer(withCluster(HttpAnswers.text(412, PeerHeaders.CLUSTER_ID_MISMATCH)));
+            exchange.answer(withCluster(HttpResponses.text(412, PeerHeaders.CLUSTER_ID_MISMATCH)));
             return;
         }
         long revision;
@@ -161,62 +161,62 @@ final class QuestionEndpoints {
                     .get("revision");
             revision = asked == null || asked.isJsonNull() ? 0 : asked.getAsLong();
         } catch (JsonParseException | IllegalStateException | UnsupportedOperationException | NumberFormatException e) {
-            exchange.answer(withCluster(HttpAnswers.text(400, "error unmarshalling request")));
+            exchange.answer(withCluster(HttpResponses.text(400, "error unmarshalling request")));
             return;
         }
         later(
                 exchange,
                 service.hashKv(revision),
                 this::hash,
-                withCluster(HttpAnswers.text(400, "etcdserver: request failed")));
+                withCluster(HttpResponses.text(400, "etcdserver: request failed")));
     }
 
     private FullHttpResponse hash(KvHash hash) {
         if (hash instanceof KvHash.Value value) {
-            return withCluster(json(JsonAnswers.hash(value)));
+            return withCluster(json(JsonResponses.hash(value)));
         }
-        return withCluster(HttpAnswers.text(
+        return withCluster(HttpResponses.text(
                 400,
                 hash instanceof KvHash.Compacted
                         ? "mvcc: required revision has been compacted"
                         : "mvcc: required revision is a future revision"));
     }
 
-    private void renew(Exchange exchange, Bytes body) {
+    private void renew(PeerExchange exchange, Bytes body) {
         later(
                 exchange,
                 service.renewLease(LeaseMessages.readRenewal(body)),
                 QuestionEndpoints::lease,
-                HttpAnswers.internalError());
+                HttpResponses.internalError());
     }
 
-    private void timeToLive(Exchange exchange, Bytes body) {
+    private void timeToLive(PeerExchange exchange, Bytes body) {
         var question = LeaseMessages.readInternal(body);
         later(
                 exchange,
                 service.leaseTimeToLive(question.leaseId(), question.withKeys()),
                 QuestionEndpoints::lease,
-                HttpAnswers.internalError());
+                HttpResponses.internalError());
     }
 
-    private static FullHttpResponse lease(LeaseReply reply) {
-        if (reply instanceof LeaseReply.Renewed renewed) {
-            return HttpAnswers.of(200, "application/protobuf", LeaseMessages.renewed(renewed));
+    private static FullHttpResponse lease(PeerLeaseResponse reply) {
+        if (reply instanceof PeerLeaseResponse.Renewed renewed) {
+            return HttpResponses.of(200, "application/protobuf", LeaseMessages.renewed(renewed));
         }
-        if (reply instanceof LeaseReply.Alive alive) {
-            return HttpAnswers.of(200, "application/protobuf", LeaseMessages.alive(alive));
+        if (reply instanceof PeerLeaseResponse.Alive alive) {
+            return HttpResponses.of(200, "application/protobuf", LeaseMessages.alive(alive));
         }
-        if (reply instanceof LeaseReply.NotFound) {
-            return HttpAnswers.text(404, "lease not found");
+        if (reply instanceof PeerLeaseResponse.NotFound) {
+            return HttpResponses.text(404, "lease not found");
         }
-        return reply instanceof LeaseReply.Refused refused
-                ? HttpAnswers.text(400, refused.reason())
-                : HttpAnswers.text(408, "waiting for node to catch up its applied index has timed out");
+        return reply instanceof PeerLeaseResponse.Refused refused
+                ? HttpResponses.text(400, refused.reason())
+                : HttpResponses.text(408, "waiting for node to catch up its applied index has timed out");
     }
 
-    private void promote(Exchange exchange, String decimal) {
+    private void promote(PeerExchange exchange, String decimal) {
         if (!exchange.is("POST")) {
-            exchange.answer(HttpAnswers.methodNotAllowed("POST"));
+            exchange.answer(HttpResponses.methodNotAllowed("POST"));
             return;
         }
         long id;
@@ -231,78 +231,79 @@ final class QuestionEndpoints {
                 exchange,
                 service.promote(id, token == null ? "" : token),
                 reply -> withCluster(promoted(reply, decimal)),
-                withCluster(HttpAnswers.internalError()));
+                withCluster(HttpResponses.internalError()));
     }
 
     private static FullHttpResponse promoted(PromoteReply reply, String decimal) {
         if (reply instanceof PromoteReply.Promoted promoted) {
-            return json(JsonAnswers.members(promoted.members()) + "\n");
+            return json(JsonResponses.members(promoted.members()) + "\n");
         }
         if (reply instanceof PromoteReply.NoSuchMember) {
             return noSuchMember(decimal);
         }
         return reply instanceof PromoteReply.NotReady refused
-                ? HttpAnswers.text(412, refused.reason())
-                : HttpAnswers.internalError();
+                ? HttpResponses.text(412, refused.reason())
+                : HttpResponses.internalError();
     }
 
     private static FullHttpResponse noSuchMember(String decimal) {
-        return HttpAnswers.text(404, "member " + decimal + " not found in cluster");
+        return HttpResponses.text(404, "member " + decimal + " not found in cluster");
     }
 
     static FullHttpResponse json(String text) {
-        return HttpAnswers.of(200, JSON, Bytes.utf8(text));
+        return HttpResponses.of(200, JSON, Bytes.utf8(text));
     }
 
     private FullHttpResponse withCluster(FullHttpResponse response) {
-        return HttpAnswers.withCluster(response, local.headers());
+        return HttpResponses.withCluster(response, local.headers());
     }
 
     private interface Question {
-        void answer(Exchange exchange);
+        void answer(PeerExchange exchange);
     }
 
     private interface QuestionWithBody {
-        void answer(Exchange exchange, Bytes body);
+        void answer(PeerExchange exchange, Bytes body);
     }
 
-    private static void get(Exchange exchange, Question question) {
+    private static void get(PeerExchange exchange, Question question) {
         if (exchange.is("GET")) {
             question.answer(exchange);
         } else {
-            exchange.answer(HttpAnswers.methodNotAllowed("GET"));
+            exchange.answer(HttpResponses.methodNotAllowed("GET"));
         }
     }
 
-    private static void post(Exchange exchange, Bytes body, QuestionWithBody question) {
+    private static void post(PeerExchange exchange, Bytes body, QuestionWithBody question) {
         if (!exchange.is("POST")) {
-            exchange.answer(HttpAnswers.methodNotAllowed("POST"));
+            exchange.answer(HttpResponses.methodNotAllowed("POST"));
             return;
         }
         try {
             question.answer(exchange, body);
         } catch (WireFormatException e) {
-            exchange.answer(HttpAnswers.text(400, "error unmarshalling request"));
+            exchange.answer(HttpResponses.text(400, "error unmarshalling request"));
         }
     }
 
-    /** Waits for the answer of the member, and sends it on the loop. */
+    /** Waits for the response of the member, and sends it on the loop. */
     private <T> void later(
-            Exchange exchange,
+            PeerExchange exchange,
             CompletionStage<T> stage,
             Function<T, FullHttpResponse> answer,
             FullHttpResponse failed) {
-        stage.whenComplete(Defects.logged((reply, failure) -> local.loop().run(() -> {
-            if (failure == null) {
-                failed.release();
-                exchange.answer(answer.apply(reply));
-            } else {
-                LOG.atWarn()
-                        .addKeyValue("path", exchange.path())
-                        .addKeyValue("error", failure.toString())
-                        .log("cannot answer a peer");
-                exchange.answer(failed);
-            }
-        })));
+        stage.whenComplete(
+                UnexpectedErrors.logged((reply, failure) -> local.loop().run(() -> {
+                    if (failure == null) {
+                        failed.release();
+                        exchange.answer(answer.apply(reply));
+                    } else {
+                        LOG.atWarn()
+                                .addKeyValue("path", exchange.path())
+                                .addKeyValue("error", failure.toString())
+                                .log("cannot answer a peer");
+                        exchange.answer(failed);
+                    }
+                })));
     }
 }

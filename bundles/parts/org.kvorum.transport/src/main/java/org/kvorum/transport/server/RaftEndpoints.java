@@ -16,7 +16,7 @@ import org.kvorum.raft.RaftCodec;
 import org.kvorum.transport.codec.StreamKind;
 import org.kvorum.transport.net.PeerHeaders;
 import org.kvorum.transport.net.ResumeMessage;
-import org.kvorum.transport.peer.Local;
+import org.kvorum.transport.peer.TransportContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,17 +25,17 @@ final class RaftEndpoints {
     private static final Logger LOG = LoggerFactory.getLogger(RaftEndpoints.class);
     private static final int MESSAGE_BYTES_MAX = 512 << 20;
 
-    private final Local local;
+    private final TransportContext local;
     private final Directory directory;
     private final IncomingTransfers transfers;
 
-    RaftEndpoints(Local local, Directory directory) {
+    RaftEndpoints(TransportContext local, Directory directory) {
         this.local = local;
         this.directory = directory;
         this.transfers = new IncomingTransfers(local);
     }
 
-    RequestBody pipeline(Exchange exchange) {
+    RequestBody pipeline(PeerExchange exchange) {
         if (refused(exchange, "POST")) {
             return new GatheredBody(0, body -> {}, () -> {});
         }
@@ -46,7 +46,7 @@ final class RaftEndpoints {
                 () -> exchange.answer(answer(400, "error reading raft message")));
     }
 
-    private void post(Exchange exchange, Bytes body) {
+    private void post(PeerExchange exchange, Bytes body) {
         Message message;
         try {
             message = RaftCodec.decodeMessage(body);
@@ -65,10 +65,10 @@ final class RaftEndpoints {
         if (refusal.isPresent()) {
             // etcd answers 403 in both cases, and a sender of etcd then stops as if it had been removed.
             int status = refusal.get().equals(PeerHeaders.WRONG_RECEIVER) ? 412 : 403;
-            return HttpAnswers.withCluster(HttpAnswers.error(status, refusal.get()), local.headers());
+            return HttpResponses.withCluster(HttpResponses.error(status, refusal.get()), local.headers());
         }
         if (local.handler().process(message)) {
-            return HttpAnswers.withCluster(HttpAnswers.noContent(), local.headers());
+            return HttpResponses.withCluster(HttpResponses.noContent(), local.headers());
         }
         local.traffic().receiveFailed(message.from());
         return answer(500, "error processing raft message");
@@ -82,7 +82,7 @@ final class RaftEndpoints {
         return message.to() == local.options().localId() ? Optional.empty() : Optional.of(PeerHeaders.WRONG_RECEIVER);
     }
 
-    void stream(Exchange exchange) {
+    void stream(PeerExchange exchange) {
         if (refused(exchange, "GET")) {
             return;
         }
@@ -107,7 +107,7 @@ final class RaftEndpoints {
         attach(exchange, kind, from.get());
     }
 
-    private void attach(Exchange exchange, StreamKind kind, long from) {
+    private void attach(PeerExchange exchange, StreamKind kind, long from) {
         if (local.handler().isRemoved(from)) {
             exchange.answer(streamAnswer(410, "removed member"));
             return;
@@ -132,7 +132,7 @@ final class RaftEndpoints {
         peer.cameAlive();
     }
 
-    RequestBody snapshot(Exchange exchange) {
+    RequestBody snapshot(PeerExchange exchange) {
         if (refused(exchange, "POST")) {
             return new GatheredBody(0, body -> {}, () -> {});
         }
@@ -140,13 +140,13 @@ final class RaftEndpoints {
         return new SnapshotReceiver(exchange, local, this, transfers);
     }
 
-    /** Tells the sender of a broken transfer where to go on. */
-    void transfer(Exchange exchange) {
+    /** Tells the sender of a broken transfer where to continue. */
+    void transfer(PeerExchange exchange) {
         if (refused(exchange, "GET")) {
             return;
         }
         var offset = ResumeMessage.transfer(exchange.request().headers()).flatMap(transfers::offset);
-        var answer = offset.isPresent() ? HttpAnswers.noContent() : HttpAnswers.notFound();
+        var answer = offset.isPresent() ? HttpResponses.noContent() : HttpResponses.notFound();
         offset.ifPresent(bytes -> ResumeMessage.setOffset(answer.headers(), bytes));
         exchange.answer(answer);
     }
@@ -157,7 +157,7 @@ final class RaftEndpoints {
     }
 
     FullHttpResponse answer(int status, String text) {
-        return HttpAnswers.withCluster(HttpAnswers.text(status, text), local.headers());
+        return HttpResponses.withCluster(HttpResponses.text(status, text), local.headers());
     }
 
     private FullHttpResponse streamAnswer(int status, String text) {
@@ -167,9 +167,9 @@ final class RaftEndpoints {
         return answer;
     }
 
-    private boolean refused(Exchange exchange, String method) {
+    private boolean refused(PeerExchange exchange, String method) {
         if (!exchange.is(method)) {
-            exchange.answer(HttpAnswers.methodNotAllowed(method));
+            exchange.answer(HttpResponses.methodNotAllowed(method));
             return true;
         }
         var refusal = local.headers().refusal(exchange.request().headers());
@@ -200,14 +200,14 @@ final class RaftEndpoints {
                                 : "failed version compatibility check");
     }
 
-    private void introduce(Exchange exchange) {
+    private void introduce(PeerExchange exchange) {
         var urls = exchange.request().headers().get(PeerHeaders.PEER_URLS);
         if (urls != null && !urls.isEmpty()) {
             sender(exchange).ifPresent(id -> directory.introduce(id, List.of(urls.split(","))));
         }
     }
 
-    private static Optional<Long> sender(Exchange exchange) {
+    private static Optional<Long> sender(PeerExchange exchange) {
         return PeerHeaders.id(exchange.request().headers().get(PeerHeaders.FROM));
     }
 }

@@ -13,7 +13,7 @@ import org.kvorum.bytes.WireFormatException;
 import org.kvorum.raft.Message;
 import org.kvorum.raft.RaftCodec;
 import org.kvorum.transport.net.ResumeMessage;
-import org.kvorum.transport.peer.Local;
+import org.kvorum.transport.peer.TransportContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,8 +29,8 @@ final class SnapshotReceiver implements RequestBody {
     private static final int TRUSTED_BYTES = 1 << 20;
     private static final long WAITING_BYTES_MAX = 8 << 20;
 
-    private final Exchange exchange;
-    private final Local local;
+    private final PeerExchange exchange;
+    private final TransportContext local;
     private final RaftEndpoints endpoints;
     private final IncomingTransfers transfers;
     private final long begunNanos;
@@ -48,7 +48,8 @@ final class SnapshotReceiver implements RequestBody {
     private long databaseBytes;
     private boolean over;
 
-    SnapshotReceiver(Exchange exchange, Local local, RaftEndpoints endpoints, IncomingTransfers transfers) {
+    SnapshotReceiver(
+            PeerExchange exchange, TransportContext local, RaftEndpoints endpoints, IncomingTransfers transfers) {
         this.transfers = transfers;
         this.exchange = exchange;
         this.local = local;

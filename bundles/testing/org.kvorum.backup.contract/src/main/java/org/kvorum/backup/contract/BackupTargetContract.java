@@ -150,7 +150,7 @@ public abstract class BackupTargetContract {
         }
     }
 
-    /** A put is repeated if its answer was lost. */
+    /** A put is repeated if its response was lost. */
     @Test
     void aPutCanBeRepeated() throws IOException {
         try (var store = open(url("a"))) {
@@ -176,21 +176,21 @@ public abstract class BackupTargetContract {
     }
 
     @Test
-    void listsOnlyTheObjectsDirectlyInTheFolder() throws IOException {
+    void listsOnlyTheObjectsDirectlyInTheDirectory() throws IOException {
         try (var store = open(url("a"))) {
             for (var name : List.of("f/a/o", "f/b/o", "f/c", "f/d/o", "f/e", "f-x/o", "ff/o", "g")) {
                 put(store, name, name);
             }
             assertThat(names(store, "f", "", PAGE)).containsExactly("c", "e");
-            assertThat(store.folders()).containsExactlyInAnyOrder("f", "f-x", "ff");
-            // Folders do not count for the length.
+            assertThat(store.directories()).containsExactlyInAnyOrder("f", "f-x", "ff");
+            // Directories do not count for the length.
             assertThat(names(store, "f", "", 1)).containsExactly("c");
             assertThat(names(store, "f", "", 2)).containsExactly("c", "e");
         }
     }
 
     @Test
-    void listsALargeFolderInPagesWhileSeveralStoresFillIt() throws Exception {
+    void listsALargeDirectoryInPagesWhileSeveralStoresFillIt() throws Exception {
         var expected = IntStream.range(0, PAGE + WRITERS)
                 .mapToObj(i -> "o" + (10_000 + i))
                 .toList();
@@ -342,8 +342,9 @@ public abstract class BackupTargetContract {
         }
     }
 
-    private static List<String> names(ObjectStore store, String folder, String after, int countMax) throws IOException {
-        return store.list(folder, after, countMax).stream()
+    private static List<String> names(ObjectStore store, String directory, String after, int countMax)
+            throws IOException {
+        return store.list(directory, after, countMax).stream()
                 .map(StoredObject::name)
                 .toList();
     }

@@ -18,14 +18,14 @@ import org.kvorum.api.env.DiskFile;
 import org.kvorum.api.env.DiskLockedException;
 
 final class MemoryDiskTest {
-    private static final Path FOLDER = Path.of("/data");
-    private static final Path FILE = FOLDER.resolve("file");
+    private static final Path DIRECTORY = Path.of("/data");
+    private static final Path FILE = DIRECTORY.resolve("file");
 
     private final MemoryDisk disk = new MemoryDisk();
 
     @BeforeEach
-    void createFolder() throws IOException {
-        disk.createDirectories(FOLDER);
+    void createDirectory() throws IOException {
+        disk.createDirectories(DIRECTORY);
         disk.syncDirectory(Path.of("/"));
     }
 
@@ -42,7 +42,8 @@ final class MemoryDiskTest {
         var expected = new byte[2000];
         Arrays.fill(expected, 300, 600, (byte) 7);
         assertThat(content(disk.openForReading(FILE))).isEqualTo(expected);
-        assertThatThrownBy(() -> disk.openForReading(FOLDER.resolve("other"))).isInstanceOf(NoSuchFileException.class);
+        assertThatThrownBy(() -> disk.openForReading(DIRECTORY.resolve("other")))
+                .isInstanceOf(NoSuchFileException.class);
     }
 
     @Test
@@ -53,7 +54,7 @@ final class MemoryDiskTest {
             file.truncate(0);
             file.write(filled(2048, 1), 0);
             file.sync();
-            disk.syncDirectory(FOLDER);
+            disk.syncDirectory(DIRECTORY);
             file.write(filled(2048, 2), 1024);
             disk.crash(new SplittableRandom(seed));
             var after = content(disk.openForReading(FILE));
@@ -75,14 +76,14 @@ final class MemoryDiskTest {
     void namesSurviveWhenTheirDirectoryWasSynced() throws IOException {
         Set<String> seen = new HashSet<>();
         for (long seed = 0; seed < 50; seed++) {
-            disk.openForWriting(FOLDER.resolve("old")).close();
-            disk.syncDirectory(FOLDER);
-            disk.rename(FOLDER.resolve("old"), FOLDER.resolve("new"));
+            disk.openForWriting(DIRECTORY.resolve("old")).close();
+            disk.syncDirectory(DIRECTORY);
+            disk.rename(DIRECTORY.resolve("old"), DIRECTORY.resolve("new"));
             disk.crash(new SplittableRandom(seed));
-            assertThat(disk.list(FOLDER)).hasSize(1);
-            seen.addAll(disk.list(FOLDER));
-            for (var name : disk.list(FOLDER)) {
-                disk.delete(FOLDER.resolve(name));
+            assertThat(disk.list(DIRECTORY)).hasSize(1);
+            seen.addAll(disk.list(DIRECTORY));
+            for (var name : disk.list(DIRECTORY)) {
+                disk.delete(DIRECTORY.resolve(name));
             }
         }
         assertThat(seen).containsExactlyInAnyOrder("old", "new");
@@ -94,11 +95,11 @@ final class MemoryDiskTest {
         disk.cutPowerAfter(1);
         file.write(filled(10, 1), 0);
         assertThatThrownBy(file::sync).isInstanceOf(PowerFailure.class);
-        assertThatThrownBy(() -> disk.list(FOLDER)).isInstanceOf(PowerFailure.class);
+        assertThatThrownBy(() -> disk.list(DIRECTORY)).isInstanceOf(PowerFailure.class);
         assertThat(disk.isPowerOff()).isTrue();
         disk.crash(new SplittableRandom(1));
         assertThatThrownBy(() -> file.write(filled(10, 1), 0)).isInstanceOf(PowerFailure.class);
-        disk.list(FOLDER);
+        disk.list(DIRECTORY);
     }
 
     @Test
@@ -124,7 +125,7 @@ final class MemoryDiskTest {
         assertThatThrownBy(() -> disk.lock(FILE)).isInstanceOf(DiskLockedException.class);
         lock.close();
         var second = disk.lock(FILE);
-        disk.syncDirectory(FOLDER);
+        disk.syncDirectory(DIRECTORY);
         disk.crash(new SplittableRandom(1));
         disk.lock(FILE);
         second.close();
@@ -168,7 +169,7 @@ final class MemoryDiskTest {
 
     @Test
     void changesBehindTheProcessAreDurable() {
-        var deep = FOLDER.resolve("a/b");
+        var deep = DIRECTORY.resolve("a/b");
         for (int seed = 0; seed < 20; seed++) {
             disk.setContent(FILE, new byte[] {1});
             disk.setContent(deep, new byte[2000]);

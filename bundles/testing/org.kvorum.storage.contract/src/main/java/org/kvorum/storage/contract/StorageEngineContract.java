@@ -30,11 +30,11 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.Cursor;
-import org.kvorum.api.storage.DamagedStoreException;
+import org.kvorum.api.storage.CorruptStoreException;
 import org.kvorum.api.storage.StorageEngine;
 import org.kvorum.api.storage.StorageException;
 import org.kvorum.api.storage.Store;
+import org.kvorum.api.storage.StoreCursor;
 import org.kvorum.api.storage.StoreOptions;
 import org.kvorum.api.storage.StoreView;
 import org.kvorum.api.storage.WriteBatch;
@@ -616,7 +616,7 @@ public abstract class StorageEngineContract {
         try (var store = engine().open(options)) {
             assertThatThrownBy(() -> engine().open(options))
                     .isInstanceOf(StorageException.class)
-                    .isNotInstanceOf(DamagedStoreException.class)
+                    .isNotInstanceOf(CorruptStoreException.class)
                     .hasMessageContaining(options.directory().toString());
             store.write(numbered(A, 0, 10));
         }
@@ -753,7 +753,7 @@ public abstract class StorageEngineContract {
                         all(view, Bucket.KEY);
                     }
                 })
-                .isInstanceOf(DamagedStoreException.class);
+                .isInstanceOf(CorruptStoreException.class);
     }
 
     /** The store has written and read the record, so it may have it in a cache. */
@@ -770,8 +770,8 @@ public abstract class StorageEngineContract {
             flip(place);
 
             assertThat(catchThrowable(() -> assertThat(allOf(store)).isEqualTo(written)))
-                    .matches(thrown -> thrown == null || thrown instanceof DamagedStoreException);
-            assertThatThrownBy(() -> scrub(store, () -> {})).isInstanceOf(DamagedStoreException.class);
+                    .matches(thrown -> thrown == null || thrown instanceof CorruptStoreException);
+            assertThatThrownBy(() -> scrub(store, () -> {})).isInstanceOf(CorruptStoreException.class);
         }
     }
 
@@ -817,7 +817,7 @@ public abstract class StorageEngineContract {
                 .put(Bucket.KEY, key(500).concat(value("[the key]")), value("v"))
                 .put(Bucket.KEY, key(1000), value("[the value]"))
                 .put(Bucket.KEY, key(1500), value("x".repeat(50_000) + "[the large value]")));
-        // An engine may take damage in its last batches for an incomplete write, when it opens the store.
+        // An engine may take corruption in its last batches for an incomplete write, when it opens the store.
         store.write(numbered(Bucket.KEY, 2000, 3000));
         store.write(numbered(Bucket.KEY, 3000, 4000));
         store.write(new WriteBatch().put(Bucket.KEY, key(4000), value("[the last value]")));
@@ -901,7 +901,7 @@ public abstract class StorageEngineContract {
     /** Returns the records of the interval, and checks that they are sorted. */
     private static Map<Bytes, Bytes> range(StoreView view, Bucket bucket, Bytes from, Bytes to) {
         var records = new TreeMap<Bytes, Bytes>();
-        try (Cursor cursor = view.cursor(bucket, from, to)) {
+        try (StoreCursor cursor = view.cursor(bucket, from, to)) {
             @Nullable Bytes last = null;
             while (cursor.next()) {
                 var key = cursor.key();

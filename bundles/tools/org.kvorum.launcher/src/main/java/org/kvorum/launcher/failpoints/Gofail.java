@@ -132,7 +132,7 @@ public final class Gofail implements FailPoints {
         return Optional.ofNullable(points.get(name)).orElseThrow(() -> new UnknownPointException(name));
     }
 
-    /** Returns the answer to a GET request for the path without its first slash. */
+    /** Returns the response to a GET request for the path without its first slash. */
     String get(String path) {
         if (path.isEmpty()) {
             var list = new StringBuilder();
@@ -175,7 +175,7 @@ public final class Gofail implements FailPoints {
         } finally {
             exchange.close();
         }
-        // after the answer, because the process may end at once
+        // after the response, because the process may end at once
         change.run();
     }
 

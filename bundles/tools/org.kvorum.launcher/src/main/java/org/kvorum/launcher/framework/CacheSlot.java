@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.launcher.trust.TrustedPaths;
 
 /**
- * A folder for the framework's state. Members that run at the same time from one distribution use different slots. When
- * a process exits for any reason, the operating system releases its lock, and the slot is free again. The state in a
- * slot was written by the same distribution, so it can be reused.
+ * A directory for the framework's state. Members that run at the same time from one distribution use different slots.
+ * When a process exits for any reason, the operating system releases its lock, and the slot is free again. The state in
+ * a slot was written by the same distribution, so it can be reused.
  */
 final class CacheSlot implements AutoCloseable {
     private static final int SLOTS = 64;
@@ -26,15 +26,15 @@ final class CacheSlot implements AutoCloseable {
     private static final FileAttribute<?> PRIVATE =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));
 
-    private final Path folder;
+    private final Path directory;
     private final FileChannel channel;
     private final FileLock lock;
 
-    /** A temporary folder that contains the slot, to be deleted with it. */
+    /** A temporary directory that contains the slot, to be deleted with it. */
     private @Nullable Path temporary;
 
-    private CacheSlot(Path folder, FileChannel channel, FileLock lock) {
-        this.folder = folder;
+    private CacheSlot(Path directory, FileChannel channel, FileLock lock) {
+        this.directory = directory;
         this.channel = channel;
         this.lock = lock;
     }
@@ -42,15 +42,16 @@ final class CacheSlot implements AutoCloseable {
     /**
      * Takes a free slot.
      *
-     * @throws IOException if there is none, or if the folder is not writable
+     * @throws IOException if there is none, or if the directory is not writable
      */
     static CacheSlot acquire(Path cache) throws IOException {
         for (int i = 0; i < SLOTS; i++) {
-            var folder = Files.createDirectories(cache.resolve("framework-" + i), PRIVATE);
-            var channel = FileChannel.open(folder.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
+            var directory = Files.createDirectories(cache.resolve("framework-" + i), PRIVATE);
+            var channel =
+                    FileChannel.open(directory.resolve("lock"), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
             var lock = channel.tryLock();
             if (lock != null) {
-                return new CacheSlot(folder, channel, lock);
+                return new CacheSlot(directory, channel, lock);
             }
             channel.close();
         }
@@ -58,12 +59,12 @@ final class CacheSlot implements AutoCloseable {
     }
 
     /**
-     * Takes a slot in the cache. If that is not possible, takes one in a new temporary folder, which is deleted with
+     * Takes a slot in the cache. If that is not possible, takes one in a new temporary directory, which is deleted with
      * the slot.
      *
-     * @param cache a folder that the start script has found to be private
-     * @param fallback the folder to use if there is no safe temporary folder either: in a hardened container only the
-     *     data directory is writable
+     * @param cache a directory that the start script has found to be private
+     * @param fallback the directory to use if there is no safe temporary directory either: in a hardened container only
+     *     the data directory is writable
      */
     static CacheSlot acquireOrCreate(Path cache, Path fallback, TrustedPaths trust) throws IOException {
         try {
@@ -86,24 +87,24 @@ final class CacheSlot implements AutoCloseable {
     }
 
     /**
-     * Volumes of containers are often open to a group or to everybody, so such a folder is not refused. But nothing
+     * Volumes of containers are often open to a group or to everybody, so such a directory is not refused. But nothing
      * that is already in it is used.
      */
-    private static CacheSlot acquireInData(Path folder, TrustedPaths trust) throws IOException {
-        if (Files.exists(folder, LinkOption.NOFOLLOW_LINKS)
-                && trust.whyUnsafe(folder).isPresent()) {
-            delete(folder);
+    private static CacheSlot acquireInData(Path directory, TrustedPaths trust) throws IOException {
+        if (Files.exists(directory, LinkOption.NOFOLLOW_LINKS)
+                && trust.whyUnsafe(directory).isPresent()) {
+            delete(directory);
         }
-        return acquire(folder);
+        return acquire(directory);
     }
 
     Path storage() {
-        return folder.resolve("storage");
+        return directory.resolve("storage");
     }
 
-    /** Returns an empty folder for temporary files. Deletes those of an earlier process. */
+    /** Returns an empty directory for temporary files. Deletes those of an earlier process. */
     Path emptyScratch() throws IOException {
-        var scratch = folder.resolve("tmp").toAbsolutePath();
+        var scratch = directory.resolve("tmp").toAbsolutePath();
         if (Files.exists(scratch)) {
             delete(scratch);
         }
@@ -112,18 +113,18 @@ final class CacheSlot implements AutoCloseable {
 
     /** Returns whether all bundles are installed in this slot. */
     boolean complete() {
-        return Files.exists(folder.resolve(COMPLETE));
+        return Files.exists(directory.resolve(COMPLETE));
     }
 
     /** Records that all bundles are installed. */
     void markComplete() throws IOException {
-        Files.write(folder.resolve(COMPLETE), new byte[0]);
+        Files.write(directory.resolve(COMPLETE), new byte[0]);
     }
 
     /** Records that the slot no longer matches the distribution, so that the next start installs all bundles again. */
     void invalidate() {
         try {
-            Files.deleteIfExists(folder.resolve(COMPLETE));
+            Files.deleteIfExists(directory.resolve(COMPLETE));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -15,12 +15,12 @@ import java.util.stream.Stream;
 /**
  * The bundles that belong to this program.
  *
- * @param home the folder of the distribution
+ * @param home the directory of the distribution
  * @param bundles the jars that a member needs, in installation order
  * @param platform the jars for operators, started after clients are served
  */
 public record Distribution(Path home, List<Path> bundles, List<Path> platform) {
-    /** Reads a folder with the subfolders {@code backup, bin, bundle, conf, lib, platform}. */
+    /** Reads a directory with the subfolders {@code backup, bin, bundle, conf, lib, platform}. */
     public static Distribution in(Path home) throws IOException {
         var platform = home.resolve("platform");
         return new Distribution(
@@ -32,12 +32,12 @@ public record Distribution(Path home, List<Path> bundles, List<Path> platform) {
      * starts do not open them.
      */
     List<Path> backup() throws IOException {
-        var folder = home.resolve("backup");
-        return Files.isDirectory(folder) ? jars(folder) : List.of();
+        var directory = home.resolve("backup");
+        return Files.isDirectory(directory) ? jars(directory) : List.of();
     }
 
-    private static List<Path> jars(Path folder) throws IOException {
-        try (var files = Files.newDirectoryStream(folder, "*.jar")) {
+    private static List<Path> jars(Path directory) throws IOException {
+        try (var files = Files.newDirectoryStream(directory, "*.jar")) {
             var jars = new ArrayList<Path>();
             files.forEach(jars::add);
             jars.sort(null);

@@ -55,7 +55,7 @@ final class HeaderIndex {
     }
 
     /**
-     * Reads the index file, or creates the index from the source. A file that is damaged or cannot be written only
+     * Reads the index file, or creates the index from the source. A file that is corrupt or cannot be written only
      * costs time.
      */
     static HeaderIndex of(Source source, Path cache) throws IOException {

@@ -3,7 +3,7 @@ package org.kvorum.launcher.framework;
 
 import org.osgi.framework.BundleContext;
 
-/** Follows the start and the stop of a {@link Container}. */
+/** Follows the start and the stop of a {@link OsgiContainer}. */
 public interface LifecycleListener {
     /** Called before the framework is created, if its bundles will use the classes of the class path. */
     default void beforeSharedClasses() {}

@@ -56,17 +56,17 @@ final class Platform {
     /** Returns the framework properties for these bundles, which write their temporary files to {@code scratch}. */
     Map<String, String> settings(Path scratch) {
         var configurations = settings.get(Setting.CONFIG_DIR);
-        var folder = configurations.isEmpty() ? distribution.home().resolve("conf") : Path.of(configurations);
-        boolean watched = Files.isDirectory(folder) && isSafe(folder);
+        var directory = configurations.isEmpty() ? distribution.home().resolve("conf") : Path.of(configurations);
+        boolean watched = Files.isDirectory(directory) && isSafe(directory);
         var store = settings.ownDirectory().resolve("config").toAbsolutePath();
-        // without a folder, it would watch "load" in the working directory
-        var source = watched ? folder.toAbsolutePath() : scratch.resolve("none");
+        // without a directory, it would watch "load" in the working directory
+        var source = watched ? directory.toAbsolutePath() : scratch.resolve("none");
         return Map.ofEntries(
                 Map.entry("felix.cm.dir", store.toString()),
                 Map.entry("felix.fileinstall.dir", source.toString()),
-                // by default, each start creates folders with random names, and tries forever if that fails
+                // by default, each start creates directories with random names, and tries forever if that fails
                 Map.entry("felix.fileinstall.tmpdir", scratch.toString()),
-                Map.entry("felix.fileinstall.filter", filter(watched ? unsafeFiles(folder) : List.of())),
+                Map.entry("felix.fileinstall.filter", filter(watched ? unsafeFiles(directory) : List.of())),
                 Map.entry("felix.fileinstall.poll", "1000"),
                 Map.entry("felix.fileinstall.noInitialDelay", "true"),
                 // the files belong to the operator, so do not write them
@@ -83,12 +83,12 @@ final class Platform {
         return unsafe.isEmpty();
     }
 
-    private List<String> unsafeFiles(Path folder) {
-        var names = folder.toFile().list();
+    private List<String> unsafeFiles(Path directory) {
+        var names = directory.toFile().list();
         return names == null
                 ? List.of()
                 : Stream.of(names)
-                        .filter(name -> name.matches(WATCHED) && !isSafe(folder.resolve(name)))
+                        .filter(name -> name.matches(WATCHED) && !isSafe(directory.resolve(name)))
                         .toList();
     }
 

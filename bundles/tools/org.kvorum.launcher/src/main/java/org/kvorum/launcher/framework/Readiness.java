@@ -2,7 +2,7 @@
 package org.kvorum.launcher.framework;
 
 import java.util.concurrent.atomic.AtomicBoolean;
-import org.kvorum.api.member.Member;
+import org.kvorum.api.member.KvorumMember;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
@@ -30,7 +30,8 @@ public final class Readiness implements ServiceTrackerCustomizer<Object, Object>
     /** Waits until a member listens for clients. */
     public static void await(BundleContext context, String member) throws InterruptedException {
         try {
-            var filter = context.createFilter("(&(objectClass=" + MARK + ")(" + Member.NAME + "=" + member + "))");
+            var filter =
+                    context.createFilter("(&(objectClass=" + MARK + ")(" + KvorumMember.NAME + "=" + member + "))");
             var tracker = new ServiceTracker<>(context, filter, null);
             tracker.open();
             tracker.waitForService(0);

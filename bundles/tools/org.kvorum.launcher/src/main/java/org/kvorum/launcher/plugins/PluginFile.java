@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /**
- * A jar in a plugin folder, and its bundle. Each method logs what has happened. The framework gets a copy, so the jar
- * may be replaced while its bundle is running.
+ * A jar in a plugin directory, and its bundle. Each method logs what has happened. The framework gets a copy, so the
+ * jar may be replaced while its bundle is running.
  */
 final class PluginFile {
     private static final Logger LOG = LoggerFactory.getLogger(PluginFile.class);
@@ -65,8 +65,8 @@ final class PluginFile {
     }
 
     private static Optional<String> whyUnsafe(Path jar, TrustedPaths trust) {
-        var ofFolder = trust.whyUnsafe(jar.resolveSibling(""));
-        return ofFolder.isPresent() ? ofFolder : trust.whyUnsafe(jar);
+        var ofDirectory = trust.whyUnsafe(jar.resolveSibling(""));
+        return ofDirectory.isPresent() ? ofDirectory : trust.whyUnsafe(jar);
     }
 
     /** Returns why the current file does not run; empty if it does, or if an operator has stopped it. */
@@ -217,7 +217,7 @@ final class PluginFile {
                 warn(
                         reason,
                         lacksPackage
-                                ? "add the bundle with that package to the folder; the plugin then starts by itself"
+                                ? "add the bundle with that package to the directory; the plugin then starts by itself"
                                 : REPLACE);
             }
             failure = reason;

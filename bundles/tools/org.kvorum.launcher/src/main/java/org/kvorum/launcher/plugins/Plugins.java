@@ -32,15 +32,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The plugins that an operator has added: the jars in the plugin folders. They are installed again at each start,
+ * The plugins that an operator has added: the jars in the plugin directories. They are installed again at each start,
  * because a file may have been replaced, and after the distribution's own bundles are wired, so that a broken plugin
  * causes only a warning. While the process runs, the bundles follow the files.
  *
  * <p>One thread starts the plugins; after that, only the thread of {@link #watch} changes them.
  */
 public final class Plugins {
-    /** The plugin folder of the distribution. */
-    static final String FOLDER = "plugins";
+    /** The plugin directory of the distribution. */
+    static final String DIRECTORY = "plugins";
 
     private static final Logger LOG = LoggerFactory.getLogger(Plugins.class);
 
@@ -50,7 +50,7 @@ public final class Plugins {
     /** A change counts when two looks have seen the same files, because a copy takes time. */
     private static final long POLL_MILLIS = 500;
 
-    private final List<Path> folders;
+    private final List<Path> directories;
     private final TrustedPaths trust;
     private final Map<Path, PluginFile> plugins = new LinkedHashMap<>();
     private final Set<Path> unreadable = new HashSet<>();
@@ -66,12 +66,12 @@ public final class Plugins {
     /**
      * Creates the plugins without installing them.
      *
-     * @param folders the plugin folders, in installation order
-     * @param trust decides which folders and jars are refused, because others could change them
+     * @param directories the plugin directories, in installation order
+     * @param trust decides which directories and jars are refused, because others could change them
      */
-    public Plugins(List<Path> folders, TrustedPaths trust) {
-        this.folders = folders.stream()
-                .map(folder -> folder.toAbsolutePath().normalize())
+    public Plugins(List<Path> directories, TrustedPaths trust) {
+        this.directories = directories.stream()
+                .map(directory -> directory.toAbsolutePath().normalize())
                 .distinct()
                 .toList();
         this.trust = trust;
@@ -84,17 +84,17 @@ public final class Plugins {
      */
     public record Refusal(Path jar, String reason) {}
 
-    /** Returns the plugins of the distribution's folder and of {@code --plugins-dir}, if that is set. */
+    /** Returns the plugins of the distribution's directory and of {@code --plugins-dir}, if that is set. */
     public static Plugins of(Path home, MemberSettings settings, TrustedPaths trust) {
-        var folders = new ArrayList<>(List.of(home.resolve(FOLDER)));
+        var directories = new ArrayList<>(List.of(home.resolve(DIRECTORY)));
         var further = settings.get(Setting.PLUGINS_DIR);
         if (!further.isEmpty()) {
-            folders.add(Path.of(further));
-            if (!Files.isDirectory(folders.get(1))) {
-                LOG.atWarn().addKeyValue("plugins-dir", further).log("the plugin folder does not exist");
+            directories.add(Path.of(further));
+            if (!Files.isDirectory(directories.get(1))) {
+                LOG.atWarn().addKeyValue("plugins-dir", further).log("the plugin directory does not exist");
             }
         }
-        return new Plugins(List.copyOf(folders), trust);
+        return new Plugins(List.copyOf(directories), trust);
     }
 
     public TrustedPaths trust() {
@@ -128,7 +128,7 @@ public final class Plugins {
     }
 
     /**
-     * Follows the folders on a thread of its own until the process stops, and offers the state of the jars to the
+     * Follows the directories on a thread of its own until the process stops, and offers the state of the jars to the
      * shell. The service has only types of the JDK, because the launcher and the bundles may load others twice.
      */
     public void watch(BundleContext context, BooleanSupplier stopping) {
@@ -153,7 +153,7 @@ public final class Plugins {
         }
     }
 
-    /** Looks at the folders once, and applies their changes if the last look has seen the same. */
+    /** Looks at the directories once, and applies their changes if the last look has seen the same. */
     void poll(BundleContext context) {
         var before = seen;
         seen = files();
@@ -192,7 +192,7 @@ public final class Plugins {
             } else if (changed && running) {
                 LOG.atInfo()
                         .addKeyValue("file", path)
-                        .log("ignored a file in a plugin folder, because its name does not end with .jar");
+                        .log("ignored a file in a plugin directory, because its name does not end with .jar");
             }
         }
         refresh(context, outdated);
@@ -219,7 +219,7 @@ public final class Plugins {
         }
     }
 
-    /** Logs a hint about plugin folders if no bundle provides the storage engine, and returns whether it did so. */
+    /** Logs a hint about plugin directories if no bundle provides the storage engine, and returns whether it did so. */
     public boolean warnIfEngineIsMissing(String engine, BundleContext context) {
         try {
             var filter = "(" + StorageEngine.NAME + "=" + engine + ")";
@@ -228,8 +228,8 @@ public final class Plugins {
             if (found == null && context.getBundle(0).getState() == Bundle.ACTIVE) {
                 LOG.atWarn()
                         .addKeyValue("storage-engine", engine)
-                        .addKeyValue("folders", folders)
-                        .log("no bundle brings the storage engine; add one to a plugin folder");
+                        .addKeyValue("directories", directories)
+                        .log("no bundle brings the storage engine; add one to a plugin directory");
                 return true;
             }
         } catch (InvalidSyntaxException e) {
@@ -243,37 +243,37 @@ public final class Plugins {
         return file.toString().endsWith(".jar");
     }
 
-    /** Returns the files of the folders with their stamps; only those of jars change. */
+    /** Returns the files of the directories with their stamps; only those of jars change. */
     private Map<Path, String> files() {
         var files = new LinkedHashMap<Path, String>();
-        for (var folder : folders) {
+        for (var directory : directories) {
             try {
-                for (var file : filesOf(folder)) {
+                for (var file : filesOf(directory)) {
                     files.put(file, isJar(file) ? PluginFile.stamp(file, trust) : "");
                 }
-                unreadable.remove(folder);
+                unreadable.remove(directory);
             } catch (IOException | DirectoryIteratorException e) {
                 // keep its plugins: the process may only lack a file descriptor
                 applied.forEach((file, stamp) -> {
-                    if (folder.equals(file.getParent())) {
+                    if (directory.equals(file.getParent())) {
                         files.put(file, stamp);
                     }
                 });
-                if (unreadable.add(folder)) {
+                if (unreadable.add(directory)) {
                     LOG.atWarn()
-                            .addKeyValue("folder", folder)
+                            .addKeyValue("directory", directory)
                             .addKeyValue("reason", FileFailure.reason(e))
-                            .log("cannot read the plugin folder");
+                            .log("cannot read the plugin directory");
                 }
             }
         }
         return files;
     }
 
-    private static Set<Path> filesOf(Path folder) throws IOException {
+    private static Set<Path> filesOf(Path directory) throws IOException {
         var sorted = new TreeSet<Path>();
-        if (!Files.notExists(folder)) {
-            try (var files = Files.newDirectoryStream(folder)) {
+        if (!Files.notExists(directory)) {
+            try (var files = Files.newDirectoryStream(directory)) {
                 for (var file : files) {
                     // programs such as rsync write to a hidden file first
                     if (!file.getFileName().toString().startsWith(".")) {

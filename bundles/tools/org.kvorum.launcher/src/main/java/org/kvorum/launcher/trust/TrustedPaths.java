@@ -16,8 +16,9 @@ import java.util.Set;
 
 /**
  * Decides whether code may come from a place. Only root and the user of this process may be able to change it: every
- * folder and link on the way belongs to one of them, and others can write to none. A sticky folder such as {@code /tmp}
- * may be on the way, because others cannot replace its entries. The start script has the same rule for the cache.
+ * directory and link on the way belongs to one of them, and others can write to none. A sticky directory such as
+ * {@code /tmp} may be on the way, because others cannot replace its entries. The start script has the same rule for the
+ * cache.
  */
 public final class TrustedPaths {
     private static final int GROUP_WRITES = 0x10;
@@ -31,12 +32,12 @@ public final class TrustedPaths {
     /**
      * Creates the rule.
      *
-     * @param home the folder of the distribution. It is trusted with its parents and its owner, because they decide
+     * @param home the directory of the distribution. It is trusted with its parents and its owner, because they decide
      *     about the program itself
      */
     public TrustedPaths(Path home) throws IOException {
         this.home = home.toRealPath();
-        // In a user namespace, root is the owner of the root folder.
+        // In a user namespace, root is the owner of the root directory.
         for (var place : List.of(this.home, this.home.getRoot(), Path.of("/proc/self"))) {
             if (hasOwners(place) && Files.exists(place)) {
                 owners.add(Files.getAttribute(place, "unix:uid"));
@@ -48,17 +49,17 @@ public final class TrustedPaths {
         return path.getFileSystem().supportedFileAttributeViews().contains("unix");
     }
 
-    /** Returns why others could change a file, or the content of a folder; nothing if they cannot. */
+    /** Returns why others could change a file, or the content of a directory; nothing if they cannot. */
     public Optional<String> whyUnsafe(Path path) {
         return whyUnsafe(path, false);
     }
 
     /**
-     * Returns why others could replace a file that this process creates in a folder, which need not exist yet; nothing
-     * if they cannot.
+     * Returns why others could replace a file that this process creates in a directory, which need not exist yet;
+     * nothing if they cannot.
      */
-    public Optional<String> whyUnsafeForNewFiles(Path folder) {
-        return whyUnsafe(folder, true);
+    public Optional<String> whyUnsafeForNewFiles(Path directory) {
+        return whyUnsafe(directory, true);
     }
 
     private Optional<String> whyUnsafe(Path path, boolean parentsOnly) {

@@ -48,7 +48,7 @@ final class GrpcCalls implements Closeable {
     }
 
     /**
-     * Calls a unary method and waits for its answer.
+     * Calls a unary method and waits for its response.
      *
      * @param method a service and a method of etcd, such as {@code KV/Put}
      * @throws IOException also if the call fails

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * What makes the start and the first requests fast: the rehearsal from which the JDK creates its archives, and the
+ * What makes the start and the first requests fast: the training run from which the JDK creates its archives, and the
  * classes that a start initializes first. {@code lib/archive.sh} is its counterpart.
  */
 @NullMarked

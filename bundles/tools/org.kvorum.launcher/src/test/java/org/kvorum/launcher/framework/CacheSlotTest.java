@@ -24,18 +24,18 @@ class CacheSlotTest {
             assertThat(again.complete()).isTrue();
             again.invalidate();
         }
-        try (var anew = CacheSlot.acquire(cache)) {
-            assertThat(anew.complete()).isFalse();
+        try (var fresh = CacheSlot.acquire(cache)) {
+            assertThat(fresh.complete()).isFalse();
         }
     }
 
     @Test
-    void anUnusableCacheIsReplacedByATemporaryFolder(@TempDir Path folder) throws IOException {
-        var file = Files.writeString(folder.resolve("file"), "in the way");
+    void anUnusableCacheIsReplacedByATemporaryDirectory(@TempDir Path directory) throws IOException {
+        var file = Files.writeString(directory.resolve("file"), "in the way");
         Path storage;
-        try (var slot = CacheSlot.acquireOrCreate(file, file, new TrustedPaths(folder))) {
+        try (var slot = CacheSlot.acquireOrCreate(file, file, new TrustedPaths(directory))) {
             storage = Files.createDirectory(slot.storage());
-            assertThat(storage.startsWith(folder)).isFalse();
+            assertThat(storage.startsWith(directory)).isFalse();
         }
         assertThat(storage.resolve("../..").normalize())
                 .as("unusable for others")

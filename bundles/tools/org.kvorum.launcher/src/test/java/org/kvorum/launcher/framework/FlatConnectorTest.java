@@ -38,7 +38,7 @@ class FlatConnectorTest {
     private static final String MARK = "META-INF/newer";
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     private Framework framework;
     private FlatConnector connector;
@@ -49,13 +49,13 @@ class FlatConnectorTest {
         for (var name : NAMES) {
             jars.add(copied(name));
         }
-        connector = new FlatConnector(jars, HeaderIndex.of(() -> jars, folder));
+        connector = new FlatConnector(jars, HeaderIndex.of(() -> jars, directory));
         framework = start();
     }
 
     private Framework start() throws BundleException {
         var settings = new HashMap<String, String>();
-        settings.put(Constants.FRAMEWORK_STORAGE, folder.resolve("storage").toString());
+        settings.put(Constants.FRAMEWORK_STORAGE, directory.resolve("storage").toString());
         settings.put("felix.service.urlhandlers", "false");
         var started = new FrameworkFactory().newFramework(settings, connector);
         started.start();
@@ -128,7 +128,7 @@ class FlatConnectorTest {
     }
 
     private Path jar(String name) {
-        return folder.resolve(name + ".jar");
+        return directory.resolve(name + ".jar");
     }
 
     /** Copies the jar from the class path to a file with its own name. */
@@ -143,7 +143,7 @@ class FlatConnectorTest {
     }
 
     private Path newer() throws IOException {
-        var newer = folder.resolve("newer");
+        var newer = directory.resolve("newer");
         try (var from = new JarFile(jar(UPDATED).toFile(), false)) {
             var manifest = from.getManifest();
             manifest.getMainAttributes().putValue(Constants.BUNDLE_VERSION, "99.0.0");

@@ -16,13 +16,13 @@ import org.junit.jupiter.api.io.TempDir;
 
 class HeaderIndexTest {
     @Test
-    void theIndexContainsTheHeadersThatTheFrameworkNeeds(@TempDir Path folder) throws IOException {
+    void theIndexContainsTheHeadersThatTheFrameworkNeeds(@TempDir Path directory) throws IOException {
         var exports = "a.b;uses:=\"c.d,e.f\";version=\"1.0\"," + "x.y;version=\"1\",".repeat(4_000) + "z;uses:=q";
-        var jar = jar(folder.resolve("one.jar"), exports);
+        var jar = jar(directory.resolve("one.jar"), exports);
 
-        var made = HeaderIndex.of(() -> List.of(jar), folder).headers("one.jar");
+        var made = HeaderIndex.of(() -> List.of(jar), directory).headers("one.jar");
         Files.delete(jar);
-        var read = HeaderIndex.of(() -> List.of(jar), folder).headers("one.jar");
+        var read = HeaderIndex.of(() -> List.of(jar), directory).headers("one.jar");
 
         assertThat(made).isEqualTo(read).containsOnlyKeys("Bundle-SymbolicName", "Export-Package");
         assertThat(read.get("Export-Package"))
@@ -31,33 +31,34 @@ class HeaderIndexTest {
     }
 
     @Test
-    void aTruncatedFileIsCreatedAgain(@TempDir Path folder) throws IOException {
-        var jar = jar(folder.resolve("one.jar"), "a");
-        var made = HeaderIndex.of(() -> List.of(jar), folder).headers("one.jar");
-        var file = folder.resolve("headers");
+    void aTruncatedFileIsCreatedAgain(@TempDir Path directory) throws IOException {
+        var jar = jar(directory.resolve("one.jar"), "a");
+        var made = HeaderIndex.of(() -> List.of(jar), directory).headers("one.jar");
+        var file = directory.resolve("headers");
         var whole = Files.readAllBytes(file);
 
         for (int length : new int[] {0, 1, whole.length - 1}) {
             Files.write(file, Arrays.copyOf(whole, length));
 
-            assertThat(HeaderIndex.of(() -> List.of(jar), folder).headers("one.jar"))
+            assertThat(HeaderIndex.of(() -> List.of(jar), directory).headers("one.jar"))
                     .isEqualTo(made);
             assertThat(Files.readAllBytes(file)).isEqualTo(whole);
         }
     }
 
     @Test
-    void aReadOnlyFolderIsNoError(@TempDir Path folder) throws IOException {
-        var jar = jar(folder.resolve("one.jar"), "a");
+    void aReadOnlyDirectoryIsNoError(@TempDir Path directory) throws IOException {
+        var jar = jar(directory.resolve("one.jar"), "a");
 
-        assertThat(HeaderIndex.of(() -> List.of(jar), folder.resolve("missing")).headers("one.jar"))
+        assertThat(HeaderIndex.of(() -> List.of(jar), directory.resolve("missing"))
+                        .headers("one.jar"))
                 .containsEntry("Export-Package", "a");
     }
 
     @Test
-    void anIndexThatCannotBeSavedIsNoError(@TempDir Path folder) throws IOException {
-        var jar = jar(folder.resolve("one.jar"), "a");
-        var cache = Files.createDirectory(folder.resolve("cache"));
+    void anIndexThatCannotBeSavedIsNoError(@TempDir Path directory) throws IOException {
+        var jar = jar(directory.resolve("one.jar"), "a");
+        var cache = Files.createDirectory(directory.resolve("cache"));
         Files.createFile(Files.createDirectory(cache.resolve("headers")).resolve("in the way"));
 
         assertThat(HeaderIndex.of(() -> List.of(jar), cache).headers("one.jar")).containsEntry("Export-Package", "a");

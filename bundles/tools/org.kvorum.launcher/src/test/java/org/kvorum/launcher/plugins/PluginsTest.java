@@ -31,7 +31,7 @@ import org.osgi.framework.launch.Framework;
 
 class PluginsTest {
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @TempDir
     private Path storage;
@@ -52,12 +52,12 @@ class PluginsTest {
     }
 
     @Test
-    void startsTheJarsOfAllFoldersEvenIfTheyNeedEachOther(@TempDir Path further) throws IOException {
+    void startsTheJarsOfAllDirectoriesEvenIfTheyNeedEachOther(@TempDir Path further) throws IOException {
         jar("user.jar", Map.of("Bundle-SymbolicName", "user", "Import-Package", "some.library"));
         var exports = Map.of("Bundle-SymbolicName", "library", "Export-Package", "some.library");
         Files.move(jar("library.jar", exports), further.resolve("library.jar"));
 
-        var refused = new Plugins(List.of(folder, further, folder.resolve("missing")), new TrustedPaths(storage))
+        var refused = new Plugins(List.of(directory, further, directory.resolve("missing")), new TrustedPaths(storage))
                 .start(framework.getBundleContext());
 
         assertThat(refused).isEmpty();
@@ -66,7 +66,7 @@ class PluginsTest {
 
     @Test
     void invalidJarsAreLoggedWithTheReasonAndTheOthersStart() throws IOException {
-        Files.writeString(folder.resolve("broken.jar"), "not a zip");
+        Files.writeString(directory.resolve("broken.jar"), "not a zip");
         jar("lacking.jar", Map.of("Bundle-SymbolicName", "lacking", "Import-Package", "that.nobody.has"));
         jar("refusing.jar", Map.of("Bundle-SymbolicName", "refusing", "Bundle-Activator", "no.such.Activator"));
         jar("library.jar", Map.of());
@@ -74,7 +74,7 @@ class PluginsTest {
         jar("sound.jar", Map.of("Bundle-SymbolicName", "sound"));
         jar("twin.jar", Map.of("Bundle-SymbolicName", "sound"));
 
-        var reasons = new Plugins(List.of(folder), new TrustedPaths(storage))
+        var reasons = new Plugins(List.of(directory), new TrustedPaths(storage))
                 .start(framework.getBundleContext()).stream()
                         .collect(Collectors.toMap(
                                 refusal -> refusal.jar().getFileName().toString(), Plugins.Refusal::reason));
@@ -95,17 +95,17 @@ class PluginsTest {
     void theNextStartUsesTheCurrentJars() throws Exception {
         jar("exchanged.jar", Map.of("Bundle-SymbolicName", "exchanged", "Bundle-Version", "1.0.0"));
         jar("removed.jar", Map.of("Bundle-SymbolicName", "removed"));
-        new Plugins(List.of(folder), new TrustedPaths(storage)).start(framework.getBundleContext());
+        new Plugins(List.of(directory), new TrustedPaths(storage)).start(framework.getBundleContext());
         assertThat(states()).containsOnlyKeys("exchanged 1.0.0", "removed 0.0.0");
         end();
         jar("exchanged.jar", Map.of("Bundle-SymbolicName", "exchanged", "Bundle-Version", "2.0.0"));
-        Files.delete(folder.resolve("removed.jar"));
+        Files.delete(directory.resolve("removed.jar"));
 
         begin();
         assertThat(states()).containsOnlyKeys("exchanged 1.0.0", "removed 0.0.0");
-        new Plugins(List.of(folder), new TrustedPaths(storage)).forget(framework.getBundleContext());
+        new Plugins(List.of(directory), new TrustedPaths(storage)).forget(framework.getBundleContext());
         assertThat(states()).isEmpty();
-        new Plugins(List.of(folder), new TrustedPaths(storage)).start(framework.getBundleContext());
+        new Plugins(List.of(directory), new TrustedPaths(storage)).start(framework.getBundleContext());
 
         assertThat(states()).isEqualTo(Map.of("exchanged 2.0.0", Bundle.ACTIVE));
     }
@@ -113,7 +113,7 @@ class PluginsTest {
     @Test
     void bundlesFollowTheFilesAlsoThoseOfTheStart() throws IOException {
         jar("a.jar", Map.of("Bundle-SymbolicName", "a", "Bundle-Version", "1.0.0"));
-        var plugins = new Plugins(List.of(folder), new TrustedPaths(storage));
+        var plugins = new Plugins(List.of(directory), new TrustedPaths(storage));
         plugins.start(framework.getBundleContext());
 
         jar("a.jar", Map.of("Bundle-SymbolicName", "a", "Bundle-Version", "2.0.10"));
@@ -122,16 +122,16 @@ class PluginsTest {
         plugins.poll(framework.getBundleContext());
         assertThat(states()).isEqualTo(Map.of("a 2.0.10", Bundle.ACTIVE));
 
-        Files.writeString(folder.resolve("a.jar"), "junk");
+        Files.writeString(directory.resolve("a.jar"), "junk");
         assertThat(after(plugins)).isEqualTo(Map.of("a 2.0.10", Bundle.ACTIVE));
 
-        Files.delete(folder.resolve("a.jar"));
+        Files.delete(directory.resolve("a.jar"));
         assertThat(after(plugins)).isEmpty();
     }
 
     @Test
     void aPluginStartsWhenItsProblemEnds() throws IOException {
-        var plugins = new Plugins(List.of(folder), new TrustedPaths(storage));
+        var plugins = new Plugins(List.of(directory), new TrustedPaths(storage));
         plugins.start(framework.getBundleContext());
         jar("user.jar", Map.of("Bundle-SymbolicName", "user", "Import-Package", "some.library"));
         assertThat(after(plugins)).isEqualTo(Map.of("user 0.0.0", Bundle.INSTALLED));
@@ -165,7 +165,7 @@ class PluginsTest {
         });
         var hanging = jar("a.jar", Map.of("Bundle-SymbolicName", "hanging"));
         jar("b.jar", Map.of("Bundle-SymbolicName", "sound"));
-        var plugins = new Plugins(List.of(folder), new TrustedPaths(storage));
+        var plugins = new Plugins(List.of(directory), new TrustedPaths(storage));
 
         assertThat(plugins.start(context)).singleElement().asString().contains("a.jar", "has not returned");
         assertThat(states()).containsEntry("sound 0.0.0", Bundle.ACTIVE);
@@ -182,7 +182,7 @@ class PluginsTest {
     @Test
     void aMissingEngineIsNotReportedDuringAStop() throws Exception {
         var context = framework.getBundleContext();
-        var plugins = new Plugins(List.of(folder), new TrustedPaths(storage));
+        var plugins = new Plugins(List.of(directory), new TrustedPaths(storage));
         assertThat(plugins.warnIfEngineIsMissing("missing", context)).isTrue();
 
         var reported = new ArrayList<Boolean>();
@@ -205,11 +205,11 @@ class PluginsTest {
         var below = Files.createDirectory(open.resolve("below"));
         Files.move(jar("a.jar", Map.of("Bundle-SymbolicName", "a")), sticky.resolve("a.jar"));
         Files.move(jar("b.jar", Map.of("Bundle-SymbolicName", "b")), below.resolve("b.jar"));
-        Files.createSymbolicLink(folder.resolve("linked.jar"), folder.relativize(below.resolve("b.jar")));
+        Files.createSymbolicLink(directory.resolve("linked.jar"), directory.relativize(below.resolve("b.jar")));
         Files.setAttribute(jar("writable.jar", Map.of("Bundle-SymbolicName", "writable")), "unix:mode", 0x1b6);
         jar("sound.jar", Map.of("Bundle-SymbolicName", "sound"));
 
-        var refused = new Plugins(List.of(folder, sticky, below), new TrustedPaths(storage))
+        var refused = new Plugins(List.of(directory, sticky, below), new TrustedPaths(storage))
                 .start(framework.getBundleContext());
 
         assertThat(states()).containsOnlyKeys("sound 0.0.0");
@@ -224,10 +224,10 @@ class PluginsTest {
     void jarsAndLinksOfAnotherUserAreRefused(@TempDir Path elsewhere) throws IOException {
         Files.setAttribute(jar("foreign.jar", Map.of("Bundle-SymbolicName", "foreign")), "unix:uid", 4711);
         var target = Files.move(jar("a.jar", Map.of("Bundle-SymbolicName", "a")), elsewhere.resolve("a.jar"));
-        var link = Files.createSymbolicLink(folder.resolve("linked.jar"), target);
+        var link = Files.createSymbolicLink(directory.resolve("linked.jar"), target);
         Files.setAttribute(link, "unix:uid", 4711, LinkOption.NOFOLLOW_LINKS);
 
-        var refused = new Plugins(List.of(folder), new TrustedPaths(storage)).start(framework.getBundleContext());
+        var refused = new Plugins(List.of(directory), new TrustedPaths(storage)).start(framework.getBundleContext());
 
         assertThat(states()).isEmpty();
         assertThat(refused).hasSize(2).allMatch(refusal -> refusal.reason().contains("belongs to another user"));
@@ -248,7 +248,7 @@ class PluginsTest {
             attributes.putValue("Bundle-ManifestVersion", "2");
         }
         headers.forEach(attributes::putValue);
-        var path = folder.resolve(name);
+        var path = directory.resolve(name);
         new JarOutputStream(Files.newOutputStream(path), manifest).close();
         return path;
     }

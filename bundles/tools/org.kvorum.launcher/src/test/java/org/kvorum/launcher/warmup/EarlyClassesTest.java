@@ -14,11 +14,11 @@ class EarlyClassesTest {
     private static final List<String> INITIALIZED = new ArrayList<>();
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void theListHasTheInitializedClassesThatCanBeFoundByName() throws Exception {
-        var log = Files.writeString(folder.resolve("log"), """
+        var log = Files.writeString(directory.resolve("log"), """
                 Start class verification for: org.kvorum.raft.Raft
                 1 Initializing 'org/kvorum/raft/Raft' (0x000000002f000a00) by thread "main"
                 2 Initializing 'org/kvorum/raft/Raft$$Lambda+0x000000002f040400'(no method) (0x000000002f040400) by thread "main"
@@ -27,16 +27,16 @@ class EarlyClassesTest {
                 5 Initializing 'java/util/TreeMap$Entry'(no method) (0x000000002f000e00) by thread "main"
                 6 Initializing 'java/ut""");
 
-        EarlyClasses.write(log, folder.resolve("list"));
+        EarlyClasses.write(log, directory.resolve("list"));
 
-        assertThat(folder.resolve("list")).hasContent("org.kvorum.raft.Raft\njava.util.TreeMap$Entry");
+        assertThat(directory.resolve("list")).hasContent("org.kvorum.raft.Raft\njava.util.TreeMap$Entry");
     }
 
     @Test
     void classesAreInitializedUntilOneFails() throws Exception {
         var names = List.of(First.class.getName(), Failing.class.getName(), Last.class.getName());
 
-        EarlyClasses.initialize(Files.write(folder.resolve("list"), names));
+        EarlyClasses.initialize(Files.write(directory.resolve("list"), names));
 
         assertThat(INITIALIZED).containsExactly("first");
     }

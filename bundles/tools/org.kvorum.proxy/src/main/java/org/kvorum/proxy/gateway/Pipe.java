@@ -6,7 +6,7 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFutureListener;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import org.kvorum.sockets.Defects;
+import org.kvorum.sockets.UnexpectedErrors;
 
 /**
  * Forwards the bytes that one side sends to the other side, and reads no faster than that side can take them. Both
@@ -43,7 +43,7 @@ final class Pipe extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        Defects.log("a connection is closed after an error", cause);
+        UnexpectedErrors.log("a connection is closed after an error", cause);
         var unused = ctx.close();
     }
 }

@@ -12,7 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.kv.StatusCode;
-import org.kvorum.api.member.Method;
+import org.kvorum.api.member.ApiMethod;
 import org.kvorum.api.rpc.RequestStream;
 import org.kvorum.api.rpc.ResponseStream;
 import org.kvorum.api.rpc.RpcException;
@@ -44,7 +44,7 @@ final class ClusterWatches {
     private final Scheduler scheduler;
 
     /** The current stream of each identity. Like all other state, it belongs to the scheduler. */
-    private final Map<Identity, SharedStream> streams = new HashMap<>();
+    private final Map<ClientMetadata, SharedStream> streams = new HashMap<>();
 
     /** Receives what happens to a watch. Called by the scheduler, without a lock. */
     interface Receiver {
@@ -66,11 +66,11 @@ final class ClusterWatches {
         var request = WatchCreateRequest.newBuilder()
                 .setKey(Protobuf.byteString(keys.key()))
                 .setRangeEnd(Protobuf.byteString(keys.rangeEnd()));
-        return open(Identity.PROXY, request.build(), receiver);
+        return open(ClientMetadata.PROXY, request.build(), receiver);
     }
 
     /** Opens a watch. */
-    ResumingWatch open(Identity identity, WatchCreateRequest request, Receiver receiver) {
+    ResumingWatch open(ClientMetadata identity, WatchCreateRequest request, Receiver receiver) {
         var listener = new ResumingWatch.Listener() {
             @Override
             public void received(org.kvorum.client.rpc.WatchResponse response) {
@@ -88,9 +88,9 @@ final class ClusterWatches {
 
     /** Gives each watch a share of the stream of its identity. */
     private final class Source implements WatchSource {
-        private final Identity identity;
+        private final ClientMetadata identity;
 
-        Source(Identity identity) {
+        Source(ClientMetadata identity) {
             this.identity = identity;
         }
 
@@ -120,7 +120,7 @@ final class ClusterWatches {
         /** The cluster has to wait while more than this waits for the scheduler. */
         private static final long QUEUED_BYTES_MAX = 1 << 20;
 
-        private final Identity identity;
+        private final ClientMetadata identity;
         private final RequestStream requests;
         private final AtomicLong queuedBytes = new AtomicLong();
         private final Map<Long, Share> watches = new LinkedHashMap<>();
@@ -130,9 +130,9 @@ final class ClusterWatches {
 
         private long lastId;
 
-        SharedStream(Identity identity) {
+        SharedStream(ClientMetadata identity) {
             this.identity = identity;
-            this.requests = upstream.open(Method.WATCH, identity, this);
+            this.requests = upstream.open(ApiMethod.WATCH, identity, this);
         }
 
         @Override

@@ -4,29 +4,29 @@ package org.kvorum.proxy.grpc;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.kvorum.api.env.Ticker;
-import org.kvorum.api.member.Method;
+import org.kvorum.api.member.ApiMethod;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.Command;
 import org.kvorum.command.DeleteRangeRequest;
+import org.kvorum.command.KeyAccess;
 import org.kvorum.command.PutRequest;
-import org.kvorum.command.Touch;
 import org.kvorum.command.TxnRequest;
 import org.kvorum.proto.etcdserverpb.CompactionRequest;
 import org.kvorum.proto.etcdserverpb.RangeRequest;
 
 /** Answers serializable reads from a cache, as far as possible. */
-final class KvProxy implements Calls {
-    private final Calls cluster;
+final class KvProxy implements UpstreamCalls {
+    private final UpstreamCalls cluster;
     private final RangeCache cache;
 
-    KvProxy(Calls cluster, Ticker ticker, Metrics metrics) {
+    KvProxy(UpstreamCalls cluster, Ticker ticker, Metrics metrics) {
         this.cluster = cluster;
         this.cache = new RangeCache(ticker, metrics);
     }
 
     @Override
-    public CompletableFuture<Bytes> call(Method method, Identity identity, Bytes request) {
+    public CompletableFuture<Bytes> call(ApiMethod method, ClientMetadata identity, Bytes request) {
         return switch (method.name()) {
             case "Range" -> range(identity, request);
             case "Put" -> write(method, identity, request, PutRequest::decode);
@@ -36,7 +36,7 @@ final class KvProxy implements Calls {
                 long revision = Protobuf.decode(CompactionRequest.getDefaultInstance(), request)
                         .getRevision();
                 var call = cluster.call(method, identity, request);
-                yield Calls.linked(call, call.whenComplete((answer, failure) -> {
+                yield UpstreamCalls.linked(call, call.whenComplete((answer, failure) -> {
                     if (failure == null) {
                         cache.compacted(revision);
                     }
@@ -46,7 +46,7 @@ final class KvProxy implements Calls {
         };
     }
 
-    private CompletableFuture<Bytes> range(Identity identity, Bytes request) {
+    private CompletableFuture<Bytes> range(ClientMetadata identity, Bytes request) {
         var range = Protobuf.decode(RangeRequest.getDefaultInstance(), request);
         var key = RangeCache.Key.of(identity, range);
         if (range.getSerializable()) {
@@ -56,30 +56,30 @@ final class KvProxy implements Calls {
             }
         }
         long writes = cache.writes();
-        var call = cluster.call(Method.RANGE, identity, request);
-        // before the client gets the answer, because its next serializable read must not find an older one
-        return Calls.linked(call, call.thenApply(answer -> {
+        var call = cluster.call(ApiMethod.RANGE, identity, request);
+        // before the client gets the response, because its next serializable read must not find an older one
+        return UpstreamCalls.linked(call, call.thenApply(answer -> {
             cache.add(key, answer, writes);
             return answer;
         }));
     }
 
     private CompletableFuture<Bytes> write(
-            Method method, Identity identity, Bytes request, Function<Bytes, Command> decoder) {
+            ApiMethod method, ClientMetadata identity, Bytes request, Function<Bytes, Command> decoder) {
         // Also the keys that it reads: if a comparison fails, the client may have an old answer, and must not get it
         // again.
         var written = Protobuf.touches(decoder, request).stream()
                 .filter(touch -> touch.lease() == 0)
-                .map(Touch::keys)
+                .map(KeyAccess::keys)
                 .toList();
         // also after a failure: the write may have happened nevertheless
         var call = cluster.call(method, identity, request);
-        return Calls.linked(call, call.whenComplete((answer, failure) -> written.forEach(cache::remove)));
+        return UpstreamCalls.linked(call, call.whenComplete((answer, failure) -> written.forEach(cache::remove)));
     }
 
-    /** Forwards a call that may change permissions, and forgets all answers. */
-    CompletableFuture<Bytes> changePermissions(Method method, Identity identity, Bytes request) {
+    /** Forwards a call that may change permissions, and forgets all responses. */
+    CompletableFuture<Bytes> changePermissions(ApiMethod method, ClientMetadata identity, Bytes request) {
         var call = cluster.call(method, identity, request);
-        return Calls.linked(call, call.whenComplete((answer, failure) -> cache.clear()));
+        return UpstreamCalls.linked(call, call.whenComplete((answer, failure) -> cache.clear()));
     }
 }

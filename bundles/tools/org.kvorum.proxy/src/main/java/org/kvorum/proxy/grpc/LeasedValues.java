@@ -39,7 +39,7 @@ final class LeasedValues {
         long owned;
 
         @Nullable
-        Identity reader;
+        ClientMetadata reader;
 
         Bytes answer = Bytes.EMPTY;
 

@@ -15,7 +15,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.HeldLease;
 import org.kvorum.api.client.Leases;
-import org.kvorum.api.member.Method;
+import org.kvorum.api.member.ApiMethod;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireWriter;
@@ -24,10 +24,10 @@ import org.kvorum.client.rpc.ResumingWatch;
 import org.kvorum.client.rpc.Scheduler;
 import org.kvorum.command.Command;
 import org.kvorum.command.DeleteRangeRequest;
+import org.kvorum.command.KeyAccess;
 import org.kvorum.command.KeyRange;
 import org.kvorum.command.PutRequest;
 import org.kvorum.command.RangeRequest;
-import org.kvorum.command.Touch;
 import org.kvorum.command.TxnRequest;
 import org.kvorum.proto.etcdserverpb.RangeResponse;
 import org.kvorum.proto.etcdserverpb.RequestOp;
@@ -45,12 +45,12 @@ import org.slf4j.LoggerFactory;
  * Every write through a proxy happens only if no other proxy owns a leasing key for it. Otherwise the writer sets the
  * leasing key to {@code REVOKE}, and waits until its owner has deleted it. Thread-safe.
  */
-final class Leasing implements Calls, AutoCloseable {
+final class Leasing implements UpstreamCalls, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Leasing.class);
     private static final Duration TTL = Duration.ofSeconds(60);
     private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
 
-    private final Calls upstream;
+    private final UpstreamCalls upstream;
     private final Leases leases;
     private final ClusterWatches watches;
     private final Scheduler scheduler;
@@ -66,7 +66,7 @@ final class Leasing implements Calls, AutoCloseable {
     /** Complete when the leasing key of a key is deleted. */
     private final Map<Bytes, CompletableFuture<Void>> releases = new HashMap<>();
 
-    Leasing(Calls upstream, Leases leases, ClusterWatches watches, Scheduler scheduler, Bytes prefix) {
+    Leasing(UpstreamCalls upstream, Leases leases, ClusterWatches watches, Scheduler scheduler, Bytes prefix) {
         this.upstream = upstream;
         this.leases = leases;
         this.watches = watches;
@@ -215,7 +215,7 @@ final class Leasing implements Calls, AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<Bytes> call(Method method, Identity identity, Bytes request) {
+    public CompletableFuture<Bytes> call(ApiMethod method, ClientMetadata identity, Bytes request) {
         return switch (method.name()) {
             case "Range" -> range(identity, request);
             case "Put" -> write(method, identity, request, PutRequest::decode, RequestOp.REQUEST_PUT_FIELD_NUMBER);
@@ -233,11 +233,11 @@ final class Leasing implements Calls, AutoCloseable {
 
     /** Makes a write. {@code field} is the place of its request in an operation of a transaction. */
     private CompletableFuture<Bytes> write(
-            Method method, Identity identity, Bytes request, Function<Bytes, Command> decoder, int field) {
+            ApiMethod method, ClientMetadata identity, Bytes request, Function<Bytes, Command> decoder, int field) {
         // The keys are copied, because some are kept longer than the request.
         var spans = Protobuf.touches(decoder, request).stream()
-                .filter(Touch::changes)
-                .map(Touch::keys)
+                .filter(KeyAccess::changes)
+                .map(KeyAccess::keys)
                 .map(keys -> new KeyRange(keys.key().compact(), keys.rangeEnd()))
                 .toList();
         if (spans.isEmpty()) {
@@ -248,12 +248,12 @@ final class Leasing implements Calls, AutoCloseable {
         var write = new Write(identity, unguarded.toBytes(), spans);
         attempt(write);
         var settled = write.result.whenComplete((response, failure) -> ended(write, failure));
-        return Calls.linked(write.result, settled.thenApply(Leasing::answer));
+        return UpstreamCalls.linked(write.result, settled.thenApply(Leasing::answer));
     }
 
     // ------------------------------------------------------------ reads
 
-    private CompletableFuture<Bytes> range(Identity identity, Bytes encoded) {
+    private CompletableFuture<Bytes> range(ClientMetadata identity, Bytes encoded) {
         var request = RangeRequest.decode(encoded);
         var key = request.key().compact();
         boolean plain = !key.isEmpty() && request.equals(RangeRequest.of(key, Bytes.EMPTY));
@@ -269,15 +269,15 @@ final class Leasing implements Calls, AutoCloseable {
             changes = held == null ? 0 : held.changes;
         }
         if (held == null) {
-            return upstream.call(Method.RANGE, identity, encoded);
+            return upstream.call(ApiMethod.RANGE, identity, encoded);
         }
         return upstream.call(
-                        Method.TXN, identity, leasingKeys.acquire(key, owner).encode())
+                        ApiMethod.TXN, identity, leasingKeys.acquire(key, owner).encode())
                 .thenApply(answer -> acquired(
                         Protobuf.decode(TxnResponse.getDefaultInstance(), answer), identity, owner, held, changes));
     }
 
-    private Bytes acquired(TxnResponse response, Identity identity, long owner, Held held, long changes) {
+    private Bytes acquired(TxnResponse response, ClientMetadata identity, long owner, Held held, long changes) {
         long owned = response.getHeader().getRevision();
         if (!response.getSucceeded()) {
             var found = response.getResponses(1).getResponseRange().getKvsList();
@@ -323,7 +323,7 @@ final class Leasing implements Calls, AutoCloseable {
 
     /** A write of a client, with all its attempts. Its collections are protected by the monitor of the outer object. */
     private static final class Write {
-        private final Identity identity;
+        private final ClientMetadata identity;
 
         /** A transaction that only has the write. */
         private final Bytes unguarded;
@@ -339,7 +339,7 @@ final class Leasing implements Calls, AutoCloseable {
         /** The keys that it may write because this proxy owns their leasing key, with the revision of that. */
         private final Map<Bytes, Long> owned = new LinkedHashMap<>();
 
-        Write(Identity identity, Bytes unguarded, List<KeyRange> spans) {
+        Write(ClientMetadata identity, Bytes unguarded, List<KeyRange> spans) {
             this.identity = identity;
             this.unguarded = unguarded;
             this.spans = spans;
@@ -386,7 +386,7 @@ final class Leasing implements Calls, AutoCloseable {
                 leasingKeys.guard(span, owned).writeTo(request);
             }
         }
-        var unused = upstream.call(Method.TXN, write.identity, request.toBytes())
+        var unused = upstream.call(ApiMethod.TXN, write.identity, request.toBytes())
                 .whenComplete((answer, failure) -> {
                     if (failure != null) {
                         result.completeExceptionally(failure);

@@ -59,7 +59,7 @@ final class Namespace implements ChannelSource {
     @Override
     public CompletableFuture<RpcChannel> pick() {
         var picked = cluster.pick();
-        return Calls.linked(picked, picked.thenApply(Channel::new));
+        return UpstreamCalls.linked(picked, picked.thenApply(Channel::new));
     }
 
     @Override

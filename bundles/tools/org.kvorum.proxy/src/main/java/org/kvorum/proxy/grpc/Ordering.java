@@ -3,27 +3,27 @@ package org.kvorum.proxy.grpc;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
-import org.kvorum.api.member.Method;
+import org.kvorum.api.member.ApiMethod;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.client.rpc.Messages;
 import org.kvorum.proto.etcdserverpb.RangeRequest;
 
 /** Prevents that a serializable read is older than an earlier answer: if so, reads again through the leader. */
-final class Ordering implements Calls {
-    private final Calls cluster;
+final class Ordering implements UpstreamCalls {
+    private final UpstreamCalls cluster;
     private final AtomicLong newest = new AtomicLong();
 
-    Ordering(Calls cluster) {
+    Ordering(UpstreamCalls cluster) {
         this.cluster = cluster;
     }
 
     @Override
-    public CompletableFuture<Bytes> call(Method method, Identity identity, Bytes request) {
+    public CompletableFuture<Bytes> call(ApiMethod method, ClientMetadata identity, Bytes request) {
         var call = cluster.call(method, identity, request);
-        return Calls.linked(call, call.thenCompose(answer -> {
+        return UpstreamCalls.linked(call, call.thenCompose(answer -> {
             long revision = Messages.revision(answer);
             long known = newest.accumulateAndGet(revision, Math::max);
-            if (revision == known || !method.equals(Method.RANGE)) {
+            if (revision == known || !method.equals(ApiMethod.RANGE)) {
                 return CompletableFuture.completedFuture(answer);
             }
             var range = Protobuf.decode(RangeRequest.getDefaultInstance(), request);

@@ -14,7 +14,7 @@ import org.kvorum.api.rpc.RpcException;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireFormatException;
 import org.kvorum.command.Command;
-import org.kvorum.command.Touch;
+import org.kvorum.command.KeyAccess;
 import org.kvorum.proto.etcdserverpb.RpcProto;
 import org.kvorum.proto.v3electionpb.V3ElectionProto;
 import org.kvorum.proto.v3lockpb.V3LockProto;
@@ -63,7 +63,7 @@ final class Protobuf {
     }
 
     /** Returns the keys of a request, as a member sees them. */
-    static List<Touch> touches(Function<Bytes, Command> decoder, Bytes request) {
+    static List<KeyAccess> touches(Function<Bytes, Command> decoder, Bytes request) {
         try {
             return decoder.apply(request).touches();
         } catch (WireFormatException e) {

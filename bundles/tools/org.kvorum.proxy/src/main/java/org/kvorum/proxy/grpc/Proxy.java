@@ -16,7 +16,7 @@ import org.kvorum.client.rpc.CallOptions;
 import org.kvorum.client.rpc.Credentials;
 import org.kvorum.client.rpc.RpcClient;
 import org.kvorum.client.rpc.Scheduler;
-import org.kvorum.proxy.common.Parts;
+import org.kvorum.proxy.common.ClassPathServices;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -46,7 +46,7 @@ final class Proxy implements AutoCloseable {
     Proxy(Cluster cluster, ProxyServices.Settings keys, ProxyServer.Settings clients, Environment environment)
             throws IOException {
         try {
-            var telemetry = Parts.load(TelemetryFactory.class).create(environment);
+            var telemetry = ClassPathServices.load(TelemetryFactory.class).create(environment);
             var loop = environment.newEventLoop("proxy", failure -> LOG.error("the proxy has failed", failure));
             parts.push(loop::close);
             var scheduler = Scheduler.of(environment, loop);

@@ -27,7 +27,7 @@ final class ProxyPages implements WebPages, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ProxyPages.class);
     private static final Duration PAGE_TIMEOUT = Duration.ofSeconds(5);
 
-    private final HealthChecks health;
+    private final ProxyHealthChecks health;
     private final Balancer members;
     private final Dialer dialer;
     private final Exposition own;
@@ -39,7 +39,7 @@ final class ProxyPages implements WebPages, AutoCloseable {
     /** Makes the own metrics page, which must not wait for a member. */
     private final EventLoop scrapes;
 
-    ProxyPages(HealthChecks health, Balancer members, Dialer dialer, Exposition own, Environment environment) {
+    ProxyPages(ProxyHealthChecks health, Balancer members, Dialer dialer, Exposition own, Environment environment) {
         this.health = health;
         this.members = members;
         this.dialer = dialer;

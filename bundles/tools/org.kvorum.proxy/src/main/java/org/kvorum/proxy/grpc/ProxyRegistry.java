@@ -34,7 +34,7 @@ final class ProxyRegistry implements AutoCloseable {
 
     private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
 
-    private final Calls cluster;
+    private final UpstreamCalls cluster;
     private final Client client;
     private final Executor later;
     private final boolean registers;
@@ -45,7 +45,7 @@ final class ProxyRegistry implements AutoCloseable {
     private final CompletableFuture<Registration> registration = new CompletableFuture<>();
 
     /** Creates the registry, and registers this proxy if the settings have a prefix. */
-    ProxyRegistry(Calls cluster, Client client, Scheduler scheduler, Settings settings) {
+    ProxyRegistry(UpstreamCalls cluster, Client client, Scheduler scheduler, Settings settings) {
         this.cluster = cluster;
         this.client = client;
         this.later = task -> scheduler.schedule(RETRY_PAUSE, task);

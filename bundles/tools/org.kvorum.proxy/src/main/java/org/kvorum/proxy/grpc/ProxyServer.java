@@ -18,7 +18,7 @@ import org.kvorum.http.ListenUrl;
 import org.kvorum.http.ServerOptions;
 import org.kvorum.http.grpc.GrpcMethods;
 import org.kvorum.http.grpc.Interceptor;
-import org.kvorum.http.grpc.LongAnswers;
+import org.kvorum.http.grpc.LargeMessageSender;
 import org.kvorum.http.grpc.MountedMethod;
 import org.kvorum.http.grpc.Mounts;
 import org.kvorum.http.web.HttpBody;
@@ -29,7 +29,7 @@ import org.kvorum.http.web.Profiles;
 final class ProxyServer implements AutoCloseable {
     private final Settings settings;
     private final EventLoops loops;
-    private final LongAnswers longAnswers;
+    private final LargeMessageSender longAnswers;
     private final GrpcMethods methods;
     private final @Nullable Profiles profiles;
     private final HttpServer server;
@@ -51,7 +51,7 @@ final class ProxyServer implements AutoCloseable {
             Settings settings, List<RpcService> services, WebPages pages, Environment environment, Metrics metrics) {
         this.settings = settings;
         this.loops = EventLoops.start(environment.processors());
-        this.longAnswers = new LongAnswers(0, settings.options().errors());
+        this.longAnswers = new LargeMessageSender(0, settings.options().errors());
         var profiling = settings.profiles() ? new Profiles(environment) : null;
         this.profiles = profiling;
         var mounts = new Mounts(metrics, "etcd_network_");

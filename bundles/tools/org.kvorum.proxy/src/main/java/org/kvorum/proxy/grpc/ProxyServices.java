@@ -7,14 +7,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.auth.Access;
-import org.kvorum.api.member.Method;
+import org.kvorum.api.auth.MethodAccess;
+import org.kvorum.api.member.ApiMethod;
 import org.kvorum.api.rpc.RequestStream;
 import org.kvorum.api.rpc.ResponseStream;
 import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.RpcService;
-import org.kvorum.api.rpc.StreamHandler;
+import org.kvorum.api.rpc.StreamingHandler;
 import org.kvorum.api.rpc.UnaryReply;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.bytes.Bytes;
@@ -32,9 +32,9 @@ final class ProxyServices implements AutoCloseable {
 
     private final Upstream upstream;
     private final KvorumClient client;
-    private final HealthChecks health;
+    private final ProxyHealthChecks health;
     private final KvProxy cached;
-    private final Calls keys;
+    private final UpstreamCalls keys;
     private final WatchProxy watches;
     private final @Nullable Leasing leasing;
     private final @Nullable ProxyRegistry registry;
@@ -56,7 +56,7 @@ final class ProxyServices implements AutoCloseable {
         this.upstream = new Upstream(rpc);
         this.client = KvorumClient.over(rpc, OWN_TIMEOUT);
         var clusterWatches = new ClusterWatches(upstream, scheduler);
-        this.health = new HealthChecks(upstream, clusterWatches, scheduler);
+        this.health = new ProxyHealthChecks(upstream, clusterWatches, scheduler);
         var leasingPrefix = Bytes.utf8(settings.leasingPrefix());
         this.leasing = leasingPrefix.isEmpty()
                 ? null
@@ -81,36 +81,37 @@ final class ProxyServices implements AutoCloseable {
     private record Service(String name, List<RpcMethod> methods) implements RpcService {}
 
     private RpcMethod method(MethodDescriptor descriptor) {
-        var method = Method.find(Protobuf.path(descriptor)).orElseThrow();
+        var method = ApiMethod.find(Protobuf.path(descriptor)).orElseThrow();
         if (descriptor.isServerStreaming()) {
-            StreamHandler handler = (context, responses) -> open(method, Identity.of(context), responses);
+            StreamingHandler handler = (context, responses) -> open(method, ClientMetadata.of(context), responses);
             return descriptor.isClientStreaming()
-                    ? new RpcMethod.Bidirectional(method.name(), Access.EVERYBODY, handler)
-                    : new RpcMethod.ServerStreaming(method.name(), Access.EVERYBODY, handler);
+                    ? new RpcMethod.Bidirectional(method.name(), MethodAccess.EVERYBODY, handler)
+                    : new RpcMethod.ServerStreaming(method.name(), MethodAccess.EVERYBODY, handler);
         }
         var calls = calls(method);
         return new RpcMethod.Unary(
                 method.name(),
-                Access.EVERYBODY,
-                (context, request, reply) -> answer(calls.call(method, Identity.of(context), request), context, reply));
+                MethodAccess.EVERYBODY,
+                (context, request, reply) ->
+                        answer(calls.call(method, ClientMetadata.of(context), request), context, reply));
     }
 
     /** Opens a stream of a client. */
-    RequestStream open(Method method, Identity identity, ResponseStream responses) {
-        return method.equals(Method.WATCH)
+    RequestStream open(ApiMethod method, ClientMetadata identity, ResponseStream responses) {
+        return method.equals(ApiMethod.WATCH)
                 ? watches.open(identity, responses)
                 : upstream.open(method, identity, responses);
     }
 
     /** Returns what answers the calls of a unary method. */
-    Calls calls(Method method) {
+    UpstreamCalls calls(ApiMethod method) {
         if (method.path().startsWith("etcdserverpb.KV/")) {
             return keys;
         }
         if (method.path().startsWith("etcdserverpb.Auth/")) {
             return cached::changePermissions;
         }
-        return registry != null && method.equals(Method.MEMBER_LIST)
+        return registry != null && method.equals(ApiMethod.MEMBER_LIST)
                 ? (listing, identity, request) -> registry.members()
                 : upstream;
     }
@@ -127,7 +128,7 @@ final class ProxyServices implements AutoCloseable {
     }
 
     /** Returns the checks of this proxy's way to the cluster. */
-    HealthChecks health() {
+    ProxyHealthChecks health() {
         return health;
     }
 

@@ -13,8 +13,8 @@ import org.kvorum.command.KeyRange;
 import org.kvorum.proto.etcdserverpb.RangeRequest;
 
 /**
- * The answers of the last ranges, for serializable reads. Only writes through this proxy remove answers, so they can be
- * old. Thread-safe.
+ * The responses of the last ranges, for serializable reads. Only writes through this proxy remove answers, so they can
+ * be old. Thread-safe.
  */
 final class RangeCache {
     /** The same number as in etcd. */
@@ -39,9 +39,9 @@ final class RangeCache {
     private long writes;
 
     /** A request of a client; other clients may not have the permission to read the same keys. */
-    record Key(Identity identity, RangeRequest request, KeyRange keys) {
-        /** Creates the key of a request. Only serializable requests use the answer, but all of them provide it. */
-        static Key of(Identity identity, RangeRequest request) {
+    record Key(ClientMetadata identity, RangeRequest request, KeyRange keys) {
+        /** Creates the key of a request. Only serializable requests use the response, but all of them provide it. */
+        static Key of(ClientMetadata identity, RangeRequest request) {
             return new Key(
                     identity,
                     request.toBuilder().setSerializable(true).build(),
@@ -62,7 +62,7 @@ final class RangeCache {
         return answers.size();
     }
 
-    /** Returns the answer of an equal request, {@code null} if there is none. */
+    /** Returns the response of an equal request, {@code null} if there is none. */
     synchronized @Nullable Bytes find(Key key) {
         var kept = answers.get(key);
         if (kept == null || ticker.nanos() - kept.sinceNanos() >= AGE_MAX_NANOS) {
@@ -79,8 +79,8 @@ final class RangeCache {
     }
 
     /**
-     * Adds the answer to a request that was sent when there were this many writes. Ignores it if there were more since,
-     * because it may be older than those.
+     * Adds the response to a request that was sent when there were this many writes. Ignores it if there were more
+     * since, because it may be older than those.
      */
     synchronized void add(Key key, Bytes answer, long writesBefore) {
         if (writes == writesBefore && answer.length() <= ANSWER_BYTES_MAX) {
@@ -88,19 +88,19 @@ final class RangeCache {
         }
     }
 
-    /** Removes all answers with keys of the span, after they were written. */
+    /** Removes all responses with keys of the span, after they were written. */
     synchronized void remove(KeyRange written) {
         writes++;
         answers.keySet().removeIf(key -> key.keys().overlaps(written));
     }
 
-    /** Removes all answers, after permissions were changed. */
+    /** Removes all responses, after permissions were changed. */
     synchronized void clear() {
         writes++;
         answers.clear();
     }
 
-    /** Removes the answers from revisions that were compacted. */
+    /** Removes the responses from revisions that were compacted. */
     synchronized void compacted(long revision) {
         answers.keySet()
                 .removeIf(

@@ -3,7 +3,7 @@ package org.kvorum.proxy.grpc;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import org.kvorum.api.member.Method;
+import org.kvorum.api.member.ApiMethod;
 import org.kvorum.api.rpc.RequestStream;
 import org.kvorum.api.rpc.ResponseStream;
 import org.kvorum.bytes.Bytes;
@@ -11,7 +11,7 @@ import org.kvorum.client.rpc.CallOptions;
 import org.kvorum.client.rpc.RpcClient;
 
 /** The cluster behind the proxy. Clients repeat their calls themselves, so each is sent once. Thread-safe. */
-final class Upstream implements Calls {
+final class Upstream implements UpstreamCalls {
     private static final CallOptions ONCE = CallOptions.within(Duration.ZERO).once();
 
     private final RpcClient cluster;
@@ -21,12 +21,12 @@ final class Upstream implements Calls {
     }
 
     @Override
-    public CompletableFuture<Bytes> call(Method method, Identity identity, Bytes request) {
+    public CompletableFuture<Bytes> call(ApiMethod method, ClientMetadata identity, Bytes request) {
         return cluster.call(method, request, ONCE.with(identity.metadata()));
     }
 
     /** Opens a stream to the cluster, which is read no faster than {@code responses} takes its messages. */
-    RequestStream open(Method method, Identity identity, ResponseStream responses) {
+    RequestStream open(ApiMethod method, ClientMetadata identity, ResponseStream responses) {
         return cluster.open(method, identity.metadata(), responses);
     }
 }

@@ -38,7 +38,7 @@ final class WatchProxy {
      * The keys of a watch and the identity of its client. Watches with equal subjects can share one watch of the
      * cluster.
      */
-    private record Subject(Identity identity, WatchCreateRequest request) {}
+    private record Subject(ClientMetadata identity, WatchCreateRequest request) {}
 
     WatchProxy(ClusterWatches cluster, Metrics metrics) {
         this.cluster = cluster;
@@ -50,7 +50,7 @@ final class WatchProxy {
     }
 
     /** Serves the stream of a client. */
-    RequestStream open(Identity identity, ResponseStream responses) {
+    RequestStream open(ClientMetadata identity, ResponseStream responses) {
         return new ClientStream(identity, responses);
     }
 
@@ -267,7 +267,7 @@ final class WatchProxy {
 
     /** The watches of one stream of a client. */
     private final class ClientStream implements RequestStream {
-        private final Identity identity;
+        private final ClientMetadata identity;
         private final ResponseStream responses;
         private final Map<Long, ClientWatch> watches = new HashMap<>();
 
@@ -276,7 +276,7 @@ final class WatchProxy {
 
         private long nextId;
 
-        ClientStream(Identity identity, ResponseStream responses) {
+        ClientStream(ClientMetadata identity, ResponseStream responses) {
             this.identity = identity;
             this.responses = responses;
         }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
-import org.kvorum.api.member.Method;
+import org.kvorum.api.member.ApiMethod;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.proto.etcdserverpb.RangeRequest;
@@ -24,10 +24,10 @@ class KvProxyTest {
                 () -> 0,
                 Metrics.none());
         var read = RangeRequest.newBuilder().setKey(ProxyFixture.bytes("a"));
-        var next = proxy.call(Method.RANGE, Identity.PROXY, Protobuf.encode(read.build()))
+        var next = proxy.call(ApiMethod.RANGE, ClientMetadata.PROXY, Protobuf.encode(read.build()))
                 .thenCompose(first -> proxy.call(
-                        Method.RANGE,
-                        Identity.PROXY,
+                        ApiMethod.RANGE,
+                        ClientMetadata.PROXY,
                         Protobuf.encode(read.setSerializable(true).build())));
 
         answer.complete(Bytes.utf8("answer"));

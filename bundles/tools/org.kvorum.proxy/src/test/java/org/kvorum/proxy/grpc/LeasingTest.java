@@ -32,7 +32,7 @@ final class LeasingTest {
     private static final String RANGES = "etcd_mvcc_range_total";
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     /** Reads until the proxy owns the key, which it can only do when it has a lease. */
     private static void warm(ManagedChannel client, int port, String key) throws Exception {
@@ -46,7 +46,7 @@ final class LeasingTest {
 
     @Test
     void readsAreAnsweredFromMemoryUntilAnotherProxyWrites() throws Exception {
-        try (var cluster = new ProxyFixture(folder, 1)) {
+        try (var cluster = new ProxyFixture(directory, 1)) {
             var one = cluster.client(cluster.proxy(LEASING));
             var two = cluster.client(cluster.proxy(LEASING));
             int port = cluster.members.get(0).clientEndpoint().getPort();
@@ -76,7 +76,7 @@ final class LeasingTest {
 
     @Test
     void aKeyWithALeaseIsNotKept() throws Exception {
-        try (var cluster = new ProxyFixture(folder, 1)) {
+        try (var cluster = new ProxyFixture(directory, 1)) {
             var client = cluster.client(cluster.proxy(LEASING));
             put(client, "a", "0");
             warm(client, cluster.members.get(0).clientEndpoint().getPort(), "a");
@@ -116,7 +116,7 @@ final class LeasingTest {
     /** Each client reads at least the newest value that was written completely before its read. */
     @Test
     void concurrentReadsAreNeverOld() throws Exception {
-        try (var cluster = new ProxyFixture(folder, 1)) {
+        try (var cluster = new ProxyFixture(directory, 1)) {
             var clients = List.of(cluster.client(cluster.proxy(LEASING)), cluster.client(cluster.proxy(LEASING)));
             put(clients.get(0), "a", "0");
             warm(clients.get(0), cluster.members.get(0).clientEndpoint().getPort(), "a");

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.kv.ErrorCode;
-import org.kvorum.api.member.Method;
+import org.kvorum.api.member.ApiMethod;
 import org.kvorum.api.rpc.RequestStream;
 import org.kvorum.api.rpc.ResponseStream;
 import org.kvorum.api.rpc.RpcChannel;
@@ -38,7 +38,7 @@ final class LossyChannel implements RpcChannel {
     public RequestStream open(String method, Map<String, String> metadata, ResponseStream responses) {
         var call = new Call(method, metadata, responses);
         var random = simulation.random();
-        boolean isWatch = method.equals(Method.WATCH.path());
+        boolean isWatch = method.equals(ApiMethod.WATCH.path());
         if (isWatch || random.nextInt(10) == 0) {
             proxyLoop.schedule(Duration.ofMillis(random.nextInt(isWatch ? 10_000 : 20)), call::lose);
         }

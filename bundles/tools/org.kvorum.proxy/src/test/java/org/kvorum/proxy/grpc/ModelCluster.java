@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.kvorum.api.env.Cancellable;
 import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.kv.ErrorCode;
-import org.kvorum.api.member.Method;
+import org.kvorum.api.member.ApiMethod;
 import org.kvorum.api.rpc.RequestStream;
 import org.kvorum.api.rpc.ResponseStream;
 import org.kvorum.api.rpc.RpcChannel;
@@ -75,11 +75,11 @@ final class ModelCluster implements RpcChannel {
 
     @Override
     public RequestStream open(String path, Map<String, String> metadata, ResponseStream responses) {
-        var method = Method.find(path).orElseThrow();
+        var method = ApiMethod.find(path).orElseThrow();
         return new RequestStream() {
             @Override
             public void next(Bytes request) {
-                if (method.equals(Method.WATCH)) {
+                if (method.equals(ApiMethod.WATCH)) {
                     watch(Protobuf.decode(WatchRequest.getDefaultInstance(), request), responses);
                     return;
                 }
@@ -102,7 +102,7 @@ final class ModelCluster implements RpcChannel {
         };
     }
 
-    private Message answer(Method method, Bytes request) {
+    private Message answer(ApiMethod method, Bytes request) {
         return switch (method.name()) {
             case "Range" -> range(Protobuf.decode(RangeRequest.getDefaultInstance(), request));
             case "Put" -> put(Protobuf.decode(PutRequest.getDefaultInstance(), request));

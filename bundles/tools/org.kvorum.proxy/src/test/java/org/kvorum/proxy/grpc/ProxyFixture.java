@@ -31,14 +31,14 @@ final class ProxyFixture implements AutoCloseable {
     private final Deque<Runnable> open = new ArrayDeque<>();
     final List<KvorumServer> members;
 
-    ProxyFixture(Path folder, int size) {
-        this(folder, size, "max-concurrent-streams", "4294967295");
+    ProxyFixture(Path directory, int size) {
+        this(directory, size, "max-concurrent-streams", "4294967295");
     }
 
     /** Starts members with one more flag. */
-    ProxyFixture(Path folder, int size, String flag, String value) {
+    ProxyFixture(Path directory, int size, String flag, String value) {
         var configs = IntStream.range(0, size)
-                .mapToObj(i -> KvorumConfig.in(folder.resolve("m" + i))
+                .mapToObj(i -> KvorumConfig.in(directory.resolve("m" + i))
                         .name("m" + i)
                         .engine("memory")
                         .flag(flag, value))
@@ -51,7 +51,7 @@ final class ProxyFixture implements AutoCloseable {
     Proxy proxy(String... flags) throws IOException {
         var all = new ArrayList<>(List.of("--listen-addr=127.0.0.1:0", "--endpoints=" + endpoints()));
         all.addAll(Arrays.asList(flags));
-        var command = new StartCommand();
+        var command = new GrpcProxyCommand();
         Proxies.commandLine(command).parseArgs(all.toArray(String[]::new));
         var proxy = command.open();
         open.push(proxy::close);

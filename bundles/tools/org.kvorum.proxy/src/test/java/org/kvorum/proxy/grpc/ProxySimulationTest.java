@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.kvorum.api.env.EventLoop;
-import org.kvorum.api.member.Method;
+import org.kvorum.api.member.ApiMethod;
 import org.kvorum.api.rpc.RequestStream;
 import org.kvorum.api.rpc.ResponseStream;
 import org.kvorum.api.rpc.RpcException;
@@ -98,10 +98,10 @@ final class ProxySimulationTest {
         simulation.runFor(Duration.ofMinutes(2));
     }
 
-    /** Completes with the revision of the write. Some clients leave before the answer. */
+    /** Completes with the revision of the write. Some clients leave before the response. */
     private CompletableFuture<Long> put(Node node, ByteString key) {
         var request = Protobuf.encode(PutRequest.newBuilder().setKey(key).build());
-        var call = node.services().calls(Method.PUT).call(Method.PUT, Identity.PROXY, request);
+        var call = node.services().calls(ApiMethod.PUT).call(ApiMethod.PUT, ClientMetadata.PROXY, request);
         if (node.channel().faulty && random.nextInt(10) == 0) {
             node.loop().schedule(Duration.ofMillis(random.nextInt(20)), () -> call.cancel(false));
         }
@@ -112,8 +112,8 @@ final class ProxySimulationTest {
     private CompletableFuture<Void> read(Node node, ByteString key, boolean serializable, long revisionMin) {
         var request = RangeRequest.newBuilder().setKey(key).setSerializable(serializable);
         var call = node.services()
-                .calls(Method.RANGE)
-                .call(Method.RANGE, Identity.PROXY, Protobuf.encode(request.build()));
+                .calls(ApiMethod.RANGE)
+                .call(ApiMethod.RANGE, ClientMetadata.PROXY, Protobuf.encode(request.build()));
         hits += call.isDone() ? 1 : 0;
         return call.thenAccept(answer -> {
             var pairs =
@@ -245,7 +245,7 @@ final class ProxySimulationTest {
         WatchClient(Node node, ByteString key, long start) {
             this.key = key;
             this.start = start;
-            this.requests = node.services().open(Method.WATCH, Identity.PROXY, this);
+            this.requests = node.services().open(ApiMethod.WATCH, ClientMetadata.PROXY, this);
             var create = WatchCreateRequest.newBuilder().setKey(key).setStartRevision(start);
             requests.next(Protobuf.encode(
                     WatchRequest.newBuilder().setCreateRequest(create).build()));

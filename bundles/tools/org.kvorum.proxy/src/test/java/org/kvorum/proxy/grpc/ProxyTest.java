@@ -45,11 +45,11 @@ final class ProxyTest {
     private static final ByteString NUL = ByteString.copyFrom(new byte[1]);
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     @Test
     void forwardsCallsOfAllKinds() throws Exception {
-        try (var cluster = new ProxyFixture(folder, 1)) {
+        try (var cluster = new ProxyFixture(directory, 1)) {
             var client = cluster.client(cluster.proxy());
             var direct = cluster.client(cluster.members.get(0));
             put(client, "a", "1");
@@ -80,7 +80,7 @@ final class ProxyTest {
 
     @Test
     void answersSerializableReadsFromMemoryUntilAWriteComesThroughTheProxy() throws Exception {
-        try (var cluster = new ProxyFixture(folder, 1)) {
+        try (var cluster = new ProxyFixture(directory, 1)) {
             var proxy = cluster.proxy();
             var client = cluster.client(proxy);
             var direct = cluster.client(cluster.members.get(0));
@@ -105,7 +105,7 @@ final class ProxyTest {
 
     @Test
     void answersFromMemoryEndWhenPermissionsChange() throws Exception {
-        try (var cluster = new ProxyFixture(folder, 1)) {
+        try (var cluster = new ProxyFixture(directory, 1)) {
             var client = cluster.client(cluster.proxy());
             put(client, "secret", "1");
             assertThat(get(client, "secret", true)).isEqualTo("1");
@@ -125,7 +125,7 @@ final class ProxyTest {
 
     @Test
     void clientsOfANamespaceSeeOnlyItsKeys() throws Exception {
-        try (var cluster = new ProxyFixture(folder, 1)) {
+        try (var cluster = new ProxyFixture(directory, 1)) {
             var client = cluster.client(cluster.proxy("--namespace=app/"));
             var direct = cluster.client(cluster.members.get(0));
             put(direct, "app0", "before");
@@ -167,7 +167,7 @@ final class ProxyTest {
 
     @Test
     void clientsSeeTheProxiesInsteadOfTheMembers() throws Exception {
-        try (var cluster = new ProxyFixture(folder, 1)) {
+        try (var cluster = new ProxyFixture(directory, 1)) {
             var first = cluster.proxy(
                     "--resolver-prefix=proxies", "--resolver-ttl=30", "--advertise-client-url=http://one:1");
             var second = cluster.proxy(
@@ -196,7 +196,7 @@ final class ProxyTest {
 
     @Test
     void reportsTheHealthOfTheCluster() throws Exception {
-        try (var cluster = new ProxyFixture(folder, 1)) {
+        try (var cluster = new ProxyFixture(directory, 1)) {
             var proxy = cluster.proxy();
             int port = port(proxy);
             for (var path : new String[] {"/health", "/proxy/health"}) {
@@ -224,7 +224,7 @@ final class ProxyTest {
     }
 
     private static String mistake(String flag) {
-        var command = new StartCommand();
+        var command = new GrpcProxyCommand();
         Proxies.commandLine(command).parseArgs(flag);
         try {
             command.open();

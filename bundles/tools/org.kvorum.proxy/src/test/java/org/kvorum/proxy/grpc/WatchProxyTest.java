@@ -31,7 +31,7 @@ final class WatchProxyTest {
     private static final String WATCHERS = "etcd_debugging_mvcc_watcher_total";
 
     @TempDir
-    private Path folder;
+    private Path directory;
 
     /** The stream of a client, which reads only when it is told to. */
     private static final class Stream extends ClientCall.Listener<WatchResponse> {
@@ -92,7 +92,7 @@ final class WatchProxyTest {
 
     @Test
     void equalWatchesShareOneWatchOfTheCluster() throws Exception {
-        try (var cluster = new ProxyFixture(folder, 1)) {
+        try (var cluster = new ProxyFixture(directory, 1)) {
             var client = cluster.client(cluster.proxy());
             for (int i = 0; i < 20; i++) {
                 put(client, "k", String.valueOf(i));
@@ -120,7 +120,7 @@ final class WatchProxyTest {
 
     @Test
     void aWatchContinuesOnAnotherMember() throws Exception {
-        try (var cluster = new ProxyFixture(folder, 3)) {
+        try (var cluster = new ProxyFixture(directory, 3)) {
             var client = cluster.client(cluster.proxy());
             var last = cluster.client(cluster.members.get(2));
             var stream = new Stream(client).watch("k", 0);
@@ -138,7 +138,7 @@ final class WatchProxyTest {
 
     @Test
     void aClientThatReadsLateGetsAllEvents() throws Exception {
-        try (var cluster = new ProxyFixture(folder, 1)) {
+        try (var cluster = new ProxyFixture(directory, 1)) {
             var client = cluster.client(cluster.proxy());
             var slow = new Stream(cluster.client(cluster.proxy())).watch("k", 0);
             var fast = new Stream(client).watch("k", 0);
@@ -157,7 +157,7 @@ final class WatchProxyTest {
     /** The member allows fewer streams than there are watches. */
     @Test
     void differentWatchesShareAStreamToTheCluster() throws Exception {
-        try (var cluster = new ProxyFixture(folder, 1, "max-concurrent-streams", "10")) {
+        try (var cluster = new ProxyFixture(directory, 1, "max-concurrent-streams", "10")) {
             var client = cluster.client(cluster.proxy());
             var stream = new Stream(client);
             for (int i = 0; i < 50; i++) {
@@ -171,7 +171,7 @@ final class WatchProxyTest {
 
     @Test
     void aCanceledWatchEndsAndOthersOfTheStreamContinue() throws Exception {
-        try (var cluster = new ProxyFixture(folder, 1)) {
+        try (var cluster = new ProxyFixture(directory, 1)) {
             var client = cluster.client(cluster.proxy());
             var stream = new Stream(client).watch("a", 0);
             assertThat(stream.next().getWatchId()).isZero();

@@ -13,7 +13,7 @@ import org.kvorum.client.diagnosis.Finding.Topic;
 final class AccessChecks {
     private AccessChecks() {}
 
-    static List<Finding> of(Facts facts, Roster roster) {
+    static List<Finding> of(ClusterObservations facts, ClusterMembers roster) {
         var findings = new ArrayList<Finding>();
         // An endpoint that fails is most often a member, which has its own finding.
         if (roster.members().stream().allMatch(member -> member.observation().isPresent())) {
@@ -22,7 +22,7 @@ final class AccessChecks {
                             roster.members().isEmpty() ? CRITICAL : WARNING,
                             Topic.ACCESS,
                             endpoint,
-                            Phrases.because("It does not answer", failure.reason()),
+                            FindingFormat.because("It does not answer", failure.reason()),
                             "Check --endpoints, the flags for TLS, and that the member runs.")));
         }
         var observations = roster.members().isEmpty() ? facts.observations() : roster.observations();
@@ -35,7 +35,7 @@ final class AccessChecks {
                         blind ? WARNING : NOTE,
                         Topic.ACCESS,
                         name,
-                        Phrases.because("Only its metrics and its health could be read", seen.refusal()),
+                        FindingFormat.because("Only its metrics and its health could be read", seen.refusal()),
                         "Run kvorumctl with --user or --cert. A password needs a majority, and a voter; a certificate"
                                 + " and the shell of that member do not."));
             } else if (seen.members().isEmpty() && roster.members().isEmpty()) {

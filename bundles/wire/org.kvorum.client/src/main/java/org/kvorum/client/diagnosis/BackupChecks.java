@@ -27,17 +27,17 @@ record BackupChecks(List<Told> members, List<String> others) {
     /** After a change of the leader, nobody writes for a moment. */
     private static final Duration LAG_MAX = Duration.ofSeconds(15);
 
-    /** Enough for a weekly proof. */
-    private static final Duration PROOF_AGE_MAX = Duration.ofDays(8);
+    /** Enough for a weekly verification. */
+    private static final Duration VERIFICATION_AGE_MAX = Duration.ofDays(8);
 
     /**
-     * The answer of one member.
+     * The response of one member.
      *
      * @param time its clock
      */
     record Told(String name, Instant time, BackupStatus status) {}
 
-    static BackupChecks of(Roster roster) {
+    static BackupChecks of(ClusterMembers roster) {
         var members = new ArrayList<Told>();
         var others = new ArrayList<String>();
         for (var seen : roster.observations()) {
@@ -56,24 +56,24 @@ record BackupChecks(List<Told> members, List<String> others) {
         return Stream.of(
                         problems(),
                         lag().stream(),
-                        proof().stream(),
+                        verification().stream(),
                         targets().or(this::unshared).stream(),
                         missingFlag().stream())
                 .flatMap(found -> found)
                 .toList();
     }
 
-    /** Returns one sentence about a backup that has an image and needs no attention. */
+    /** Returns one sentence about a backup that has a snapshot and needs no attention. */
     Optional<String> summary() {
         if (findings().stream().anyMatch(finding -> finding.severity() != NOTE)) {
             return Optional.empty();
         }
-        var verified = age(BackupStatus::lastProof)
-                .map(age -> ", and it was verified " + Phrases.time(age) + " ago")
+        var verified = age(BackupStatus::lastVerification)
+                .map(age -> ", and it was verified " + FindingFormat.time(age) + " ago")
                 .orElse("");
-        return age(BackupStatus::lastImage)
-                .map(age -> "The backup to " + members.get(0).status().target() + " works: its last image is "
-                        + Phrases.time(age) + " old" + verified + ".");
+        return age(BackupStatus::lastSnapshot)
+                .map(age -> "The backup to " + members.get(0).status().target() + " works: its last snapshot is "
+                        + FindingFormat.time(age) + " old" + verified + ".");
     }
 
     /** A problem that several members have is named once. */
@@ -89,7 +89,7 @@ record BackupChecks(List<Told> members, List<String> others) {
                         WARNING,
                         Topic.BACKUP,
                         entry.getValue().size() == 1 ? entry.getValue().get(0) : "",
-                        Phrases.because(entry.getValue().size() == 1 ? "It says" : "Members say", entry.getKey()),
+                        FindingFormat.because(entry.getValue().size() == 1 ? "It says" : "Members say", entry.getKey()),
                         "Check the target, the rights to it, and the log of " + String.join(", ", entry.getValue())
                                 + ". 'kvorumutl backup list' shows which moments can be restored."));
     }
@@ -110,19 +110,19 @@ record BackupChecks(List<Told> members, List<String> others) {
                         WARNING,
                         Topic.BACKUP,
                         "",
-                        subject + " lacks the writes of the last " + Phrases.time(lag) + ".",
+                        subject + " lacks the writes of the last " + FindingFormat.time(lag) + ".",
                         "Check the target, and the logs of the members. Until the backup has caught up, keep a copy"
                                 + " by 'snapshot save'."));
     }
 
-    private Optional<Finding> proof() {
-        return age(BackupStatus::lastProof)
-                .filter(age -> age.compareTo(PROOF_AGE_MAX) > 0)
+    private Optional<Finding> verification() {
+        return age(BackupStatus::lastVerification)
+                .filter(age -> age.compareTo(VERIFICATION_AGE_MAX) > 0)
                 .map(age -> new Finding(
                         WARNING,
                         Topic.BACKUP,
                         "",
-                        "A member has last verified the backup " + Phrases.time(age) + " ago.",
+                        "A member has last verified the backup " + FindingFormat.time(age) + " ago.",
                         "Run 'kvorumutl backup verify'. Check --backup-verify-interval and --backup-identity-file."));
     }
 
@@ -144,11 +144,11 @@ record BackupChecks(List<Told> members, List<String> others) {
     /** Two writers of one target soon see the same last snapshot, and one of them then stands by. */
     private Optional<Finding> unshared() {
         var writers = members.stream()
-                .filter(member ->
-                        member.status().writing() && member.status().lastImage().isPresent())
+                .filter(member -> member.status().writing()
+                        && member.status().lastSnapshot().isPresent())
                 .toList();
         if (writers.stream()
-                        .map(member -> member.status().lastImage())
+                        .map(member -> member.status().lastSnapshot())
                         .distinct()
                         .count()
                 < 2) {

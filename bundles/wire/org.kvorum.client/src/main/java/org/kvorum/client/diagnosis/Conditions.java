@@ -17,7 +17,7 @@ import org.kvorum.command.AlarmRequest;
  *
  * @param observations those of members of the cluster
  */
-record Conditions(Facts facts, List<Observation> observations) {
+record Conditions(ClusterObservations facts, List<Observation> observations) {
     MemberState of(MemberInfo member) {
         var seen =
                 observations.stream().filter(each -> each.id() == member.id()).findFirst();
@@ -31,13 +31,13 @@ record Conditions(Facts facts, List<Observation> observations) {
                         || (member.peerUrls().isEmpty()
                                 && seen.filter(own -> own.status().learner()).isPresent()));
         var reason = repair(member.id(), seen)
-                .or(() -> damage(member.id(), seen))
+                .or(() -> corruption(member.id(), seen))
                 .orElseGet(() -> seen.map(Conditions::answering).orElseGet(() -> silent(member)));
         boolean votes =
                 switch (reason.condition()) {
                     case HEALTHY, CONNECTED -> true;
                     case LEADERLESS, STALLED, DOWN -> false;
-                    case DAMAGED, WAITING, REPAIRING, HELD_BACK, BLOCKED ->
+                    case CORRUPT, WAITING, REPAIRING, HELD_BACK, BLOCKED ->
                         seen.map(Observation::hasLeader)
                                 .orElseGet(() -> reports(member.id(), seen).anyMatch(Inspection.Report::inRaft));
                 };
@@ -49,7 +49,7 @@ record Conditions(Facts facts, List<Observation> observations) {
     /** A member that answers speaks for itself. For one whose client port is closed, the others do. */
     private Stream<Inspection.Report> reports(long id, Optional<Observation> seen) {
         return seen.map(List::of).orElse(observations).stream()
-                .flatMap(witness -> witness.inspection().stream())
+                .flatMap(statusSource -> statusSource.inspection().stream())
                 .flatMap(inspection -> inspection.repairs().reports().stream())
                 .filter(report -> report.memberId() == id);
     }
@@ -65,23 +65,23 @@ record Conditions(Facts facts, List<Observation> observations) {
         return switch (report.state()) {
             case HEALTHY -> Optional.empty();
             case STALLED -> Optional.of(Condition.STALLED);
-            case DAMAGED, EMPTY, FOUNDING -> Optional.of(Condition.WAITING);
+            case CORRUPT, EMPTY, BOOTSTRAP -> Optional.of(Condition.WAITING);
             case REPAIRING -> Optional.of(Condition.REPAIRING);
             case HELD_BACK -> Optional.of(Condition.HELD_BACK);
             case BLOCKED -> Optional.of(Condition.BLOCKED);
         };
     }
 
-    private Optional<Reason> damage(long id, Optional<Observation> seen) {
-        var found = seen.flatMap(Observation::fault).filter(MemberFault::damaged);
+    private Optional<Reason> corruption(long id, Optional<Observation> seen) {
+        var found = seen.flatMap(Observation::fault).filter(MemberFault::corrupt);
         if (found.isPresent()) {
-            return Optional.of(new Reason(Condition.DAMAGED, found.get().reason()));
+            return Optional.of(new Reason(Condition.CORRUPT, found.get().reason()));
         }
-        if (Roster.alarmed(observations, AlarmRequest.CORRUPT).contains(id)) {
-            return Optional.of(new Reason(Condition.DAMAGED, "the alarm CORRUPT names it"));
+        if (ClusterMembers.alarmed(observations, AlarmRequest.CORRUPT).contains(id)) {
+            return Optional.of(new Reason(Condition.CORRUPT, "the alarm CORRUPT names it"));
         }
         return differsFromMajority(id)
-                ? Optional.of(new Reason(Condition.DAMAGED, "its hash differs from that of the majority"))
+                ? Optional.of(new Reason(Condition.CORRUPT, "its hash differs from that of the majority"))
                 : Optional.empty();
     }
 
@@ -121,7 +121,7 @@ record Conditions(Facts facts, List<Observation> observations) {
             return member.peerUrls().isEmpty() ? "its address is not known" : "it has never started";
         }
         return facts.failureOf(member)
-                .map(Facts.Failure::reason)
+                .map(ClusterObservations.Failure::reason)
                 .orElse("another server answers at " + member.clientUrls().get(0));
     }
 }

@@ -28,7 +28,7 @@ public record Diagnosis(
         List<MemberState> members,
         List<Finding> findings,
         List<Action> actions,
-        Optional<Survivor> survivor) {
+        Optional<SurvivingMember> survivor) {
     private static final int ACTIONS_MAX = 10;
 
     /** Copies the lists. */
@@ -47,9 +47,9 @@ public record Diagnosis(
     public record Action(String member, RepairEvent event) {}
 
     /** Judges a cluster. */
-    public static Diagnosis of(Facts facts) {
-        var roster = Roster.of(facts);
-        var survivor = roster.majorityLost() ? Survivor.of(roster) : Optional.<Survivor>empty();
+    public static Diagnosis of(ClusterObservations facts) {
+        var roster = ClusterMembers.of(facts);
+        var survivor = roster.majorityLost() ? SurvivingMember.of(roster) : Optional.<SurvivingMember>empty();
         var backup = BackupChecks.of(roster);
         var findings = Stream.of(
                         QuorumChecks.of(facts, roster, survivor),
@@ -75,7 +75,7 @@ public record Diagnosis(
                 survivor);
     }
 
-    private static Verdict verdict(Roster roster, List<Finding> findings) {
+    private static Verdict verdict(ClusterMembers roster, List<Finding> findings) {
         if (roster.members().isEmpty()) {
             return Verdict.UNKNOWN;
         }
@@ -92,10 +92,11 @@ public record Diagnosis(
                 : Verdict.DEGRADED;
     }
 
-    private static String summary(Verdict verdict, Roster roster, int tolerated) {
+    private static String summary(Verdict verdict, ClusterMembers roster, int tolerated) {
         String voters =
-                " of " + Phrases.count(roster.voters().size(), "voter") + ", and needs " + roster.quorum() + ".";
-        String tolerance = " It tolerates " + (tolerated == 0 ? "no failure" : Phrases.count(tolerated, "failure"))
+                " of " + FindingFormat.count(roster.voters().size(), "voter") + ", and needs " + roster.quorum() + ".";
+        String tolerance = " It tolerates "
+                + (tolerated == 0 ? "no failure" : FindingFormat.count(tolerated, "failure"))
                 + " now: it can count on " + Math.max(roster.working(), Math.min(roster.voting(), roster.quorum()))
                 + voters;
         return switch (verdict) {
@@ -108,7 +109,7 @@ public record Diagnosis(
         };
     }
 
-    private static List<Action> actions(Roster roster) {
+    private static List<Action> actions(ClusterMembers roster) {
         var all = roster.observations().stream()
                 .flatMap(seen -> seen.inspection().stream()
                         .flatMap(inspection -> inspection.repairs().history().stream())

@@ -29,7 +29,7 @@ public record Finding(Severity severity, Topic topic, String where, String probl
         MEMBER,
         /** The member list: its size, its learners, and servers that are not in it. */
         MEMBERSHIP,
-        /** Damaged or differing data. */
+        /** Corrupt or differing data. */
         DATA,
         /** A repair that runs, or could not. */
         REPAIR,

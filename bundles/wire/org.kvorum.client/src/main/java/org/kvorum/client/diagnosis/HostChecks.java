@@ -24,14 +24,14 @@ final class HostChecks {
     private static final Duration CERTIFICATE_WARNING = Duration.ofDays(14);
     private static final Duration CERTIFICATE_CRITICAL = Duration.ofDays(1);
 
-    private final Roster roster;
+    private final ClusterMembers roster;
     private final List<Finding> findings = new ArrayList<>();
 
-    private HostChecks(Roster roster) {
+    private HostChecks(ClusterMembers roster) {
         this.roster = roster;
     }
 
-    static List<Finding> of(Roster roster) {
+    static List<Finding> of(ClusterMembers roster) {
         var checks = new HostChecks(roster);
         for (var seen : roster.observations()) {
             seen.measurements().ifPresent(measured -> {
@@ -52,8 +52,8 @@ final class HostChecks {
                         WARNING,
                         Topic.DISK,
                         name,
-                        "Its disk is slow: one in a hundred syncs of its log takes more than " + Phrases.time(time)
-                                + ".",
+                        "Its disk is slow: one in a hundred syncs of its log takes more than "
+                                + FindingFormat.time(time) + ".",
                         "Give it a faster disk, or one that it does not share. Syncs should take less than 10 ms.")));
     }
 
@@ -66,7 +66,7 @@ final class HostChecks {
             if (other.id() != seen.id() && !measured.connected().contains(other.id())) {
                 missing.add(other.id());
             } else if (time.compareTo(ROUND_TRIP_MAX) > 0) {
-                slow.add(Phrases.time(time) + " to " + roster.name(other.id()));
+                slow.add(FindingFormat.time(time) + " to " + roster.name(other.id()));
             }
         }
         if (!missing.isEmpty()) {
@@ -95,8 +95,8 @@ final class HostChecks {
                     name,
                     "The certificate of its " + port + " port "
                             + (left.isNegative()
-                                    ? "ended " + Phrases.time(Duration.ofSeconds(-left.toSeconds())) + " ago."
-                                    : "ends in " + Phrases.time(left) + "."),
+                                    ? "ended " + FindingFormat.time(Duration.ofSeconds(-left.toSeconds())) + " ago."
+                                    : "ends in " + FindingFormat.time(left) + "."),
                     "Replace the files. New connections use them without a restart."));
         }
     }
@@ -119,8 +119,8 @@ final class HostChecks {
                     WARNING,
                     Topic.CLOCK,
                     "",
-                    "The clock of " + first.member() + " is at least " + Phrases.time(difference) + " ahead of that of "
-                            + last.member() + ".",
+                    "The clock of " + first.member() + " is at least " + FindingFormat.time(difference)
+                            + " ahead of that of " + last.member() + ".",
                     "Synchronize the clocks with NTP: certificates, tokens and logs depend on them."));
         }
     }

@@ -15,10 +15,10 @@ import org.kvorum.client.diagnosis.Finding.Topic;
 final class MemberChecks {
     private MemberChecks() {}
 
-    static List<Finding> of(Facts facts, Roster roster) {
+    static List<Finding> of(ClusterObservations facts, ClusterMembers roster) {
         return Stream.of(
                         roster.members().stream().flatMap(member -> condition(facts, roster, member).stream()),
-                        roster.vacancies().stream().map(MemberChecks::vacancy),
+                        roster.pendingReplacements().stream().map(MemberChecks::pendingReplacement),
                         roster.members().stream().flatMap(MemberChecks::quarantined))
                 .flatMap(findings -> findings)
                 .toList();
@@ -37,15 +37,15 @@ final class MemberChecks {
     }
 
     /** Returns whether the cluster would lose its quorum without this member. */
-    private static boolean isNeeded(Roster roster, MemberState member) {
+    private static boolean isNeeded(ClusterMembers roster, MemberState member) {
         return member.votes() && !member.info().learner() && roster.voting() == roster.quorum() && roster.working() > 0;
     }
 
-    private static String keepRunning(Roster roster, MemberState member) {
+    private static String keepRunning(ClusterMembers roster, MemberState member) {
         return isNeeded(roster, member) ? "Do not stop or restart it now: the quorum needs its vote. " : "";
     }
 
-    private static Finding vacancy(MemberInfo left) {
+    private static Finding pendingReplacement(MemberInfo left) {
         return new Finding(
                 WARNING,
                 Topic.REPAIR,
@@ -54,7 +54,7 @@ final class MemberChecks {
                 "Nothing, if it runs: that takes seconds. Otherwise start it.");
     }
 
-    private static Optional<Finding> condition(Facts facts, Roster roster, MemberState member) {
+    private static Optional<Finding> condition(ClusterObservations facts, ClusterMembers roster, MemberState member) {
         return switch (member.condition()) {
             case HEALTHY -> member.observation().flatMap(seen -> lag(facts, roster, seen));
             case CONNECTED -> connected(facts, member);
@@ -74,12 +74,12 @@ final class MemberChecks {
                         Topic.MEMBER,
                         "It runs, but does not work",
                         "Check its disk, its memory and its log. If it stays so, restart it.");
-            case DAMAGED ->
+            case CORRUPT ->
                 about(
                         member,
                         CRITICAL,
                         Topic.DATA,
-                        "Its data is damaged",
+                        "Its data is corrupt",
                         isNeeded(roster, member)
                                 ? keepRunning(roster, member) + "Bring the other members back first."
                                 : roster.majorityWorks()
@@ -130,7 +130,7 @@ final class MemberChecks {
         };
     }
 
-    private static Optional<Finding> connected(Facts facts, MemberState member) {
+    private static Optional<Finding> connected(ClusterObservations facts, MemberState member) {
         return facts.failureOf(member.info())
                         .filter(failure -> !failure.asked())
                         .isPresent()
@@ -148,7 +148,7 @@ final class MemberChecks {
                         "Check its --advertise-client-urls, or name an address that works in --endpoints.");
     }
 
-    private static String afterLoss(Roster roster, MemberState member) {
+    private static String afterLoss(ClusterMembers roster, MemberState member) {
         return roster.repairs().stream().anyMatch(Inspection.Repairs::enabled)
                 ? "If its data is gone, start it all the same: with --auto-repair, it repairs itself."
                 : "If its data is gone, " + replacement(member);
@@ -162,11 +162,11 @@ final class MemberChecks {
     private static Optional<Finding> about(
             MemberState member, Finding.Severity severity, Topic topic, String problem, String advice) {
         return Optional.of(
-                new Finding(severity, topic, member.name(), Phrases.because(problem, member.detail()), advice));
+                new Finding(severity, topic, member.name(), FindingFormat.because(problem, member.detail()), advice));
     }
 
     /** Members are not asked at the same instant, so only an earlier commit index shows a lag under any load. */
-    private static Optional<Finding> lag(Facts facts, Roster roster, Observation seen) {
+    private static Optional<Finding> lag(ClusterObservations facts, ClusterMembers roster, Observation seen) {
         long committed = roster.members().stream()
                 .mapToLong(member -> facts.earlierCommits().getOrDefault(member.id(), 0L))
                 .max()

@@ -25,8 +25,8 @@ public record MemberState(
         LEADERLESS,
         /** A thread or a disk does not respond, or its health check fails. */
         STALLED,
-        /** Its data is damaged or differs from that of the majority, and no repair runs. */
-        DAMAGED,
+        /** Its data is corrupt or differs from that of the majority, and no repair runs. */
+        CORRUPT,
         /** It needs a repair, and waits until that is safe. */
         WAITING,
         /** It is being repaired. */

@@ -22,14 +22,14 @@ final class MembershipChecks {
     /** With fewer voters, the others of one are no majority. */
     private static final int VOTERS_FOR_REPAIR = 3;
 
-    private final Roster roster;
+    private final ClusterMembers roster;
     private final List<Finding> findings = new ArrayList<>();
 
-    private MembershipChecks(Roster roster) {
+    private MembershipChecks(ClusterMembers roster) {
         this.roster = roster;
     }
 
-    static List<Finding> of(Roster roster) {
+    static List<Finding> of(ClusterMembers roster) {
         var checks = new MembershipChecks(roster);
         if (!roster.members().isEmpty()) {
             checks.strangers();
@@ -105,7 +105,7 @@ final class MembershipChecks {
     private int votersAfterRepairs() {
         return roster.members().size()
                 - idleLearners().size()
-                + roster.vacancies().size();
+                + roster.pendingReplacements().size();
     }
 
     /** Returns the learners that are not part of a repair. */
@@ -165,7 +165,8 @@ final class MembershipChecks {
                     NOTE,
                     Topic.REPAIR,
                     "",
-                    "--auto-repair is off on " + roster.names(off.stream()) + ": damage and a lost disk need a person.",
+                    "--auto-repair is off on " + roster.names(off.stream())
+                            + ": corruption and a lost disk need a person.",
                     "Start the members with --auto-repair."));
         }
         if (!places.isEmpty()) {
@@ -180,7 +181,7 @@ final class MembershipChecks {
                         NOTE,
                         Topic.REPAIR,
                         "",
-                        "--auto-repair cannot repair damaged data: that needs a majority without the damaged member.",
+                        "--auto-repair cannot repair corrupt data: that needs a majority without the corrupt member.",
                         "Run at least three voters."));
             }
         } else if (idleLearners().size() >= learnersMax) {

@@ -9,7 +9,7 @@ import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberStatus;
 
 /**
- * The answers of one endpoint about the member behind it.
+ * The responses of one endpoint about the member behind it.
  *
  * @param endpoint where it was asked
  * @param status its status. If that comes from its metrics, it has no cluster id, term or alarms

@@ -14,7 +14,7 @@ import org.kvorum.command.AlarmRequest;
 final class QuorumChecks {
     private QuorumChecks() {}
 
-    static List<Finding> of(Facts facts, Roster roster, Optional<Survivor> survivor) {
+    static List<Finding> of(ClusterObservations facts, ClusterMembers roster, Optional<SurvivingMember> survivor) {
         if (roster.members().isEmpty()) {
             return List.of();
         }
@@ -23,7 +23,7 @@ final class QuorumChecks {
                 .toList();
     }
 
-    private static Optional<Finding> majority(Roster roster, Optional<Survivor> survivor) {
+    private static Optional<Finding> majority(ClusterMembers roster, Optional<SurvivingMember> survivor) {
         if (roster.majorityWorks()) {
             return Optional.empty();
         }
@@ -41,7 +41,7 @@ final class QuorumChecks {
                         + " they reach each other's peer URLs."));
     }
 
-    private static Finding lost(Optional<Survivor> survivor) {
+    private static Finding lost(Optional<SurvivingMember> survivor) {
         String first = "Bring the missing members back with their data, if you"
                 + " can: then nothing is lost. If they are gone for good, ";
         return survivor.map(best -> new Finding(
@@ -58,7 +58,7 @@ final class QuorumChecks {
                         first + "restore a backup."));
     }
 
-    private static Optional<Finding> leaders(Roster roster) {
+    private static Optional<Finding> leaders(ClusterMembers roster) {
         var named = roster.observations().stream()
                 .filter(seen -> seen.hasLeader() && seen.status().leader() != Observation.UNNAMED_LEADER)
                 .map(seen -> seen.status().leader())
@@ -75,7 +75,7 @@ final class QuorumChecks {
                                 + " id: stop the members of one, and keep their data."));
     }
 
-    private static Optional<Finding> corruption(Roster roster) {
+    private static Optional<Finding> corruption(ClusterMembers roster) {
         return roster.alarmed(AlarmRequest.CORRUPT).isEmpty()
                 ? Optional.empty()
                 : Optional.of(new Finding(
@@ -86,10 +86,10 @@ final class QuorumChecks {
                         "Replace the member that differs; 'doctor --hashes' finds it. Then run 'alarm disarm'."));
     }
 
-    /** A member that differs from a majority is damaged. This is about the differences that remain without those. */
-    private static Optional<Finding> hashes(Facts facts, Roster roster) {
+    /** A member that differs from a majority is corrupt. This is about the differences that remain without those. */
+    private static Optional<Finding> hashes(ClusterObservations facts, ClusterMembers roster) {
         var hashes = roster.members().stream()
-                .filter(member -> member.condition() != Condition.DAMAGED)
+                .filter(member -> member.condition() != Condition.CORRUPT)
                 .flatMap(member -> Stream.ofNullable(facts.hashes().get(member.id())))
                 .toList();
         return hashes.stream().anyMatch(one -> hashes.stream().anyMatch(other -> Conditions.differ(one, other)))

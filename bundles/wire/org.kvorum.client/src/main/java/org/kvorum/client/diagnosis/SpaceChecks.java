@@ -35,7 +35,7 @@ final class SpaceChecks {
 
     private SpaceChecks() {}
 
-    static List<Finding> of(Roster roster) {
+    static List<Finding> of(ClusterMembers roster) {
         var findings = new ArrayList<Finding>();
         var alarmed = roster.alarmed(AlarmRequest.NOSPACE);
         if (!alarmed.isEmpty()) {
@@ -101,8 +101,8 @@ final class SpaceChecks {
             return left + ".";
         }
         var time = Duration.ofSeconds(forecast.secondsUntilFull());
-        return left + ", and will be full " + (time.toMinutes() == 0 ? "within a minute" : "in " + Phrases.time(time))
-                + ".";
+        return left + ", and will be full "
+                + (time.toMinutes() == 0 ? "within a minute" : "in " + FindingFormat.time(time)) + ".";
     }
 
     private static String largest(List<PrefixSize> prefixes) {

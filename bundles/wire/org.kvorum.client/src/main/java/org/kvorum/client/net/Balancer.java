@@ -155,8 +155,8 @@ public final class Balancer implements ChannelSource, AutoCloseable {
     }
 
     /**
-     * Replaces the endpoints at intervals, until the balancer is closed. After a failed or empty answer, they stay. If
-     * all endpoints use TLS, those without it are not taken.
+     * Replaces the endpoints at intervals, until the balancer is closed. After a failed or empty response, they stay.
+     * If all endpoints use TLS, those without it are not taken.
      *
      * @param source finds the current endpoints, usually with {@link RpcClient#clientUrls}
      */

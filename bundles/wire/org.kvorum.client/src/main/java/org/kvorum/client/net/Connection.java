@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.env.Cancellable;
 import org.kvorum.api.kv.ErrorCode;
-import org.kvorum.api.member.Method;
+import org.kvorum.api.member.ApiMethod;
 import org.kvorum.api.rpc.RequestStream;
 import org.kvorum.api.rpc.ResponseStream;
 import org.kvorum.api.rpc.RpcChannel;
@@ -38,7 +38,7 @@ import org.kvorum.text.GoDuration;
 
 /**
  * A connection of HTTP/2 (RFC 9113) for gRPC calls. One thread reads frames and calls the responses; another one writes
- * what {@link Streams} has collected, so callers never wait for the network. Thread-safe.
+ * what {@link Http2Streams} has collected, so callers never wait for the network. Thread-safe.
  */
 final class Connection implements RpcChannel {
     private static final Duration PING_INTERVAL_MIN = Duration.ofSeconds(10);
@@ -50,11 +50,11 @@ final class Connection implements RpcChannel {
     private final Socket raw;
     private final DataInputStream input;
     private final OutputStream output;
-    private final Streams streams = new Streams();
+    private final Http2Streams streams = new Http2Streams();
     private final CompletableFuture<Void> draining = new CompletableFuture<>();
 
     /** These belong to the reading thread. */
-    private final HeaderDecoder decoder = new HeaderDecoder(Streams.HEAD_BYTES_MAX);
+    private final HeaderDecoder decoder = new HeaderDecoder(Http2Streams.HEAD_BYTES_MAX);
 
     private final FrameInput frame = new FrameInput(Frames.DEFAULT_FRAME_BYTES_MAX);
     private int type;
@@ -106,7 +106,7 @@ final class Connection implements RpcChannel {
         Hpack.literal(head, "te", "trailers");
         metadata.forEach((name, value) -> Hpack.literal(head, name, value));
         var stream =
-                streams.new Stream(head, method.equals(Method.WATCH.path()), responses, options.responseBytesMax());
+                streams.new Stream(head, method.equals(ApiMethod.WATCH.path()), responses, options.responseBytesMax());
         if (!streams.add(stream)) {
             responses.fail(notSent());
         }
@@ -183,7 +183,7 @@ final class Connection implements RpcChannel {
         }
     }
 
-    /** Sends a ping after a long silence, and closes the connection if the silence goes on. */
+    /** Sends a ping after a long silence, and closes the connection if the silence continues. */
     private void ping() {
         if (options.pingInterval().isZero() || abortReason != null) {
             return;
@@ -273,7 +273,7 @@ final class Connection implements RpcChannel {
         int bytes = frame.remaining();
         int length = content(0);
         unacknowledged += bytes;
-        if (unacknowledged >= Streams.CONNECTION_WINDOW_BYTES / 4) {
+        if (unacknowledged >= Http2Streams.CONNECTION_WINDOW_BYTES / 4) {
             streams.control(
                     Frames.WINDOW_UPDATE,
                     0,
@@ -299,7 +299,7 @@ final class Connection implements RpcChannel {
         block.add(frame, content((flags & Frames.PRIORITIZED) == 0 ? 0 : Frames.PRIORITY_BYTES));
         while ((flags & Frames.END_HEADERS) == 0) {
             readFrame();
-            if (type != Frames.CONTINUATION || id != streamId || block.remaining() > Streams.HEAD_BYTES_MAX) {
+            if (type != Frames.CONTINUATION || id != streamId || block.remaining() > Http2Streams.HEAD_BYTES_MAX) {
                 throw protocolError("the headers do not end");
             }
             block.add(frame, frame.remaining());
@@ -318,7 +318,7 @@ final class Connection implements RpcChannel {
     }
 
     /** Passes a frame to its stream. An exception ends only this stream. */
-    private void deliver(int streamId, boolean last, Consumer<Streams.Stream> action) {
+    private void deliver(int streamId, boolean last, Consumer<Http2Streams.Stream> action) {
         var stream = streams.get(streamId);
         if (stream == null) {
             return;

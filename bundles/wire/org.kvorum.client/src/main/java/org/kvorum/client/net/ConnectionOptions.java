@@ -16,7 +16,7 @@ import org.kvorum.tls.TlsProtocols;
  * @param connectTimeout the time for one address to accept a connection, with all handshakes; zero for no limit
  * @param pingInterval the silence after which a connection with calls is checked; zero for no checks. Less than ten
  *     seconds counts as ten, because servers close connections that ask more often
- * @param pingTimeout how long the answer to a check may take; zero for twenty seconds
+ * @param pingTimeout how long the response to a check may take; zero for twenty seconds
  * @param pingsWhenIdle whether connections without calls are checked too; etcd does not permit that by default
  * @param responseBytesMax the largest message that is accepted
  */

@@ -100,18 +100,18 @@ public final class Dialer {
     }
 
     /**
-     * Returns the answer to an HTTP GET request.
+     * Returns the response to an HTTP GET request.
      *
      * @param path begins with a slash
      * @param timeout for the whole request; zero for no limit
      * @throws IOException if the endpoint cannot be reached, or does not answer with the status 200
      */
-    public Page page(String endpoint, String path, Duration timeout) throws IOException {
+    public HttpGetResponse page(String endpoint, String path, Duration timeout) throws IOException {
         var parsed = Endpoint.parse(endpoint);
         var request = "GET " + path + " HTTP/1.0\r\nHost: " + parsed.hostHeader() + "\r\n\r\n";
         var response = dial(parsed, 0, "http/1.1", timeout, (socket, raw) -> {
             try (raw) {
-                var certificateEnd = Page.certificateEndOf(socket);
+                var certificateEnd = HttpGetResponse.certificateEndOf(socket);
                 socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
                 return new Response(
                         new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8), certificateEnd);
@@ -123,7 +123,8 @@ public final class Dialer {
             throw new IOException(
                     endpoint + path + " answers \"" + text.lines().findFirst().orElse("") + "\"");
         }
-        return new Page(text.substring(body + 4), Page.dateIn(text.substring(0, body)), response.certificateEnd());
+        return new HttpGetResponse(
+                text.substring(body + 4), HttpGetResponse.dateIn(text.substring(0, body)), response.certificateEnd());
     }
 
     /**

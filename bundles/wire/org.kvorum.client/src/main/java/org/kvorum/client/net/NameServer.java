@@ -95,7 +95,7 @@ public final class NameServer {
     /**
      * Returns the SRV records of a name, empty if there are none.
      *
-     * @throws IOException if no server gave an answer
+     * @throws IOException if no server gave a response
      */
     public List<SrvRecord> services(String name) throws IOException {
         var records = records(name, "SRV");
@@ -112,7 +112,7 @@ public final class NameServer {
     /**
      * Returns the addresses of a host. For an address, returns the address itself.
      *
-     * @throws IOException if no server gave an answer, or the host has no address
+     * @throws IOException if no server gave a response, or the host has no address
      */
     public Set<InetAddress> addresses(String host) throws IOException {
         try {
@@ -139,7 +139,7 @@ public final class NameServer {
         return host.indexOf(':') >= 0 || host.chars().allMatch(c -> c == '.' || (c >= '0' && c <= '9'));
     }
 
-    // JNDI is dangerous when it creates objects from the answer of a server, as lookup() does. Attributes of its DNS
+    // JNDI is dangerous when it creates objects from the response of a server, as lookup() does. Attributes of its DNS
     // provider contain only text.
     @SuppressWarnings("BanJNDI")
     private List<String> records(String name, String type) throws IOException {

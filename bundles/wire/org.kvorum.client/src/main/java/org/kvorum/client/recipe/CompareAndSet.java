@@ -4,13 +4,13 @@ package org.kvorum.client.recipe;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import org.kvorum.api.client.Condition;
-import org.kvorum.api.client.Entry;
 import org.kvorum.api.client.Get;
-import org.kvorum.api.client.KeyValue;
+import org.kvorum.api.client.KvClient;
+import org.kvorum.api.client.KvEntry;
 import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.client.Put;
 import org.kvorum.api.client.Txn;
+import org.kvorum.api.client.TxnCondition;
 import org.kvorum.api.env.Futures;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.KeyRange;
@@ -19,9 +19,9 @@ import org.kvorum.command.KeyRange;
 public final class CompareAndSet {
     private CompareAndSet() {}
 
-    /** Changes a value that is UTF-8 text; see {@link #update(KeyValue, Bytes, Function)}. */
+    /** Changes a value that is UTF-8 text; see {@link #update(KvClient, Bytes, Function)}. */
     public static CompletableFuture<String> update(
-            KeyValue keys, String key, Function<Optional<String>, String> change) {
+            KvClient keys, String key, Function<Optional<String>, String> change) {
         return Futures.map(
                 update(keys, Bytes.utf8(key), old -> Bytes.utf8(change.apply(old.map(Bytes::toStringUtf8)))),
                 Bytes::toStringUtf8);
@@ -36,27 +36,28 @@ public final class CompareAndSet {
      * @return the value that was written. If it fails with an error that {@linkplain KvorumException#isIndeterminate()
      *     is indeterminate}, the change was made once or not at all
      */
-    public static CompletableFuture<Bytes> update(KeyValue keys, Bytes key, Function<Optional<Bytes>, Bytes> change) {
+    public static CompletableFuture<Bytes> update(KvClient keys, Bytes key, Function<Optional<Bytes>, Bytes> change) {
         var result = new CompletableFuture<Bytes>();
         attempt(keys, key, change, keys.get(key), result);
         return result;
     }
 
     private static void attempt(
-            KeyValue keys,
+            KvClient keys,
             Bytes key,
             Function<Optional<Bytes>, Bytes> change,
-            CompletableFuture<Optional<Entry>> read,
+            CompletableFuture<Optional<KvEntry>> read,
             CompletableFuture<Bytes> result) {
         var unused = read.thenCompose(old -> {
                     if (result.isDone()) {
                         return CompletableFuture.<Void>completedFuture(null);
                     }
-                    var value = change.apply(old.map(Entry::value));
-                    long revision = old.map(Entry::modRevision).orElse(0L);
-                    var txn = Txn.when(Condition.number(
-                                    key, Condition.Target.MOD_REVISION, Condition.Relation.EQUAL, revision))
-                            .then(Put.of(key, value).lease(old.map(Entry::lease).orElse(0L)))
+                    var value = change.apply(old.map(KvEntry::value));
+                    long revision = old.map(KvEntry::modRevision).orElse(0L);
+                    var txn = Txn.when(TxnCondition.number(
+                                    key, TxnCondition.Target.MOD_REVISION, TxnCondition.Relation.EQUAL, revision))
+                            .then(Put.of(key, value)
+                                    .lease(old.map(KvEntry::lease).orElse(0L)))
                             .otherwise(Get.of(KeyRange.single(key)));
                     var write = keys.txn(txn);
                     var unusedEnd = result.whenComplete((written, failure) -> write.cancel(false));

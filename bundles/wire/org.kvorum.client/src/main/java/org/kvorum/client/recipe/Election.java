@@ -9,14 +9,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.kvorum.api.client.Client;
-import org.kvorum.api.client.Entry;
 import org.kvorum.api.client.GetResult;
 import org.kvorum.api.client.HeldLock;
+import org.kvorum.api.client.KeyEvent;
+import org.kvorum.api.client.KvEntry;
 import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.client.Put;
 import org.kvorum.api.client.Txn;
 import org.kvorum.api.client.TxnResult;
-import org.kvorum.api.client.WatchEvent;
 import org.kvorum.api.client.listener.WatchListener;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.client.spi.LockQueue;
@@ -58,7 +58,7 @@ public final class Election {
     }
 
     /** Completes with the entry of the leader; empty if there is no candidate. */
-    public CompletableFuture<Optional<Entry>> leader() {
+    public CompletableFuture<Optional<KvEntry>> leader() {
         return client.keyValue().get(LockQueue.first(name)).thenApply(GetResult::first);
     }
 
@@ -66,17 +66,18 @@ public final class Election {
      * Reports the present leader if there is one, and then each new leader, each new value, and when there is none any
      * more. Completes with a cache of the candidates; close it to stop.
      */
-    public CompletableFuture<PrefixCache> observe(Consumer<Optional<Entry>> observer) {
+    public CompletableFuture<PrefixCache> observe(Consumer<Optional<KvEntry>> observer) {
         return observe(observer, reason -> {});
     }
 
     /** As {@link #observe(Consumer)}; {@code ended} receives the reason if the election cannot be followed any more. */
-    public CompletableFuture<PrefixCache> observe(Consumer<Optional<Entry>> observer, Consumer<KvorumException> ended) {
-        var reported = new AtomicReference<Optional<Entry>>(Optional.empty());
+    public CompletableFuture<PrefixCache> observe(
+            Consumer<Optional<KvEntry>> observer, Consumer<KvorumException> ended) {
+        var reported = new AtomicReference<Optional<KvEntry>>(Optional.empty());
         return PrefixCache.open(client, LockQueue.keys(name), candidates -> new WatchListener() {
             @Override
-            public void changed(long revision, List<WatchEvent> events) {
-                var leader = candidates.entries().stream().min(Comparator.comparingLong(Entry::createRevision));
+            public void changed(long revision, List<KeyEvent> events) {
+                var leader = candidates.entries().stream().min(Comparator.comparingLong(KvEntry::createRevision));
                 if (!leader.equals(reported.getAndSet(leader))) {
                     observer.accept(leader);
                 }

@@ -12,11 +12,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.Client;
-import org.kvorum.api.client.Entry;
 import org.kvorum.api.client.Get;
+import org.kvorum.api.client.KeyEvent;
+import org.kvorum.api.client.KvEntry;
 import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.client.Watch;
-import org.kvorum.api.client.WatchEvent;
 import org.kvorum.api.client.WatchRequest;
 import org.kvorum.api.client.listener.WatchListener;
 import org.kvorum.api.kv.ErrorCode;
@@ -41,7 +41,7 @@ public final class PrefixCache implements AutoCloseable {
     private final CompletableFuture<KvorumException> ended = new CompletableFuture<>();
 
     /** This object's monitor guards all state. The listener is called without it. */
-    private SortedMap<Bytes, Entry> entries = new TreeMap<>();
+    private SortedMap<Bytes, KvEntry> entries = new TreeMap<>();
 
     private long revision;
     private Watch.@Nullable Watching watching;
@@ -86,12 +86,12 @@ public final class PrefixCache implements AutoCloseable {
      *
      * @throws KvorumException if the cache is closed or cannot follow any more, so that nobody uses old data unawares
      */
-    public synchronized Optional<Entry> get(String key) {
+    public synchronized Optional<KvEntry> get(String key) {
         return Optional.ofNullable(current().get(Bytes.utf8(key)));
     }
 
     /** Returns all entries in the order of their keys. Throws as {@link #get} does. */
-    public synchronized List<Entry> entries() {
+    public synchronized List<KvEntry> entries() {
         return List.copyOf(current().values());
     }
 
@@ -105,7 +105,7 @@ public final class PrefixCache implements AutoCloseable {
         return ended.copy();
     }
 
-    private SortedMap<Bytes, Entry> current() {
+    private SortedMap<Bytes, KvEntry> current() {
         if (end != null) {
             throw end;
         }
@@ -147,7 +147,7 @@ public final class PrefixCache implements AutoCloseable {
     }
 
     /** Reads the rest of the keys in pages, all at one revision. Listeners must not run on a loop of a member. */
-    private void read(KeyRange rest, long at, SortedMap<Bytes, Entry> found) {
+    private void read(KeyRange rest, long at, SortedMap<Bytes, KvEntry> found) {
         var unused = client.keyValue().get(Get.of(rest).limit(PAGE_KEYS).at(at)).whenCompleteAsync((page, failure) -> {
             if (failure == null) {
                 page.entries().forEach(entry -> found.put(entry.key(), entry));
@@ -165,22 +165,22 @@ public final class PrefixCache implements AutoCloseable {
         });
     }
 
-    private void replace(SortedMap<Bytes, Entry> found, long at) {
-        var events = new ArrayList<WatchEvent>();
+    private void replace(SortedMap<Bytes, KvEntry> found, long at) {
+        var events = new ArrayList<KeyEvent>();
         synchronized (this) {
             if (end != null) {
                 return;
             }
             for (var old : entries.values()) {
                 if (!found.containsKey(old.key())) {
-                    events.add(new WatchEvent(
-                            WatchEvent.Kind.DELETE, new Entry(old.key(), Bytes.EMPTY, 0, at, 0, 0), Optional.of(old)));
+                    events.add(new KeyEvent(
+                            KeyEvent.Kind.DELETE, new KvEntry(old.key(), Bytes.EMPTY, 0, at, 0, 0), Optional.of(old)));
                 }
             }
             for (var entry : found.values()) {
                 var old = entries.get(entry.key());
                 if (!entry.equals(old)) {
-                    events.add(new WatchEvent(WatchEvent.Kind.PUT, entry, Optional.ofNullable(old)));
+                    events.add(new KeyEvent(KeyEvent.Kind.PUT, entry, Optional.ofNullable(old)));
                 }
             }
             entries = found;
@@ -203,13 +203,13 @@ public final class PrefixCache implements AutoCloseable {
 
     private final class Changes implements WatchListener {
         @Override
-        public void changed(long changedRevision, List<WatchEvent> events) {
-            var withPrevious = new ArrayList<WatchEvent>();
+        public void changed(long changedRevision, List<KeyEvent> events) {
+            var withPrevious = new ArrayList<KeyEvent>();
             synchronized (PrefixCache.this) {
                 for (var event : events) {
                     var key = event.entry().key();
                     var old = event.isDelete() ? entries.remove(key) : entries.put(key, event.entry());
-                    withPrevious.add(new WatchEvent(event.kind(), event.entry(), Optional.ofNullable(old)));
+                    withPrevious.add(new KeyEvent(event.kind(), event.entry(), Optional.ofNullable(old)));
                 }
                 revision = changedRevision;
             }

@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.Client;
 import org.kvorum.api.client.HeldLease;
+import org.kvorum.api.client.KeyEvent;
 import org.kvorum.api.client.Put;
-import org.kvorum.api.client.WatchEvent;
 import org.kvorum.api.client.WatchRequest;
 import org.kvorum.api.client.listener.WatchListener;
 import org.kvorum.api.env.Futures;
@@ -114,7 +114,7 @@ public final class Registration implements AutoCloseable {
                     WatchRequest.of(KeyRange.single(put.key())).deletesOnly().from(written.revision() + 1);
             var watching = client.watch().watch(request, new WatchListener() {
                 @Override
-                public void changed(long revision, List<WatchEvent> events) {
+                public void changed(long revision, List<KeyEvent> events) {
                     over.complete(null);
                 }
 

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.kv.StatusCode;
-import org.kvorum.api.member.Method;
+import org.kvorum.api.member.ApiMethod;
 import org.kvorum.api.rpc.RequestStream;
 import org.kvorum.api.rpc.ResponseStream;
 import org.kvorum.api.rpc.RpcChannel;
@@ -22,7 +22,7 @@ import org.kvorum.bytes.Bytes;
 /** One stream to one member. It keeps its requests until it has a channel and a token. Thread-safe. */
 final class Attempt implements RequestStream, ResponseStream {
     private final ChannelSource channels;
-    private final Tokens tokens;
+    private final TokenCache tokens;
     private final ResponseStream responses;
 
     /** Orders the requests. The fields below belong to it. */
@@ -39,17 +39,17 @@ final class Attempt implements RequestStream, ResponseStream {
 
     private boolean cancelled;
 
-    Attempt(ChannelSource channels, Tokens tokens, ResponseStream responses) {
+    Attempt(ChannelSource channels, TokenCache tokens, ResponseStream responses) {
         this.channels = channels;
         this.tokens = tokens;
         this.responses = responses;
     }
 
-    Attempt start(Method method, Map<String, String> metadata) {
+    Attempt start(ApiMethod method, Map<String, String> metadata) {
         channel = channels.pick();
         var unused = channel.thenCompose(connected -> {
                     // not the equals of the record, whose first call takes a tenth of the time of a short program
-                    if (!method.path().equals(Method.AUTHENTICATE.path())) {
+                    if (!method.path().equals(ApiMethod.AUTHENTICATE.path())) {
                         token = tokens.token();
                     }
                     return token;
@@ -78,7 +78,7 @@ final class Attempt implements RequestStream, ResponseStream {
         return all;
     }
 
-    private void open(Method method, Map<String, String> metadata) {
+    private void open(ApiMethod method, Map<String, String> metadata) {
         synchronized (this) {
             if (cancelled) {
                 return;

@@ -39,7 +39,7 @@ public record CallOptions(
         return new CallOptions(timeout, metadata, harmless, repeats, attempts);
     }
 
-    /** Returns these options for a caller that repeats calls itself, such as a proxy: the first answer counts. */
+    /** Returns these options for a caller that repeats calls itself, such as a proxy: the first response counts. */
     public CallOptions once() {
         return new CallOptions(timeout, metadata, idempotent, false, attempts);
     }

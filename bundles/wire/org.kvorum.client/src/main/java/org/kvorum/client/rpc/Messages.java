@@ -7,7 +7,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.client.Entry;
+import org.kvorum.api.client.KvEntry;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireFormatException;
 import org.kvorum.bytes.WireReader;
@@ -35,19 +35,19 @@ public final class Messages {
     }
 
     /** Decodes a {@code mvccpb.KeyValue}. */
-    public static Entry entry(Bytes encoded) {
+    public static KvEntry entry(Bytes encoded) {
         var pair = org.kvorum.command.KeyValue.decode(encoded);
-        return new Entry(
+        return new KvEntry(
                 pair.key(), pair.value(), pair.createRevision(), pair.modRevision(), pair.version(), pair.lease());
     }
 
     /** Decodes a {@code mvccpb.KeyValue} that may be missing. */
-    public static Optional<Entry> optionalEntry(@Nullable Bytes encoded) {
+    public static Optional<KvEntry> optionalEntry(@Nullable Bytes encoded) {
         return encoded == null ? Optional.empty() : Optional.of(entry(encoded));
     }
 
     /** Encodes an entry as a {@code mvccpb.KeyValue}. */
-    public static Bytes encode(Entry entry) {
+    public static Bytes encode(KvEntry entry) {
         return new org.kvorum.command.KeyValue(
                         entry.key(),
                         entry.createRevision(),

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.kv.StatusCode;
-import org.kvorum.api.member.Method;
+import org.kvorum.api.member.ApiMethod;
 import org.kvorum.api.rpc.RequestStream;
 import org.kvorum.api.rpc.ResponseStream;
 import org.kvorum.api.rpc.RpcChannel;
@@ -29,13 +29,13 @@ public final class RpcClient {
 
     private final ChannelSource channels;
     private final Scheduler scheduler;
-    private final Tokens tokens;
+    private final TokenCache tokens;
 
     /** Creates a client. The caller closes the channels and the scheduler. */
     public RpcClient(ChannelSource channels, Credentials credentials, Scheduler scheduler) {
         this.channels = channels;
         this.scheduler = scheduler;
-        this.tokens = new Tokens(credentials, this);
+        this.tokens = new TokenCache(credentials, this);
     }
 
     /** Returns the scheduler. */
@@ -61,25 +61,25 @@ public final class RpcClient {
      *     {@link ErrorCode#DEADLINE_EXCEEDED} if a member has the request, {@link ErrorCode#UNREACHABLE} with the
      *     reason if none could be reached, or else the error of the last attempt
      */
-    public CompletableFuture<Bytes> call(Method method, Bytes request, CallOptions options) {
+    public CompletableFuture<Bytes> call(ApiMethod method, Bytes request, CallOptions options) {
         return callAfter(CompletableFuture.completedFuture(null), method, request, options);
     }
 
     /** Makes a call when a future is done. The timeout includes the wait for it. */
     public CompletableFuture<Bytes> callAfter(
-            CompletableFuture<?> first, Method method, Bytes request, CallOptions options) {
-        return new UnaryCall(channels, tokens, scheduler, method, request, options).start(first);
+            CompletableFuture<?> first, ApiMethod method, Bytes request, CallOptions options) {
+        return new RetryingCall(channels, tokens, scheduler, method, request, options).start(first);
     }
 
     /** Opens a stream, as {@link RpcChannel#open} does. It is never repeated, and has no deadline. */
-    public RequestStream open(Method method, Map<String, String> metadata, ResponseStream responses) {
+    public RequestStream open(ApiMethod method, Map<String, String> metadata, ResponseStream responses) {
         return new Attempt(channels, tokens, responses).start(method, metadata);
     }
 
     /** Completes with the client URLs of all voting members, sorted. */
     public CompletableFuture<List<String>> clientUrls(CallOptions options) {
         // linearizable, because a member that is cut off may know an old cluster
-        return call(Method.MEMBER_LIST, new WireWriter(2).bool(1, true).toBytes(), options)
+        return call(ApiMethod.MEMBER_LIST, new WireWriter(2).bool(1, true).toBytes(), options)
                 .thenApply(response -> Messages.repeated(2, response).stream()
                         .filter(member -> WireReader.findNumber(5, member) == 0)
                         .flatMap(member -> Messages.repeated(4, member).stream())
@@ -99,7 +99,7 @@ public final class RpcClient {
         return new WatchSource() {
             @Override
             public RequestStream open(ResponseStream responses) {
-                return RpcClient.this.open(Method.WATCH, metadata, responses);
+                return RpcClient.this.open(ApiMethod.WATCH, metadata, responses);
             }
 
             @Override
@@ -120,7 +120,7 @@ public final class RpcClient {
                         .bytes(1, key.isEmpty() ? Bytes.of((byte) 0) : key)
                         .bool(9, true);
                 return call(
-                                Method.RANGE,
+                                ApiMethod.RANGE,
                                 count.toBytes(),
                                 CallOptions.within(Duration.ofSeconds(10)).with(metadata))
                         .thenApply(Messages::revision);

@@ -2,8 +2,8 @@
 package org.kvorum.client.rpc;
 
 import java.util.List;
+import org.kvorum.api.client.KeyEvent;
 import org.kvorum.api.client.KvorumException;
-import org.kvorum.api.client.WatchEvent;
 import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.kv.StatusCode;
 import org.kvorum.bytes.Bytes;
@@ -30,7 +30,7 @@ public record WatchResponse(
         boolean canceled,
         long compactRevision,
         String cancelReason,
-        List<WatchEvent> events) {
+        List<KeyEvent> events) {
     /** Returns why the watch was canceled. */
     public KvorumException error() {
         var text = cancelReason.replaceFirst("^rpc error: code = \\w+ desc = ", "");
@@ -55,9 +55,9 @@ public record WatchResponse(
                         .toList());
     }
 
-    private static WatchEvent event(Bytes event) {
-        return new WatchEvent(
-                WireReader.findNumber(1, event) == 0 ? WatchEvent.Kind.PUT : WatchEvent.Kind.DELETE,
+    private static KeyEvent event(Bytes event) {
+        return new KeyEvent(
+                WireReader.findNumber(1, event) == 0 ? KeyEvent.Kind.PUT : KeyEvent.Kind.DELETE,
                 Messages.entry(WireReader.findMessageOrEmpty(2, event)),
                 Messages.optionalEntry(WireReader.findMessage(3, event)));
     }

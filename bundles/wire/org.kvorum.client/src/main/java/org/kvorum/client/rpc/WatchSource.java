@@ -21,7 +21,7 @@ public interface WatchSource {
      * @param ended the stream, as {@link #open} has returned it
      * @param reason the error; for a canceled watch, the code is Canceled, and the text is the server's reason
      * @param failures how many streams have failed before this one, since the watch was last created
-     * @param reopen must run later if the answer is {@code true}
+     * @param reopen must run later if the response is {@code true}
      */
     boolean retry(RequestStream ended, RpcException reason, int failures, Runnable reopen);
 

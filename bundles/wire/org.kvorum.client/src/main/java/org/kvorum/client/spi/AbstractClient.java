@@ -2,7 +2,7 @@
 package org.kvorum.client.spi;
 
 import org.kvorum.api.client.Client;
-import org.kvorum.api.client.KeyValue;
+import org.kvorum.api.client.KvClient;
 import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.client.Leases;
 import org.kvorum.api.client.Locks;
@@ -11,13 +11,13 @@ import org.kvorum.client.rpc.Scheduler;
 
 /** A client that is made of its basic services. It adds the locks. */
 public abstract class AbstractClient implements Client {
-    private final KeyValue keyValue;
+    private final KvClient keyValue;
     private final Watches watches;
     private final AbstractLeases leases;
     private final Locks locks;
 
     /** Creates a client. The subclass closes the scheduler. */
-    protected AbstractClient(KeyValue keyValue, Watches watches, AbstractLeases leases, Scheduler scheduler) {
+    protected AbstractClient(KvClient keyValue, Watches watches, AbstractLeases leases, Scheduler scheduler) {
         this.keyValue = keyValue;
         this.watches = watches;
         this.leases = leases;
@@ -26,7 +26,7 @@ public abstract class AbstractClient implements Client {
     }
 
     @Override
-    public final KeyValue keyValue() {
+    public final KvClient keyValue() {
         return keyValue;
     }
 

@@ -17,7 +17,7 @@ import org.kvorum.client.rpc.Scheduler;
 /** Holds leases. A subclass makes the single requests. */
 public abstract class AbstractLeases implements Leases {
     private final Scheduler scheduler;
-    private final Set<KeptLease> kept = ConcurrentHashMap.newKeySet();
+    private final Set<LeaseKeeper> kept = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
     /** Creates the service. */
@@ -64,13 +64,13 @@ public abstract class AbstractLeases implements Leases {
     }
 
     /** After a slow answer, the lease is renewed first, because little of its time may be left. */
-    private CompletableFuture<KeptLease> keep(LeaseState granted, long askedNanos) {
+    private CompletableFuture<LeaseKeeper> keep(LeaseState granted, long askedNanos) {
         long id = granted.id();
         long now = scheduler.nanos();
         if (TimeUnit.NANOSECONDS.toMillis(now - askedNanos) > granted.granted().toMillis() / 2) {
             return renew(id).thenCompose(renewed -> keep(granted, now));
         }
-        return CompletableFuture.completedFuture(new KeptLease(
+        return CompletableFuture.completedFuture(new LeaseKeeper(
                 id, granted.granted(), askedNanos, timeout -> renew(id, timeout), () -> revoke(id), scheduler));
     }
 

@@ -4,7 +4,7 @@ package org.kvorum.client.spi;
 import java.util.List;
 import java.util.Map;
 import org.kvorum.api.client.Client;
-import org.kvorum.api.client.KeyValue;
+import org.kvorum.api.client.KvClient;
 import org.kvorum.api.client.Leases;
 import org.kvorum.api.client.Locks;
 import org.kvorum.api.client.Watch;
@@ -21,7 +21,7 @@ public final class ClientServices {
             BundleContext context, Client client, Map<String, Object> properties) {
         var dictionary = FrameworkUtil.asDictionary(properties);
         return List.of(
-                context.registerService(KeyValue.class, client.keyValue(), dictionary),
+                context.registerService(KvClient.class, client.keyValue(), dictionary),
                 context.registerService(Watch.class, client.watch(), dictionary),
                 context.registerService(Leases.class, client.leases(), dictionary),
                 context.registerService(Locks.class, client.locks(), dictionary),
@@ -32,7 +32,7 @@ public final class ClientServices {
     }
 
     /** The client as a service, which none of its users may close for the others. */
-    private record Shared(KeyValue keyValue, Watch watch, Leases leases, Locks locks) implements Client {
+    private record Shared(KvClient keyValue, Watch watch, Leases leases, Locks locks) implements Client {
         @Override
         public void close() {
             // The owner closes it.

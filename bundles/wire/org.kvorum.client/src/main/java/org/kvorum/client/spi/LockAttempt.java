@@ -35,7 +35,7 @@ final class LockAttempt {
         contenders.retain(key);
         var entering = contenders.enter(name, lease, value);
         then(entering, this::entered);
-        var unsubscribe = KeptLease.whenLost(lease, () -> fail(KeptLease.lossReason(lease)));
+        var unsubscribe = LeaseKeeper.whenLost(lease, () -> fail(LeaseKeeper.lossReason(lease)));
         var unusedEnd = result.whenComplete((lock, failure) -> {
             unsubscribe.run();
             if (failure != null) {

@@ -5,13 +5,13 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.client.Condition;
 import org.kvorum.api.client.Delete;
 import org.kvorum.api.client.Get;
-import org.kvorum.api.client.KeyValue;
+import org.kvorum.api.client.KvClient;
 import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.client.Put;
 import org.kvorum.api.client.Txn;
+import org.kvorum.api.client.TxnCondition;
 import org.kvorum.api.client.TxnResult;
 import org.kvorum.api.client.WatchRequest;
 import org.kvorum.api.kv.ErrorCode;
@@ -28,7 +28,7 @@ import org.kvorum.command.KeyRange;
  * here; futures fail with a {@link KvorumException}.
  */
 public final class LockQueue {
-    private final KeyValue keyValue;
+    private final KvClient keyValue;
     private final WatchSource watches;
     private final Executor threads;
 
@@ -37,7 +37,7 @@ public final class LockQueue {
      *
      * @param threads runs the steps after a deletion was seen
      */
-    public LockQueue(KeyValue keyValue, WatchSource watches, Executor threads) {
+    public LockQueue(KvClient keyValue, WatchSource watches, Executor threads) {
         this.keyValue = keyValue;
         this.watches = watches;
         this.threads = threads;
@@ -102,8 +102,8 @@ public final class LockQueue {
         return keyValue.txn(Txn.when(createdAt(key, createRevision)).then(Delete.of(KeyRange.single(key))));
     }
 
-    private static Condition createdAt(Bytes key, long revision) {
-        return Condition.number(key, Condition.Target.CREATE_REVISION, Condition.Relation.EQUAL, revision);
+    private static TxnCondition createdAt(Bytes key, long revision) {
+        return TxnCondition.number(key, TxnCondition.Target.CREATE_REVISION, TxnCondition.Relation.EQUAL, revision);
     }
 
     /**

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.kvorum.api.client.HeldLease;
 import org.kvorum.api.client.HeldLock;
+import org.kvorum.api.client.KeyEvent;
 import org.kvorum.api.client.KvorumException;
-import org.kvorum.api.client.WatchEvent;
 import org.kvorum.api.client.listener.WatchListener;
 import org.kvorum.bytes.Bytes;
 
@@ -34,7 +34,7 @@ final class OwnedLock implements HeldLock, WatchListener {
 
     private void guard() {
         var watching = contenders.watchDeletion(contender, this);
-        var unsubscribe = KeptLease.whenLost(lease, this::lose);
+        var unsubscribe = LeaseKeeper.whenLost(lease, this::lose);
         whenOver(() -> {
             watching.close();
             unsubscribe.run();
@@ -92,7 +92,7 @@ final class OwnedLock implements HeldLock, WatchListener {
     }
 
     @Override
-    public void changed(long revision, List<WatchEvent> events) {
+    public void changed(long revision, List<KeyEvent> events) {
         lose();
     }
 

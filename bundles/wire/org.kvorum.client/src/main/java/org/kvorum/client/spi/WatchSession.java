@@ -6,9 +6,9 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.client.KeyEvent;
 import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.client.Watch;
-import org.kvorum.api.client.WatchEvent;
 import org.kvorum.api.client.WatchRequest;
 import org.kvorum.api.client.listener.WatchListener;
 import org.kvorum.client.rpc.ResumingWatch;
@@ -128,7 +128,7 @@ public final class WatchSession implements Watch.Watching {
         open();
     }
 
-    private void changed(List<WatchEvent> events) {
+    private void changed(List<KeyEvent> events) {
         keys.select(events).forEach((revision, selected) -> {
             if (!over.isDone()) {
                 call(() -> listener.changed(revision, List.copyOf(selected)));

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
-import org.kvorum.api.client.WatchEvent;
+import org.kvorum.api.client.KeyEvent;
 import org.kvorum.api.client.WatchRequest;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.KeyRange;
@@ -45,8 +45,8 @@ record WatchedKeys(List<KeyRange> keys, KeyRange span) {
     }
 
     /** Returns the events in the requested intervals, by revision. */
-    SortedMap<Long, List<WatchEvent>> select(List<WatchEvent> events) {
-        var byRevision = new TreeMap<Long, List<WatchEvent>>();
+    SortedMap<Long, List<KeyEvent>> select(List<KeyEvent> events) {
+        var byRevision = new TreeMap<Long, List<KeyEvent>>();
         for (var event : events) {
             if (keys.size() == 1
                     || keys.stream()

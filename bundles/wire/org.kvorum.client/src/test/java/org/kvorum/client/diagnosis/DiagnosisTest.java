@@ -25,7 +25,7 @@ import org.kvorum.api.member.SpaceStatus.Limit;
 import org.kvorum.bytes.Bytes;
 
 final class DiagnosisTest {
-    private static final Optional<MemberFault> DAMAGE = Optional.of(new MemberFault(true, "a checksum differs"));
+    private static final Optional<MemberFault> CORRUPTION = Optional.of(new MemberFault(true, "a checksum differs"));
     private static final Optional<MemberFault> STALL = Optional.of(new MemberFault(false, "a sync takes 9s"));
 
     private static Scene three() {
@@ -130,8 +130,8 @@ final class DiagnosisTest {
     static Stream<Arguments> dataAndRepairs() {
         return Stream.of(
                 row(
-                        "damaged",
-                        three().with(2, m -> m.fault = DAMAGE),
+                        "corrupt",
+                        three().with(2, m -> m.fault = CORRUPTION),
                         "DEGRADED 0; CRITICAL DATA m2",
                         "a checksum differs"),
                 row("CORRUPT", three().alarm(2, 2), "UNAVAILABLE 0; CRITICAL DATA; CRITICAL DATA m2", "alarm disarm"),
@@ -154,7 +154,7 @@ final class DiagnosisTest {
                         "being repaired: its detail"),
                 row(
                         "waiting",
-                        three().reported(3, State.DAMAGED),
+                        three().reported(3, State.CORRUPT),
                         "DEGRADED 0; WARNING REPAIR m3",
                         "it repairs itself"),
                 row(
@@ -169,19 +169,19 @@ final class DiagnosisTest {
                         "cannot repair itself: its detail"),
                 row(
                         "a corrupt store in the quorum",
-                        three().with(2, m -> m.fault = DAMAGE).down(3),
+                        three().with(2, m -> m.fault = CORRUPTION).down(3),
                         "DEGRADED 0; CRITICAL DATA m2; WARNING MEMBER m3",
                         "Do not stop or restart it"),
                 row(
                         "a vote without a store",
-                        three().votesOnly(2, State.DAMAGED).down(3),
+                        three().votesOnly(2, State.CORRUPT).down(3),
                         "DEGRADED 0; WARNING REPAIR m2; WARNING MEMBER m3",
                         "Do not stop or restart it"),
                 row(
                         "doubtful data in the quarantine",
-                        three().with(2, m -> m.quarantined = List.of("/d/damaged/1")),
+                        three().with(2, m -> m.quarantined = List.of("/d/quarantine/1")),
                         "DEGRADED 1; WARNING DATA m2",
-                        "/d/damaged/1"),
+                        "/d/quarantine/1"),
                 row(
                         "an open peer port is no vote",
                         three().reported(2, State.EMPTY)
@@ -331,17 +331,21 @@ final class DiagnosisTest {
 
     static Stream<Arguments> backup() {
         return Stream.of(
-                row("backed up", backedUp(), "HEALTHY 1", "backup to s3://a works: its last image is 10 minutes old."),
                 row(
-                        "the newest proof counts",
+                        "backed up",
+                        backedUp(),
+                        "HEALTHY 1",
+                        "backup to s3://a works: its last snapshot is 10 minutes old."),
+                row(
+                        "the newest verification counts",
                         backedUp()
-                                .all(m -> m.proofAge = Optional.of(Duration.ofDays(9)))
-                                .with(2, m -> m.proofAge = Optional.of(Duration.ofHours(3))),
+                                .all(m -> m.verificationAge = Optional.of(Duration.ofDays(9)))
+                                .with(2, m -> m.verificationAge = Optional.of(Duration.ofHours(3))),
                         "HEALTHY 1",
                         "it was verified 3 hours ago"),
                 row(
-                        "an old proof",
-                        backedUp().all(m -> m.proofAge = Optional.of(Duration.ofDays(9))),
+                        "an old verification",
+                        backedUp().all(m -> m.verificationAge = Optional.of(Duration.ofDays(9))),
                         "DEGRADED 1; WARNING BACKUP",
                         "needs 2. A member has last verified the backup 9 days ago"),
                 row(
@@ -350,10 +354,10 @@ final class DiagnosisTest {
                         "DEGRADED 1; WARNING BACKUP",
                         "the log of m1, m2, m3"),
                 row(
-                        "a proof has failed",
-                        backedUp().with(2, m -> m.backupProblems = List.of("the proof has failed")),
+                        "a verification has failed",
+                        backedUp().with(2, m -> m.backupProblems = List.of("the verification has failed")),
                         "DEGRADED 1; WARNING BACKUP m2",
-                        "It says: the proof has failed."),
+                        "It says: the verification has failed."),
                 row(
                         "the writer is behind",
                         backedUp()
@@ -425,13 +429,13 @@ final class DiagnosisTest {
                         "m3",
                         "goes on to index 107"),
                 row(
-                        "never a damaged one",
-                        twoOfFive().with(4, m -> m.committed = m.applied = 120).with(4, m -> m.fault = DAMAGE),
+                        "never a corrupt one",
+                        twoOfFive().with(4, m -> m.committed = m.applied = 120).with(4, m -> m.fault = CORRUPTION),
                         "m5",
                         "m4 has more, up to revision 60"),
                 row("a learner of Kvorum", learnerWithMore(), "m4", ""),
                 row("no learner of etcd", learnerWithMore().all(m -> m.kvorum = false), "m3", "m4 has more"),
-                row("only a damaged one", three().down(1, 2).leaderless().with(3, m -> m.fault = DAMAGE), "", ""),
+                row("only a corrupt one", three().down(1, 2).leaderless().with(3, m -> m.fault = CORRUPTION), "", ""),
                 row("a majority answers", three().down(1).leaderless(), "", ""));
     }
 
@@ -441,7 +445,7 @@ final class DiagnosisTest {
         var survivor = scene.diagnosis().survivor();
 
         assertThat(survivor.map(best -> best.member().name()).orElse("")).isEqualTo(expected);
-        assertThat(survivor.map(Survivor::loss).orElse("")).contains(words);
+        assertThat(survivor.map(SurvivingMember::loss).orElse("")).contains(words);
     }
 
     @Test

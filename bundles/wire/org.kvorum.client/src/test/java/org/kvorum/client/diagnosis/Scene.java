@@ -28,10 +28,10 @@ import org.kvorum.command.AlarmRequest;
 /** The facts about a healthy cluster with {@code --auto-repair}, which a test then spoils. Member mN has the id N. */
 final class Scene {
     private final Map<Long, Actor> actors = new TreeMap<>();
-    private final Map<String, Facts.Failure> failures = new HashMap<>();
+    private final Map<String, ClusterObservations.Failure> failures = new HashMap<>();
     private final Map<Long, KvHash.Value> hashes = new HashMap<>();
     private final List<Inspection.Report> reports = new ArrayList<>();
-    private final List<MemberInfo> vacancies = new ArrayList<>();
+    private final List<MemberInfo> pendingReplacements = new ArrayList<>();
     private final List<AlarmRequest> alarms = new ArrayList<>();
 
     /** One member. */
@@ -63,7 +63,7 @@ final class Scene {
         boolean writing;
         Duration lag = Duration.ZERO;
         Duration snapshotAge = Duration.ofMinutes(10);
-        Optional<Duration> proofAge = Optional.empty();
+        Optional<Duration> verificationAge = Optional.empty();
         List<String> backupProblems = List.of();
         final Set<Long> unreached = new HashSet<>();
     }
@@ -94,7 +94,7 @@ final class Scene {
 
     /** Leaves the observer no way to ask a member. */
     Scene unasked(long id) {
-        failures.put(url(id), new Facts.Failure("it is an etcd", false));
+        failures.put(url(id), new ClusterObservations.Failure("it is an etcd", false));
         return with(id, member -> member.answers = false);
     }
 
@@ -108,7 +108,7 @@ final class Scene {
     }
 
     Scene failing(String endpoint) {
-        failures.put(endpoint, new Facts.Failure("connection refused", true));
+        failures.put(endpoint, new ClusterObservations.Failure("connection refused", true));
         return this;
     }
 
@@ -125,7 +125,7 @@ final class Scene {
 
     Scene vacated(long id) {
         actors.remove(id);
-        vacancies.add(new MemberInfo(id, "m" + id, List.of("peer"), List.of(), false));
+        pendingReplacements.add(new MemberInfo(id, "m" + id, List.of("peer"), List.of(), false));
         return this;
     }
 
@@ -148,7 +148,7 @@ final class Scene {
                 commits.put(id, actor.committed);
             }
         });
-        return Diagnosis.of(new Facts(observations, failures, commits, hashes));
+        return Diagnosis.of(new ClusterObservations(observations, failures, commits, hashes));
     }
 
     private Observation observation(long id, Actor actor) {
@@ -175,7 +175,8 @@ final class Scene {
                 actor.fault,
                 actor.lastIndex,
                 members,
-                new Inspection.Repairs(actor.autoRepair, 1, reports, vacancies, actor.history, actor.quarantined),
+                new Inspection.Repairs(
+                        actor.autoRepair, 1, reports, pendingReplacements, actor.history, actor.quarantined),
                 actor.space,
                 new BackupStatus(
                         actor.target,
@@ -183,7 +184,7 @@ final class Scene {
                         actor.writing,
                         actor.lag,
                         Optional.of(Instant.EPOCH.minus(actor.snapshotAge)),
-                        actor.proofAge.map(Instant.EPOCH::minus),
+                        actor.verificationAge.map(Instant.EPOCH::minus),
                         actor.backupProblems));
         return new Observation(
                 url(id),

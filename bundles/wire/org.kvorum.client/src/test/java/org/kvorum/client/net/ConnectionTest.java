@@ -19,7 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.kv.ErrorCode;
-import org.kvorum.api.member.Method;
+import org.kvorum.api.member.ApiMethod;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.client.rpc.CallOptions;
 import org.kvorum.client.rpc.Credentials;
@@ -121,8 +121,8 @@ final class ConnectionTest {
 
     @Test
     void keepsTheLimitsOfTheServer() throws Exception {
-        var first = client.call(Method.PUT, REQUEST, PATIENT);
-        var second = client.call(Method.PUT, REQUEST, PATIENT);
+        var first = client.call(ApiMethod.PUT, REQUEST, PATIENT);
+        var second = client.call(ApiMethod.PUT, REQUEST, PATIENT);
         // one stream at a time, with a window of four bytes
         try (var peer = new Peer("000300000001" + "000400000004")) {
             assertThat(peer.next(Frames.DATA)).isEqualTo("1:4");
@@ -142,8 +142,8 @@ final class ConnectionTest {
 
     @Test
     void repeatsAWriteOnlyIfTheServerHasNotSeenIt() throws Exception {
-        var seen = client.call(Method.PUT, REQUEST, PATIENT);
-        var unseen = client.call(Method.PUT, REQUEST, PATIENT);
+        var seen = client.call(ApiMethod.PUT, REQUEST, PATIENT);
+        var unseen = client.call(ApiMethod.PUT, REQUEST, PATIENT);
         try (var peer = new Peer("")) {
             peer.next(Frames.HEADERS);
             peer.next(Frames.HEADERS);
@@ -169,14 +169,14 @@ final class ConnectionTest {
             ''                     | without a response
             """)
     void aBadAnswerEndsOnlyItsCall(String data, String reason) throws Exception {
-        var call = client.call(Method.PUT, REQUEST, PATIENT);
+        var call = client.call(ApiMethod.PUT, REQUEST, PATIENT);
         try (var peer = new Peer("")) {
             peer.next(Frames.HEADERS);
             peer.answer(1, data);
             assertThat(failure(call)).hasMessageContaining(reason).matches(error -> Errors.of(error)
                     .isIndeterminate());
 
-            var next = client.call(Method.PUT, REQUEST, PATIENT);
+            var next = client.call(ApiMethod.PUT, REQUEST, PATIENT);
             peer.next(Frames.HEADERS);
             peer.headers(3, Frames.END_STREAM, ":status", "200", "grpc-status", "3", "grpc-message", "%C3%A4 100%");
             assertThat(failure(next)).hasMessage("\u00e4 100%").matches(error -> !Errors.of(error)
@@ -186,7 +186,7 @@ final class ConnectionTest {
 
     @Test
     void namesAnAnswerThatIsNotGrpc() throws Exception {
-        var call = client.call(Method.PUT, REQUEST, PATIENT);
+        var call = client.call(ApiMethod.PUT, REQUEST, PATIENT);
         try (var peer = new Peer("")) {
             peer.next(Frames.HEADERS);
             peer.headers(1, 0, ":status", "502", "content-type", "text/html");
@@ -200,7 +200,7 @@ final class ConnectionTest {
         var connected = balancer.pick();
         try (var peer = new Peer("")) {
             connected.get();
-            var call = client.call(Method.PUT, REQUEST, CallOptions.within(Duration.ofMillis(500)));
+            var call = client.call(ApiMethod.PUT, REQUEST, CallOptions.within(Duration.ofMillis(500)));
             assertThat(failure(call).code()).isEqualTo(ErrorCode.DEADLINE_EXCEEDED);
             assertThat(peer.next(Frames.RST_STREAM)).isEqualTo("1:4");
         }

@@ -8,7 +8,7 @@ import org.osgi.annotation.versioning.ConsumerType;
 @ConsumerType
 public interface CallEvents {
     /** Called for each message of the client. */
-    void onMessage(Request message);
+    void onMessage(InboundMessage message);
 
     /** Called when the client sends no more messages. */
     void onHalfClose();
@@ -22,7 +22,7 @@ public interface CallEvents {
     /** Called when everything has been sent, instead of {@link #onCancel}. */
     void onComplete();
 
-    /** Called when the call is ready again after {@link Exchange#isReady()} has returned {@code false}. */
+    /** Called when the call is ready again after {@link CallTransport#isReady()} has returned {@code false}. */
     void onReady();
 
     /** Returns how much memory a message needs when the receiver has decoded it, approximately. */

@@ -8,5 +8,5 @@ import org.osgi.annotation.versioning.ConsumerType;
 @ConsumerType
 public interface CallHandler {
     /** Begins a call. Called on the event loop of the connection; must not block. */
-    CallEvents open(Exchange call);
+    CallEvents open(CallTransport call);
 }

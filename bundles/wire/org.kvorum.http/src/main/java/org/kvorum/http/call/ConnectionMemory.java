@@ -211,7 +211,7 @@ public final class ConnectionMemory {
             return use(change, false);
         }
 
-        /** Like {@link #use}, for answers. They may use more than requests, because the work for them is done. */
+        /** Like {@link #use}, for responses. They may use more than requests, because the work for them is done. */
         public boolean useForAnswers(long change) {
             return use(change, true);
         }

@@ -10,7 +10,7 @@ import java.time.Duration;
  * @param concurrentStreamsMax the most concurrent calls on one connection, 0 for no limit
  * @param keepaliveMin the minimum time between pings of a client
  * @param keepaliveInterval how often an idle connection is pinged, 0 for never
- * @param keepaliveTimeout how long the answer to a ping may take; 0 disables the pings
+ * @param keepaliveTimeout how long the response to a ping may take; 0 disables the pings
  */
 public record GrpcLimits(
         int messageBytesMax,

@@ -17,7 +17,7 @@ public record ServerErrors(String prefix) {
                 prefix + "too many requests are unfinished, or too many answers unread: try again later");
     }
 
-    /** Returns the error when the memory for long answers is used up. */
+    /** Returns the error when the memory for long responses is used up. */
     public RpcException noMemoryForLongAnswers() {
         return new RpcException(
                 StatusCode.RESOURCE_EXHAUSTED,

@@ -6,16 +6,16 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.auth.Call;
 import org.kvorum.api.auth.Caller;
-import org.kvorum.api.rpc.LongMessage;
+import org.kvorum.api.auth.ClientCall;
+import org.kvorum.api.rpc.LargeMessage;
 import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.UnaryReply;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.http.call.ConnectionMemory;
-import org.kvorum.sockets.Defects;
+import org.kvorum.sockets.UnexpectedErrors;
 
 /**
  * The state of a call on any transport: its client, its memory and its cancellation. A subclass adds the metadata.
@@ -26,7 +26,7 @@ public abstract class CallContext implements RpcContext {
     final Interceptor interceptor;
 
     /** The call as the limits of clients count it. */
-    final Call counted;
+    final ClientCall counted;
 
     private final ConnectionMemory.@Nullable Account memory;
     private final @Nullable String certificateUser;
@@ -52,7 +52,7 @@ public abstract class CallContext implements RpcContext {
         this.interceptor = interceptor;
         this.memory = memory;
         this.certificateUser = certificateUser;
-        this.counted = new Call(
+        this.counted = new ClientCall(
                 mounted.fullName(),
                 mounted.method() instanceof RpcMethod.Bidirectional,
                 Objects.requireNonNullElse(certificateUser, ""),
@@ -60,7 +60,7 @@ public abstract class CallContext implements RpcContext {
     }
 
     /** Returns the call as the limits of clients count it. */
-    public final Call counted() {
+    public final ClientCall counted() {
         return counted;
     }
 
@@ -102,7 +102,8 @@ public abstract class CallContext implements RpcContext {
         if (delay == null) {
             handleNow(method, request, reply);
         } else {
-            var unused = delay.whenComplete(Defects.logged((done, failure) -> handleNow(method, request, reply)));
+            var unused =
+                    delay.whenComplete(UnexpectedErrors.logged((done, failure) -> handleNow(method, request, reply)));
         }
     }
 
@@ -129,7 +130,7 @@ public abstract class CallContext implements RpcContext {
      * Charges the call for a long response. For the limits, the call then lasts until the returned message is released.
      * Returns {@code null}, and fails the reply, if there is not enough memory.
      */
-    public final @Nullable LongMessage charge(LongMessage response, UnaryReply reply) {
+    public final @Nullable LargeMessage charge(LargeMessage response, UnaryReply reply) {
         var refusal = holdOrRefuse(response.heldBytes());
         if (refusal != null) {
             response.release();
@@ -207,6 +208,6 @@ public abstract class CallContext implements RpcContext {
 
     /** Logs the cause of an error for the client if it is a defect of the server. */
     public static void logDefect(RpcException error) {
-        Defects.log("a request has failed by an error in the server", error.getCause());
+        UnexpectedErrors.log("a request has failed by an error in the server", error.getCause());
     }
 }

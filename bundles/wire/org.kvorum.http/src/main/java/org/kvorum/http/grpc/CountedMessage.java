@@ -2,12 +2,12 @@
 package org.kvorum.http.grpc;
 
 import java.util.Iterator;
-import org.kvorum.api.auth.Call;
-import org.kvorum.api.rpc.LongMessage;
+import org.kvorum.api.auth.ClientCall;
+import org.kvorum.api.rpc.LargeMessage;
 import org.kvorum.bytes.Bytes;
 
 /** A long response. For the limits, its call lasts until it is released. */
-record CountedMessage(LongMessage message, Call call) implements LongMessage {
+record CountedMessage(LargeMessage message, ClientCall call) implements LargeMessage {
     @Override
     public long length() {
         return message.length();

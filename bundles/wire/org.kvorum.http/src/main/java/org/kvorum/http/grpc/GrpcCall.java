@@ -7,7 +7,7 @@ import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.http.call.CallEvents;
-import org.kvorum.http.call.Exchange;
+import org.kvorum.http.call.CallTransport;
 import org.kvorum.sockets.AddressText;
 
 /**
@@ -15,18 +15,18 @@ import org.kvorum.sockets.AddressText;
  * allocations: calls are frequent and short.
  */
 abstract sealed class GrpcCall extends CallContext implements CallEvents permits UnaryCall, StreamCall {
-    final Exchange call;
+    final CallTransport call;
     final GrpcMethods methods;
     private final long startNanos;
 
-    GrpcCall(Exchange call, MountedMethod mounted, GrpcMethods methods) {
+    GrpcCall(CallTransport call, MountedMethod mounted, GrpcMethods methods) {
         super(mounted, methods.interceptor, call.memory(), call.certificateUser(), () -> address(call));
         this.call = call;
         this.methods = methods;
         this.startNanos = methods.nanos();
     }
 
-    private static String address(Exchange call) {
+    private static String address(CallTransport call) {
         var address = call.remoteAddress();
         return address == null ? "" : AddressText.of(address);
     }

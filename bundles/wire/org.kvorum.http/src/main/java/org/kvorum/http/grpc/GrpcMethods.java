@@ -9,8 +9,8 @@ import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.http.call.CallEvents;
 import org.kvorum.http.call.CallHandler;
-import org.kvorum.http.call.Exchange;
-import org.kvorum.http.call.Request;
+import org.kvorum.http.call.CallTransport;
+import org.kvorum.http.call.InboundMessage;
 
 /**
  * Provides the mounted methods to gRPC. Each call looks up its method, so that services can change while the port is
@@ -19,12 +19,12 @@ import org.kvorum.http.call.Request;
 public final class GrpcMethods implements CallHandler {
     private final Mounts mounts;
     final Interceptor interceptor;
-    final LongAnswers longAnswers;
+    final LargeMessageSender longAnswers;
     private final Ticker ticker;
     private final Set<StreamCall> streams = ConcurrentHashMap.newKeySet();
 
     /** Creates the handler. The caller closes {@code longAnswers}. */
-    public GrpcMethods(Mounts mounts, Interceptor interceptor, LongAnswers longAnswers, Ticker ticker) {
+    public GrpcMethods(Mounts mounts, Interceptor interceptor, LargeMessageSender longAnswers, Ticker ticker) {
         this.mounts = mounts;
         this.interceptor = interceptor;
         this.longAnswers = longAnswers;
@@ -32,7 +32,7 @@ public final class GrpcMethods implements CallHandler {
     }
 
     @Override
-    public CallEvents open(Exchange call) {
+    public CallEvents open(CallTransport call) {
         var mounted = mounts.find(call.method());
         if (mounted == null) {
             return refuseUnknown(call);
@@ -63,7 +63,7 @@ public final class GrpcMethods implements CallHandler {
     }
 
     /** Ends a call with the error text of grpc-go. */
-    private CallEvents refuseUnknown(Exchange call) {
+    private CallEvents refuseUnknown(CallTransport call) {
         var name = call.method();
         int slash = name.lastIndexOf('/');
         var service = slash < 0 ? "" : name.substring(0, slash);
@@ -80,7 +80,7 @@ public final class GrpcMethods implements CallHandler {
         EVENTS;
 
         @Override
-        public void onMessage(Request message) {}
+        public void onMessage(InboundMessage message) {}
 
         @Override
         public void onHalfClose() {}

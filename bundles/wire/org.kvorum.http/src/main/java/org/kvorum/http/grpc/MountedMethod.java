@@ -2,7 +2,7 @@
 package org.kvorum.http.grpc;
 
 import org.kvorum.api.rpc.RpcMethod;
-import org.kvorum.api.rpc.StreamHandler;
+import org.kvorum.api.rpc.StreamingHandler;
 
 /**
  * A callable method of a service.
@@ -13,7 +13,7 @@ import org.kvorum.api.rpc.StreamHandler;
  */
 public record MountedMethod(String fullName, RpcMethod method, MethodMetrics metrics) {
     /** Returns the handler of a method that is not unary. */
-    public StreamHandler streamHandler() {
+    public StreamingHandler streamHandler() {
         return method instanceof RpcMethod.ServerStreaming streaming
                 ? streaming.handler()
                 : ((RpcMethod.Bidirectional) method).handler();

@@ -12,8 +12,8 @@ import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.bytes.Bytes;
 
 /**
- * Sends a long answer in pieces, only as fast as the client reads. Other answers can continue while it waits. Only the
- * thread of {@link LongAnswers.Sink#stream} may write; {@link #flush} sends the last piece.
+ * Sends a long response in pieces, only as fast as the client reads. Other answers can continue while it waits. Only
+ * the thread of {@link LargeMessageSender.Sink#stream} may write; {@link #flush} sends the last piece.
  *
  * <p>Writing throws a {@link CancellationException} if the client has canceled the call, and an {@link IOException} if
  * it does not read for too long or the server stops.

@@ -8,9 +8,9 @@ import org.kvorum.api.rpc.ResponseStream;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.http.call.Exchange;
-import org.kvorum.http.call.Request;
-import org.kvorum.sockets.Defects;
+import org.kvorum.http.call.CallTransport;
+import org.kvorum.http.call.InboundMessage;
+import org.kvorum.sockets.UnexpectedErrors;
 
 /**
  * A streaming call. Requests arrive on the event loop of the connection. Any thread may send responses; the lock
@@ -29,7 +29,7 @@ final class StreamCall extends GrpcCall implements ResponseStream, Interceptor.S
     /** Whether a request has arrived; event loop only. */
     private boolean requested;
 
-    /** Whether the next request is held back until there is room for its answer; event loop only. */
+    /** Whether the next request is held back until there is room for its response; event loop only. */
     private boolean heldBack;
 
     /** The only request, if it is large and not answered yet: the handler may keep it after the client has left. */
@@ -38,7 +38,7 @@ final class StreamCall extends GrpcCall implements ResponseStream, Interceptor.S
     private final Object sending = new Object();
     private boolean closed;
 
-    StreamCall(Exchange call, MountedMethod mounted, GrpcMethods methods) {
+    StreamCall(CallTransport call, MountedMethod mounted, GrpcMethods methods) {
         super(call, mounted, methods);
     }
 
@@ -49,7 +49,7 @@ final class StreamCall extends GrpcCall implements ResponseStream, Interceptor.S
         if (delay == null) {
             openNow();
         } else {
-            var unused = delay.whenComplete(Defects.logged((done, failure) -> openNow()));
+            var unused = delay.whenComplete(UnexpectedErrors.logged((done, failure) -> openNow()));
         }
     }
 
@@ -77,7 +77,7 @@ final class StreamCall extends GrpcCall implements ResponseStream, Interceptor.S
     }
 
     @Override
-    public void onMessage(Request received) {
+    public void onMessage(InboundMessage received) {
         var message = received.message();
         mounted.metrics().received(message.length());
         var refusal = requested && takesOne() ? secondRequest() : received.refusal();
@@ -97,8 +97,8 @@ final class StreamCall extends GrpcCall implements ResponseStream, Interceptor.S
     }
 
     /**
-     * Requests the next message, if there is room for its answer. Otherwise, a client that sends without reading would
-     * fill the memory with answers.
+     * Requests the next message, if there is room for its response. Otherwise, a client that sends without reading
+     * would fill the memory with responses.
      */
     private void requestNext() {
         if (heldBack && call.isReady()) {

@@ -5,17 +5,17 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.kv.StatusCode;
-import org.kvorum.api.rpc.LongMessage;
+import org.kvorum.api.rpc.LargeMessage;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.UnaryReply;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.http.call.Exchange;
-import org.kvorum.http.call.Request;
+import org.kvorum.http.call.CallTransport;
+import org.kvorum.http.call.InboundMessage;
 
 /** A unary call. Its events arrive on the event loop of the connection; any thread may reply. */
-final class UnaryCall extends GrpcCall implements UnaryReply, LongAnswers.Sink {
-    /** The most bytes of a long answer that may wait in the transport. */
+final class UnaryCall extends GrpcCall implements UnaryReply, LargeMessageSender.Sink {
+    /** The most bytes of a long response that may wait in the transport. */
     private static final int READY_BYTES = 512 * 1024;
 
     private final RpcMethod.Unary method;
@@ -27,7 +27,7 @@ final class UnaryCall extends GrpcCall implements UnaryReply, LongAnswers.Sink {
     /** The way of a streamed answer; {@code null} if it is sent in one piece. */
     private volatile @Nullable PacedOutput paced;
 
-    /** Releases the memory that was reserved for the answer. */
+    /** Releases the memory that was reserved for the response. */
     private volatile @Nullable Runnable whenSent;
 
     /** Whether the request was refused already, so that no handler may answer it; event loop only. */
@@ -36,7 +36,7 @@ final class UnaryCall extends GrpcCall implements UnaryReply, LongAnswers.Sink {
     /** Whether the request is passed on; event loop only. */
     private boolean begun;
 
-    UnaryCall(Exchange call, MountedMethod mounted, RpcMethod.Unary method, GrpcMethods methods) {
+    UnaryCall(CallTransport call, MountedMethod mounted, RpcMethod.Unary method, GrpcMethods methods) {
         super(call, mounted, methods);
         this.method = method;
         start();
@@ -45,7 +45,7 @@ final class UnaryCall extends GrpcCall implements UnaryReply, LongAnswers.Sink {
     }
 
     @Override
-    public void onMessage(Request received) {
+    public void onMessage(InboundMessage received) {
         mounted.metrics().received(received.message().length());
         var refusal = request == null ? received.refusal() : secondRequest();
         if (refusal != null && !refused) {
@@ -106,14 +106,14 @@ final class UnaryCall extends GrpcCall implements UnaryReply, LongAnswers.Sink {
     }
 
     @Override
-    public void send(LongMessage message) {
+    public void send(LargeMessage message) {
         var response = charge(message, this);
         if (response == null) {
             return;
         }
         var answers = methods.longAnswers;
         long length = response.length();
-        if (length > LongAnswers.WHOLE_BYTES_MAX || !answers.reserve(length)) {
+        if (length > LargeMessageSender.WHOLE_BYTES_MAX || !answers.reserve(length)) {
             answers.stream(response, this);
             return;
         }
@@ -147,7 +147,7 @@ final class UnaryCall extends GrpcCall implements UnaryReply, LongAnswers.Sink {
     }
 
     @Override
-    public void stream(LongMessage response) {
+    public void stream(LargeMessage response) {
         if (call.responseBytesMax() < response.length()) {
             response.release();
             fail(new RpcException(

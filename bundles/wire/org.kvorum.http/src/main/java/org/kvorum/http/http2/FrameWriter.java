@@ -57,8 +57,8 @@ final class FrameWriter {
     /** Guards {@link #submitted} and {@link #expected}. */
     private final Object submission = new Object();
 
-    private List<Output> submitted = new ArrayList<>();
-    private List<Output> emptied = new ArrayList<>();
+    private List<OutboundItem> submitted = new ArrayList<>();
+    private List<OutboundItem> emptied = new ArrayList<>();
 
     /** Whether the event loop will look at {@link #submitted}. */
     private boolean expected;
@@ -126,7 +126,7 @@ final class FrameWriter {
     // ---- output ----
 
     /** Accepts the output of a stream from any thread. */
-    void submit(Output output) {
+    void submit(OutboundItem output) {
         boolean first;
         synchronized (submission) {
             submitted.add(output);
@@ -145,7 +145,7 @@ final class FrameWriter {
             // Other requests are still being read. Their responses leave together with these.
             return;
         }
-        List<Output> taken;
+        List<OutboundItem> taken;
         synchronized (submission) {
             taken = submitted;
             submitted = emptied;
@@ -255,7 +255,7 @@ final class FrameWriter {
         return channel.isWritable();
     }
 
-    private void finish(Http2Stream call, Output end) {
+    private void finish(Http2Stream call, OutboundItem end) {
         var head = call.webHead();
         if (head == null) {
             heads.trailers(out, call.id, end.code(), end.text(), !call.headersSent);

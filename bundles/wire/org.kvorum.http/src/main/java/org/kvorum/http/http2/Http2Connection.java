@@ -23,7 +23,7 @@ import org.kvorum.http.call.CallHandler;
 import org.kvorum.http.call.ConnectionMemory;
 import org.kvorum.http.call.GrpcLimits;
 import org.kvorum.http.call.WebExchange;
-import org.kvorum.sockets.Defects;
+import org.kvorum.sockets.UnexpectedErrors;
 
 /**
  * The server's side of one HTTP/2 connection (RFC 9113), made for gRPC. It must receive the first bytes of the client,
@@ -137,13 +137,13 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
         try {
             context().executor().execute(task);
         } catch (RejectedExecutionException e) {
-            // The event loop has stopped, and this connection with it. The caller goes on.
+            // The event loop has stopped, and this connection with it. The caller continues.
         }
     }
 
     /** Runs a task on the event loop after a delay. */
     ScheduledFuture<?> schedule(Runnable task, long nanos) {
-        return Defects.watched(context().executor().schedule(task, nanos, TimeUnit.NANOSECONDS));
+        return UnexpectedErrors.watched(context().executor().schedule(task, nanos, TimeUnit.NANOSECONDS));
     }
 
     /** Ends a stream at once, without the rest of its output. Any thread. */
@@ -229,7 +229,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        Defects.log("a connection of a client is closed after an error", cause);
+        UnexpectedErrors.log("a connection of a client is closed after an error", cause);
         var unused = ctx.close();
     }
 

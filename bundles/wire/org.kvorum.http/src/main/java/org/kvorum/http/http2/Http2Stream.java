@@ -12,17 +12,17 @@ import org.kvorum.frames.FrameInput;
 import org.kvorum.frames.FrameOutput;
 import org.kvorum.frames.Frames;
 import org.kvorum.http.call.CallEvents;
+import org.kvorum.http.call.CallTransport;
 import org.kvorum.http.call.ConnectionMemory;
-import org.kvorum.http.call.Exchange;
 import org.kvorum.http.call.Gzip;
-import org.kvorum.http.call.Request;
+import org.kvorum.http.call.InboundMessage;
 import org.kvorum.http.call.WebExchange;
 
 /**
- * A call on a connection. The methods of {@link Exchange} are thread-safe; all others, and the fields, belong to the
- * event loop of the connection.
+ * A call on a connection. The methods of {@link CallTransport} are thread-safe; all others, and the fields, belong to
+ * the event loop of the connection.
  */
-final class Http2Stream implements Exchange, WebExchange {
+final class Http2Stream implements CallTransport, WebExchange {
     private static final AtomicIntegerFieldUpdater<Http2Stream> UNSENT =
             AtomicIntegerFieldUpdater.newUpdater(Http2Stream.class, "unsent");
 
@@ -63,8 +63,8 @@ final class Http2Stream implements Exchange, WebExchange {
      */
     private long messageBytes;
 
-    private @Nullable Output first;
-    private @Nullable Output last;
+    private @Nullable OutboundItem first;
+    private @Nullable OutboundItem last;
     private int pending;
     /** How much of a message has to follow what is written. */
     private long messageLeft;
@@ -162,28 +162,28 @@ final class Http2Stream implements Exchange, WebExchange {
 
     @Override
     public void send(Bytes head, Bytes rest) {
-        submit(Output.message(this, head, rest));
+        submit(OutboundItem.message(this, head, rest));
     }
 
     @Override
     public void answer(Bytes message) {
         boolean gzip = head.gzip() && head.acceptsGzip() && message.length() <= COMPRESSED_BYTES_MAX;
-        submit(Output.answer(this, gzip ? Gzip.compress(message) : message, gzip));
+        submit(OutboundItem.answer(this, gzip ? Gzip.compress(message) : message, gzip));
     }
 
     @Override
     public void begin(int length) {
-        submit(Output.begin(this, length));
+        submit(OutboundItem.begin(this, length));
     }
 
     @Override
     public void part(Bytes content) {
-        submit(Output.part(this, content));
+        submit(OutboundItem.part(this, content));
     }
 
     @Override
     public void end(StatusCode code, String text) {
-        submit(Output.end(this, code, text));
+        submit(OutboundItem.end(this, code, text));
     }
 
     @Override
@@ -217,7 +217,7 @@ final class Http2Stream implements Exchange, WebExchange {
         return webHead;
     }
 
-    private void submit(Output output) {
+    private void submit(OutboundItem output) {
         UNSENT.addAndGet(this, output.remaining());
         connection.writer.submit(output);
     }
@@ -270,7 +270,7 @@ final class Http2Stream implements Exchange, WebExchange {
     }
 
     /** Returns the message if there is memory to decode it, otherwise a refusal. */
-    private Request admit(Request received, CallEvents receiver) {
+    private InboundMessage admit(InboundMessage received, CallEvents receiver) {
         if (received.refusal() != null || reserve(receiver.decodedBytes(received.message()))) {
             return received;
         }
@@ -278,8 +278,8 @@ final class Http2Stream implements Exchange, WebExchange {
         return noMemory();
     }
 
-    Request noMemory() {
-        return Request.refused(memory().refusal());
+    InboundMessage noMemory() {
+        return InboundMessage.refused(memory().refusal());
     }
 
     @Override
@@ -353,14 +353,14 @@ final class Http2Stream implements Exchange, WebExchange {
         }
     }
 
-    private static @Nullable Request content(FrameInput in, int end) {
+    private static @Nullable InboundMessage content(FrameInput in, int end) {
         var bytes = new byte[end - in.position()];
         in.read(bytes, 0, bytes.length);
-        return bytes.length == 0 ? null : Request.of(Bytes.wrap(bytes));
+        return bytes.length == 0 ? null : InboundMessage.of(Bytes.wrap(bytes));
     }
 
     /** Adds an output. Returns {@code false} if the call has ended already. */
-    boolean add(Output output) {
+    boolean add(OutboundItem output) {
         if (over || ending) {
             return false;
         }
@@ -378,7 +378,7 @@ final class Http2Stream implements Exchange, WebExchange {
 
     /** Returns the output to continue with, {@code null} if there is none. */
     @Nullable
-    Output next() {
+    OutboundItem next() {
         while (first != null && first.remaining() == 0 && !first.ends()) {
             removeFirst();
         }

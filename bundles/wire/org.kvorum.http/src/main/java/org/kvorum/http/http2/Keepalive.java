@@ -12,8 +12,8 @@ import org.kvorum.http.call.GrpcLimits;
  */
 final class Keepalive {
     /**
-     * Clients may ping this many times more often than configured. grpc-go ignores the first ping after each answer, so
-     * it tolerates clients that send only a few pings, such as those for Python.
+     * Clients may ping this many times more often than configured. grpc-go ignores the first ping after each response,
+     * so it tolerates clients that send only a few pings, such as those for Python.
      */
     private static final int TOLERANCE = 10;
 

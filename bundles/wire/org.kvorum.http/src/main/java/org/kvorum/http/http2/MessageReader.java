@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.kv.StatusCode;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.frames.FrameInput;
-import org.kvorum.http.call.Request;
+import org.kvorum.http.call.InboundMessage;
 
 /**
  * Assembles the messages of a client, which may begin and end anywhere in a frame. Refuses them with the error texts of
@@ -49,7 +49,7 @@ final class MessageReader {
      * there is no complete message. After a refusal, the rest of the call is skipped.
      */
     @Nullable
-    Request next(FrameInput in, int end) {
+    InboundMessage next(FrameInput in, int end) {
         if (refused) {
             in.position(end);
         }
@@ -61,7 +61,7 @@ final class MessageReader {
                 }
                 if (length < 0 || length > bytesMax) {
                     refused = true;
-                    return Request.refused(
+                    return InboundMessage.refused(
                             StatusCode.RESOURCE_EXHAUSTED,
                             "grpc: received message larger than max (" + Integer.toUnsignedString(length) + " vs. "
                                     + bytesMax + ")");
@@ -113,20 +113,21 @@ final class MessageReader {
         message = NOTHING;
     }
 
-    private Request complete() {
+    private InboundMessage complete() {
         var bytes = message;
         message = NOTHING;
         if (!compressed) {
-            return Request.of(Bytes.wrap(bytes));
+            return InboundMessage.of(Bytes.wrap(bytes));
         }
         var request = gzip
                 ? decompress(bytes)
-                : Request.refused(StatusCode.INTERNAL, "grpc: compressed flag set with identity or empty encoding");
+                : InboundMessage.refused(
+                        StatusCode.INTERNAL, "grpc: compressed flag set with identity or empty encoding");
         refused = request.refusal() != null;
         return request;
     }
 
-    private Request decompress(byte[] bytes) {
+    private InboundMessage decompress(byte[] bytes) {
         try (var in = new GZIPInputStream(new ByteArrayInputStream(bytes))) {
             // Stops at the limit, because a small message may contain a very large one.
             var content = NOTHING;
@@ -140,12 +141,13 @@ final class MessageReader {
                 size += in.readNBytes(content, size, capacity - size);
             }
             return in.read() < 0
-                    ? Request.of(Bytes.wrap(content, 0, size))
-                    : Request.refused(
+                    ? InboundMessage.of(Bytes.wrap(content, 0, size))
+                    : InboundMessage.refused(
                             StatusCode.RESOURCE_EXHAUSTED,
                             "grpc: received message after decompression larger than max " + bytesMax);
         } catch (IOException e) {
-            return Request.refused(StatusCode.INTERNAL, "grpc: failed to read decompressed data: " + e.getMessage());
+            return InboundMessage.refused(
+                    StatusCode.INTERNAL, "grpc: failed to read decompressed data: " + e.getMessage());
         }
     }
 }

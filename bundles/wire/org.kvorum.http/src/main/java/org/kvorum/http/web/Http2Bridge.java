@@ -20,7 +20,7 @@ import java.util.Map;
 import java.util.Set;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.http.call.CallEvents;
-import org.kvorum.http.call.Request;
+import org.kvorum.http.call.InboundMessage;
 import org.kvorum.http.call.WebExchange;
 
 /**
@@ -87,7 +87,7 @@ final class Http2Bridge implements CallEvents, HttpOutput {
     // ---- the request ----
 
     @Override
-    public void onMessage(Request part) {
+    public void onMessage(InboundMessage part) {
         var refusal = part.refusal();
         if (refusal == null) {
             body.part(part.message());

@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.http.call.ConnectionMemory;
 import org.kvorum.sockets.BadRequest;
-import org.kvorum.sockets.Defects;
 import org.kvorum.sockets.RequestDecoder;
+import org.kvorum.sockets.UnexpectedErrors;
 
 /** Serves the requests of one connection, one after the other. Runs on the connection's event loop. */
 final class HttpConnection extends ChannelInboundHandlerAdapter {
@@ -45,7 +45,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
 
     private int headBytes;
 
-    /** Whether a part of the answer to the current request is written. */
+    /** Whether a part of the response to the current request is written. */
     private volatile boolean answering;
 
     /** Whether the current request is the last one, so that later ones must have no effect. */
@@ -140,8 +140,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Stops reading while too many requests, or too large answers, wait. Otherwise, a client that sends without reading
-     * would fill the memory.
+     * Stops reading while too many requests, or too large responses, wait. Otherwise, a client that sends without
+     * reading would fill the memory.
      */
     private void regulate(ChannelHandlerContext ctx) {
         var channel = ctx.channel();
@@ -163,8 +163,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        // The connection is broken or contains invalid data: no answer is possible.
-        Defects.log("a connection of a client is closed after an error", cause);
+        // The connection is broken or contains invalid data: no response is possible.
+        UnexpectedErrors.log("a connection of a client is closed after an error", cause);
         close(ctx);
     }
 
@@ -210,7 +210,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     private void take(ChannelHandlerContext ctx, Object message) {
         try {
             if (message instanceof BadRequest bad) {
-                // A client of HTTP/2 with a wrong preface would take the text of an answer for a frame.
+                // A client of HTTP/2 with a wrong preface would take the text of a response for a frame.
                 if (answering || (bad.isOtherProtocol() && ctx.pipeline().get(SslHandler.class) == null)) {
                     close(ctx);
                 } else {

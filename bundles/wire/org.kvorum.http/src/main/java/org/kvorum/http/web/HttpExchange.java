@@ -33,7 +33,7 @@ import org.kvorum.api.web.WebRequest;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.http.call.ConnectionMemory;
 import org.kvorum.sockets.AddressText;
-import org.kvorum.sockets.Defects;
+import org.kvorum.sockets.UnexpectedErrors;
 import org.kvorum.tls.CertificateNames;
 
 /** A request and its response, which any thread may send, but only once. */
@@ -259,7 +259,8 @@ public final class HttpExchange {
     /** Runs the task on the event loop of the connection after a delay. Returns an action that cancels it. */
     public Runnable later(Duration delay, Runnable task) {
         var bounded = delay.compareTo(LONGEST_DELAY) < 0 ? delay : LONGEST_DELAY;
-        var scheduled = Defects.watched(connection.eventLoop().schedule(task, bounded.toNanos(), TimeUnit.NANOSECONDS));
+        var scheduled = UnexpectedErrors.watched(
+                connection.eventLoop().schedule(task, bounded.toNanos(), TimeUnit.NANOSECONDS));
         return () -> scheduled.cancel(false);
     }
 

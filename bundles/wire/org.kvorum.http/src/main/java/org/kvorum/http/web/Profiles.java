@@ -95,7 +95,7 @@ public final class Profiles implements AutoCloseable {
         var duration = Duration.ofSeconds(seconds);
         loop.execute(() -> {
             try {
-                // without a temporary folder, the recording could not be ended
+                // without a temporary directory, the recording could not be ended
                 Files.delete(Files.createTempFile(RECORDING, ".jfr"));
                 execute("jfrStart", "name=" + RECORDING, "settings=profile");
                 var unused = loop.schedule(duration, () -> end(exchange));

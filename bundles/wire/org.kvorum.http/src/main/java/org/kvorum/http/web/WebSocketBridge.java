@@ -41,7 +41,7 @@ import org.kvorum.sockets.RequestDecoder;
 /**
  * Serves a streamed response over a WebSocket. Converts received frames to the body of a POST request, and each message
  * of the response to a frame, so that the HTTP handlers need no changes. The body ends only with the connection, so a
- * unary call gets no answer.
+ * unary call gets no response.
  */
 final class WebSocketBridge extends ChannelDuplexHandler {
     private static final String BEARER = "Bearer";

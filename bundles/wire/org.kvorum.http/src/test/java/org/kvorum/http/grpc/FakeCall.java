@@ -5,7 +5,7 @@ import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.auth.Access;
+import org.kvorum.api.auth.MethodAccess;
 import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.RpcException;
@@ -14,11 +14,11 @@ import org.kvorum.api.rpc.RpcService;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.http.call.CallEvents;
-import org.kvorum.http.call.Exchange;
+import org.kvorum.http.call.CallTransport;
 import org.kvorum.http.call.ServerErrors;
 
 /** The transport's side of a call. Records the requests to it, and has configurable answers. */
-final class FakeCall implements Exchange {
+final class FakeCall implements CallTransport {
     final List<RpcException> ends = new ArrayList<>();
     int requested;
     boolean ready = true;
@@ -31,14 +31,17 @@ final class FakeCall implements Exchange {
         mounts.mount(new One(service, called));
         method = service + "/" + called.name();
         return new GrpcMethods(
-                        mounts, new Interceptor() {}, new LongAnswers(1 << 20, new ServerErrors("")), System::nanoTime)
+                        mounts,
+                        new Interceptor() {},
+                        new LargeMessageSender(1 << 20, new ServerErrors("")),
+                        System::nanoTime)
                 .open(this);
     }
 
     /** Returns the context of a call that is never canceled. */
     RpcContext context() {
         return (RpcContext)
-                begin("x.Test", new RpcMethod.Unary("Idle", Access.EVERYBODY, (context, request, reply) -> {}));
+                begin("x.Test", new RpcMethod.Unary("Idle", MethodAccess.EVERYBODY, (context, request, reply) -> {}));
     }
 
     @Override

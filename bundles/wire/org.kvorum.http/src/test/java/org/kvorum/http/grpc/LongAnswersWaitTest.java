@@ -11,14 +11,15 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.kvorum.api.rpc.LongMessage;
+import org.kvorum.api.rpc.LargeMessage;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.http.call.ServerErrors;
 
 /** Long messages that wait for others, whose clients read nothing. */
 final class LongAnswersWaitTest {
-    private final LongAnswers answers = new LongAnswers(64 << 20, new ServerErrors(""), Duration.ofMillis(200));
+    private final LargeMessageSender answers =
+            new LargeMessageSender(64 << 20, new ServerErrors(""), Duration.ofMillis(200));
     private volatile boolean reads;
 
     @AfterEach
@@ -60,7 +61,7 @@ final class LongAnswersWaitTest {
     }
 
     /** A call whose client reads nothing at first. */
-    private final class Call implements LongMessage, LongAnswers.Sink {
+    private final class Call implements LargeMessage, LargeMessageSender.Sink {
         private final String owner;
         private final CountDownLatch started = new CountDownLatch(1);
         private final CountDownLatch released = new CountDownLatch(1);
@@ -81,7 +82,7 @@ final class LongAnswersWaitTest {
         }
 
         @Override
-        public void stream(LongMessage message) {
+        public void stream(LargeMessage message) {
             started.countDown();
             try {
                 answers.output(piece -> {}, () -> reads, new FakeCall().context())

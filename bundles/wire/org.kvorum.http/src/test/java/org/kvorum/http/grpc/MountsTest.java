@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.List;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
-import org.kvorum.api.auth.Access;
+import org.kvorum.api.auth.MethodAccess;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.RpcService;
 import org.kvorum.api.telemetry.Metrics;
@@ -44,7 +44,7 @@ final class MountsTest {
     }
 
     private static RpcMethod method(String name) {
-        return new RpcMethod.Unary(name, Access.EVERYBODY, (context, request, reply) -> {});
+        return new RpcMethod.Unary(name, MethodAccess.EVERYBODY, (context, request, reply) -> {});
     }
 
     private record Service(Supplier<List<RpcMethod>> offered) implements RpcService {

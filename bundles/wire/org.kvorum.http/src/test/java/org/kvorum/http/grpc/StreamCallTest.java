@@ -5,12 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
-import org.kvorum.api.auth.Access;
+import org.kvorum.api.auth.MethodAccess;
 import org.kvorum.api.rpc.RequestStream;
 import org.kvorum.api.rpc.ResponseStream;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.http.call.Request;
+import org.kvorum.http.call.InboundMessage;
 
 final class StreamCallTest {
     private final FakeCall call = new FakeCall();
@@ -21,12 +21,13 @@ final class StreamCallTest {
     void requestsMessagesOnlyWhileThereIsRoomForAnswers() {
         var events = call.begin(
                 "x.Echo",
-                new RpcMethod.Bidirectional("Echo", Access.EVERYBODY, (context, responses) -> new Echo(responses)));
-        events.onMessage(Request.of(Bytes.utf8("a")));
+                new RpcMethod.Bidirectional(
+                        "Echo", MethodAccess.EVERYBODY, (context, responses) -> new Echo(responses)));
+        events.onMessage(InboundMessage.of(Bytes.utf8("a")));
         assertThat(call.requested).as("one in advance").isEqualTo(2);
 
         call.ready = false;
-        events.onMessage(Request.of(Bytes.utf8("b")));
+        events.onMessage(InboundMessage.of(Bytes.utf8("b")));
         events.onReady();
         assertThat(taken).hasValue(2);
         assertThat(call.requested).as("nothing while there is no room").isEqualTo(2);

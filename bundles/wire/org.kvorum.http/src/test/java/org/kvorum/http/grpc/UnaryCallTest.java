@@ -8,15 +8,15 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.kvorum.api.auth.Access;
 import org.kvorum.api.auth.Caller;
+import org.kvorum.api.auth.MethodAccess;
 import org.kvorum.api.kv.StatusCode;
-import org.kvorum.api.rpc.LongMessage;
+import org.kvorum.api.rpc.LargeMessage;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.PutRequest;
-import org.kvorum.http.call.Request;
+import org.kvorum.http.call.InboundMessage;
 
 final class UnaryCallTest {
     private final FakeCall call = new FakeCall();
@@ -26,8 +26,8 @@ final class UnaryCallTest {
     void refusesTwoRequestsInAUnaryCall() {
         var events = call.begin("etcdserverpb.KV", put());
 
-        events.onMessage(Request.of(Bytes.utf8("a")));
-        events.onMessage(Request.of(Bytes.utf8("b")));
+        events.onMessage(InboundMessage.of(Bytes.utf8("a")));
+        events.onMessage(InboundMessage.of(Bytes.utf8("b")));
         events.onHalfClose();
 
         assertThat(handled).isEmpty();
@@ -38,7 +38,7 @@ final class UnaryCallTest {
     void answersWithTheExceptionOfAHandler() {
         var events = call.begin("etcdserverpb.KV", put());
 
-        events.onMessage(Request.of(Bytes.of((byte) 0x0a, (byte) 0x7f)));
+        events.onMessage(InboundMessage.of(Bytes.of((byte) 0x0a, (byte) 0x7f)));
         events.onHalfClose();
 
         assertThat(call.ends).extracting(RpcException::code).containsExactly(StatusCode.INTERNAL);
@@ -50,13 +50,13 @@ final class UnaryCallTest {
         var kinds = new ArrayList<Caller.Kind>();
         var whoAmI = new RpcMethod.Unary(
                 "Who",
-                Access.EVERYBODY,
+                MethodAccess.EVERYBODY,
                 (context, request, reply) -> kinds.add(context.caller().kind()));
         for (boolean inProcess : new boolean[] {false, true}) {
             var asked = new FakeCall();
             asked.inProcess = inProcess;
             var events = asked.begin("x.Test", whoAmI);
-            events.onMessage(Request.of(Bytes.EMPTY));
+            events.onMessage(InboundMessage.of(Bytes.EMPTY));
             events.onHalfClose();
         }
 
@@ -66,7 +66,7 @@ final class UnaryCallTest {
     @Test
     void letsALongMessageGatherItself() {
         var events = new ArrayList<String>();
-        var message = new LongMessage() {
+        var message = new LargeMessage() {
             @Override
             public long length() {
                 return 0;
@@ -93,12 +93,13 @@ final class UnaryCallTest {
             public void release() {}
         };
         var contexts = new ArrayList<CallContext>();
-        var read = call.begin("x.Test", new RpcMethod.Unary("Read", Access.EVERYBODY, (context, request, reply) -> {
-            contexts.add((CallContext) context);
-            reply.send(message);
-        }));
+        var read =
+                call.begin("x.Test", new RpcMethod.Unary("Read", MethodAccess.EVERYBODY, (context, request, reply) -> {
+                    contexts.add((CallContext) context);
+                    reply.send(message);
+                }));
 
-        read.onMessage(Request.of(Bytes.EMPTY));
+        read.onMessage(InboundMessage.of(Bytes.EMPTY));
         read.onHalfClose();
 
         assertThat(events).containsExactly("gather");
@@ -106,7 +107,7 @@ final class UnaryCallTest {
     }
 
     private RpcMethod put() {
-        return new RpcMethod.Unary("Put", Access.EVERYBODY, (context, request, reply) -> {
+        return new RpcMethod.Unary("Put", MethodAccess.EVERYBODY, (context, request, reply) -> {
             handled.add(PutRequest.decode(request).key());
             reply.send(Bytes.EMPTY);
         });

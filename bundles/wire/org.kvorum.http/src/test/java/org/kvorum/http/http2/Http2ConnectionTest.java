@@ -19,10 +19,10 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.frames.FrameOutput;
 import org.kvorum.frames.Frames;
 import org.kvorum.http.call.CallEvents;
+import org.kvorum.http.call.CallTransport;
 import org.kvorum.http.call.ConnectionMemory;
-import org.kvorum.http.call.Exchange;
 import org.kvorum.http.call.GrpcLimits;
-import org.kvorum.http.call.Request;
+import org.kvorum.http.call.InboundMessage;
 import org.kvorum.http.call.ServerErrors;
 import org.kvorum.http.call.WebExchange;
 
@@ -58,9 +58,9 @@ final class Http2ConnectionTest {
 
     /** A call that answers nothing by itself. */
     private static final class Call extends Events {
-        final Exchange exchange;
+        final CallTransport exchange;
 
-        Call(Exchange exchange) {
+        Call(CallTransport exchange) {
             this.exchange = exchange;
         }
     }
@@ -70,7 +70,7 @@ final class Http2ConnectionTest {
         final List<String> events = new ArrayList<>();
 
         @Override
-        public void onMessage(Request message) {
+        public void onMessage(InboundMessage message) {
             messages.add(message.message());
             events.add(message.refusal() == null ? "message" : message.refusal().text());
         }
@@ -194,7 +194,7 @@ final class Http2ConnectionTest {
     void writesAMessageOfTwoPartsInAnyPieces(int pieceBytes) throws Exception {
         client.open(1, NONE);
         var text = Bytes.utf8("-abc-defg-");
-        var output = Output.message((Http2Stream) call(0).exchange, text.slice(1, 4), text.slice(5, 9));
+        var output = OutboundItem.message((Http2Stream) call(0).exchange, text.slice(1, 4), text.slice(5, 9));
         var out = new FrameOutput(1);
         while (output.remaining() > 0) {
             assertThat(output.write(out, pieceBytes)).isBetween(1, pieceBytes);

@@ -2,7 +2,7 @@
 package org.kvorum.itests.process.backup;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.kvorum.itests.process.cluster.KvorumCluster.PATIENCE;
+import static org.kvorum.itests.process.cluster.KvorumCluster.TIMEOUT;
 import static org.kvorum.itests.process.cluster.KvorumCluster.await;
 import static org.kvorum.itests.process.cluster.KvorumCluster.get;
 
@@ -44,7 +44,7 @@ final class BackupStartTest {
         var options = Map.of("KVORUM_JAVA_OPTS", "-XX:TieredStopAtLevel=1 -Xlog:class+load:file=" + classes);
         try (var member = member(options, "--backup-to=" + backup.toUri(), "--backup-log-interval=1h")) {
             member.start();
-            member.awaitLine("saved an image in the backup", PATIENCE);
+            member.awaitLine("saved a snapshot in the backup", TIMEOUT);
             put();
             long revision = put();
             member.terminate();
@@ -64,7 +64,7 @@ final class BackupStartTest {
         }
     }
 
-    /** As in a pod: the credentials are for a web identity, and there is no temporary folder for zstd's library. */
+    /** As in a pod: the credentials are for a web identity, and there is no temporary directory for zstd's library. */
     @ParameterizedTest(name = "isolated: {0}")
     @ValueSource(booleans = {false, true})
     void backsUpToS3InAHardenedContainer(boolean isolated) throws Exception {
@@ -72,7 +72,7 @@ final class BackupStartTest {
         var sts = tokenService(tokens);
         var variables = Map.of(
                 "KVORUM_JAVA_OPTS",
-                "-XX:TieredStopAtLevel=1 -Djava.io.tmpdir=" + Files.createFile(directory.resolve("no-folder")),
+                "-XX:TieredStopAtLevel=1 -Djava.io.tmpdir=" + Files.createFile(directory.resolve("no-directory")),
                 "AWS_REGION",
                 "us-east-1",
                 "AWS_ROLE_ARN",
@@ -84,10 +84,10 @@ final class BackupStartTest {
         try (var s3 = new S3Server(directory);
                 var member = member(variables, "--backup-to=" + s3.url("p"), "--isolate-bundles=" + isolated)) {
             member.start();
-            member.awaitLine("saved an image in the backup", PATIENCE);
+            member.awaitLine("saved a snapshot in the backup", TIMEOUT);
             long revision = put();
             await("the backup", () -> Optional.of(revision)
-                    .filter(wanted -> StoredChunk.reach(s3.folder("p"), wanted)));
+                    .filter(wanted -> StoredChunk.reach(s3.directory("p"), wanted)));
             member.terminate();
             assertThat(tokens).isNotEmpty().allMatch(form -> form.contains("WebIdentityToken=of-the-pod"));
             assertIsQuiet(member);
@@ -104,7 +104,7 @@ final class BackupStartTest {
     void aWrongUrlEndsTheStart(String url, String reason) throws Exception {
         try (var member = member(Map.of(), "--backup-to=" + url)) {
             member.spawn();
-            assertThat(member.awaitEnd(PATIENCE)).isEqualTo(1);
+            assertThat(member.awaitEnd(TIMEOUT)).isEqualTo(1);
             assertThat(member.log()).anyMatch(line -> line.contains("\"level\":\"fatal\"") && line.contains(reason));
         }
     }

@@ -80,8 +80,8 @@ public final class S3Server implements AutoCloseable {
         return "s3://" + BUCKET + "/" + prefix + "?endpoint=" + endpoint();
     }
 
-    /** Returns the folder with the objects of a prefix. */
-    public Path folder(String prefix) {
+    /** Returns the directory with the objects of a prefix. */
+    public Path directory(String prefix) {
         return bucket.resolve(prefix);
     }
 

@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A chunk of the log in the folder of a backup, as its name describes it.
+ * A chunk of the log in the directory of a backup, as its name describes it.
  *
  * @param first the index of its first entry
  * @param last the index of its last entry
@@ -35,23 +35,25 @@ public record StoredChunk(Path file, long first, long last, long revision) {
         return chunks;
     }
 
-    /** Returns whether the backup has a chunk with this revision or a later one, and an image in the same timeline. */
+    /**
+     * Returns whether the backup has a chunk with this revision or a later one, and a snapshot in the same timeline.
+     */
     public static boolean reach(Path backup, long revision) {
         return in(backup).stream()
                 .filter(chunk -> revision <= chunk.revision())
-                .flatMap(chunk -> children(chunk.timeline().resolve("images")).stream())
-                .anyMatch(image -> image.toString().matches(".*\\.db\\.zst(\\.age)?"));
+                .flatMap(chunk -> children(chunk.timeline().resolve("snapshots")).stream())
+                .anyMatch(snapshot -> snapshot.toString().matches(".*\\.db\\.zst(\\.age)?"));
     }
 
-    /** Returns the folder of its timeline. */
+    /** Returns the directory of its timeline. */
     public Path timeline() {
         return file.resolve("../..").normalize();
     }
 
-    private static List<Path> children(Path folder) {
-        var names = folder.toFile().list();
+    private static List<Path> children(Path directory) {
+        var names = directory.toFile().list();
         return names == null
                 ? List.of()
-                : Stream.of(names).sorted().map(folder::resolve).toList();
+                : Stream.of(names).sorted().map(directory::resolve).toList();
     }
 }

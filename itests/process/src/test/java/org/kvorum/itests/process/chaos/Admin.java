@@ -19,7 +19,7 @@ import org.kvorum.checker.history.KeyRange;
 import org.kvorum.checker.history.Request;
 import org.kvorum.itests.process.cluster.ClusterMember;
 
-/** The requests of the test itself to the members; a late answer counts as none. */
+/** The requests of the test itself to the members; a late response counts as none. */
 final class Admin {
     private static final int DEADLINE_MILLIS = 1_000;
     private static final int LONG_DEADLINE_MILLIS = 10_000;

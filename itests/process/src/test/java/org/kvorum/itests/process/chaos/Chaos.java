@@ -48,7 +48,7 @@ final class Chaos {
     private static final int MEMBERS = 3;
     private static final int LOAD_CLIENTS = 8;
     private static final int WATCH_CLIENTS = 3;
-    private static final Duration SETTLE_PATIENCE = Duration.ofMinutes(3);
+    private static final Duration SETTLE_TIMEOUT = Duration.ofMinutes(3);
 
     private final Path directory;
     private final long seed;
@@ -131,12 +131,12 @@ final class Chaos {
                     if (number % 2 == 0) {
                         faults.replace();
                     } else {
-                        faults.damageDisk();
+                        faults.corruptionDisk();
                     }
                 }
             }
             faults.makeGood();
-            KvorumCluster.await("answers after all was made good", SETTLE_PATIENCE, () -> answers(cluster));
+            KvorumCluster.await("answers after all was made good", SETTLE_TIMEOUT, () -> answers(cluster));
             clients.forEach(LoadClient::stop);
             join(loadThreads);
             ends = settle(cluster);
@@ -192,7 +192,7 @@ final class Chaos {
 
     private static void join(List<Thread> threads) throws InterruptedException {
         for (var thread : threads) {
-            thread.join(SETTLE_PATIENCE.toMillis());
+            thread.join(SETTLE_TIMEOUT.toMillis());
             if (thread.isAlive()) {
                 throw new AssertionError(thread.getName() + " does not come to an end");
             }
@@ -209,7 +209,7 @@ final class Chaos {
 
     /** Waits until all members have the same state and nothing changes any more; leases may still expire. */
     private static List<FinalState> settle(KvorumCluster cluster) {
-        return KvorumCluster.await("all members to hold the same", SETTLE_PATIENCE, () -> {
+        return KvorumCluster.await("all members to hold the same", SETTLE_TIMEOUT, () -> {
             var first = Admin.everything(cluster.member(0), true);
             if (first.isEmpty() || first.get().kvs().stream().anyMatch(kv -> kv.lease() != 0)) {
                 return Optional.empty();
@@ -229,7 +229,7 @@ final class Chaos {
 
     /** Checks that the members have the same history, not only the same keys; a compaction may still be running. */
     private static void checkHashes(KvorumCluster cluster, long revision) {
-        KvorumCluster.await("the same hash at revision " + revision + " on all members", SETTLE_PATIENCE, () -> {
+        KvorumCluster.await("the same hash at revision " + revision + " on all members", SETTLE_TIMEOUT, () -> {
             var hashes = new ArrayList<HashKVResponse>();
             for (var member : cluster.members()) {
                 Admin.hash(member, revision).ifPresent(hashes::add);

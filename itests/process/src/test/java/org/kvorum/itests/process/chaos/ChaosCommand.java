@@ -13,9 +13,9 @@ import java.util.concurrent.ThreadLocalRandom;
 /** The command {@code itests/process/chaos}. */
 final class ChaosCommand {
     private static final String USAGE = """
-            usage: chaos [--minutes N] [--round SECONDS] [--seed N] [--dir FOLDER] [--flags "FLAGS OF MEMBERS"]
+            usage: chaos [--minutes N] [--round SECONDS] [--seed N] [--dir DIRECTORY] [--flags "FLAGS OF MEMBERS"]
             Runs three members under load and faults, and judges what the clients saw after each round.
-            Leaves logs, data and history in the folder when it fails; -Dkvorum.program names another program to start.""";
+            Leaves logs, data and history in the directory when it fails; -Dkvorum.program names another program to start.""";
 
     private ChaosCommand() {}
 
@@ -56,7 +56,7 @@ final class ChaosCommand {
         System.exit(0);
     }
 
-    /** Deletes the folder with all that is in it, if there is one. */
+    /** Deletes the directory with all that is in it, if there is one. */
     static void delete(Path directory) throws IOException {
         if (Files.exists(directory)) {
             try (var files = Files.walk(directory)) {

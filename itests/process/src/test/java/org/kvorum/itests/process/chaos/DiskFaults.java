@@ -13,7 +13,7 @@ import org.kvorum.itests.process.cluster.KvorumCluster;
 
 /**
  * Empties the disk of a member, or flips bits on it, and waits until the cluster has repaired that by itself. So only
- * one member is damaged at a time. One thread.
+ * one member is corrupt at a time. One thread.
  */
 final class DiskFaults {
     /** The flags that members need for these faults. */
@@ -42,12 +42,12 @@ final class DiskFaults {
         cause(this::emptyNow, member, replacements);
     }
 
-    void damageLog(ClusterMember member) throws InterruptedException {
-        cause(this::damageLogNow, member, replacements);
+    void corruptionLog(ClusterMember member) throws InterruptedException {
+        cause(this::corruptionLogNow, member, replacements);
     }
 
-    void damageStore(ClusterMember member) throws InterruptedException {
-        cause((chosen, id) -> damageStoreNow(chosen), member, rebuilds);
+    void corruptionStore(ClusterMember member) throws InterruptedException {
+        cause((chosen, id) -> corruptionStoreNow(chosen), member, rebuilds);
     }
 
     /** Waits until the earlier faults are over, and causes this one. */
@@ -69,22 +69,22 @@ final class DiskFaults {
         cluster.awaitReplaced(member, id);
     }
 
-    private void damageLogNow(ClusterMember member, long id) throws InterruptedException {
+    private void corruptionLogNow(ClusterMember member, long id) throws InterruptedException {
         boolean atRest = random.nextBoolean();
         if (atRest) {
             member.kill();
         }
-        member.damageLog();
+        member.corruptionLog();
         if (atRest) {
             member.spawn();
         }
         cluster.awaitReplaced(member, id);
     }
 
-    private void damageStoreNow(ClusterMember member) throws InterruptedException {
+    private void corruptionStoreNow(ClusterMember member) throws InterruptedException {
         long found = findings(member);
         member.process().freeze();
-        member.damageStore(LoadClient.PREFIX.toStringUtf8());
+        member.corruptionStore(LoadClient.PREFIX.toStringUtf8());
         if (random.nextBoolean()) {
             member.process().thaw();
             for (int i = 0; i < LOOKS_MAX && findings(member) == found; i++) {
@@ -92,7 +92,7 @@ final class DiskFaults {
             }
         }
         if (findings(member) == found) {
-            // A start finds all damage that has not been overwritten.
+            // A start finds all corruption that has not been overwritten.
             member.kill();
             member.spawn();
         }
@@ -101,7 +101,7 @@ final class DiskFaults {
 
     private static long findings(ClusterMember member) {
         return member.process().log().stream()
-                .filter(line -> line.contains(ClusterMember.DAMAGE_FOUND))
+                .filter(line -> line.contains(ClusterMember.CORRUPTION_FOUND))
                 .count();
     }
 }

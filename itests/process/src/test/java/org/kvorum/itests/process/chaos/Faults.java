@@ -18,7 +18,7 @@ import org.kvorum.itests.process.cluster.Network;
 
 /** Causes failures of machines and networks in a cluster. One thread; the seed selects the faults. */
 final class Faults {
-    private static final Duration REPLACEMENT_PATIENCE = Duration.ofMinutes(3);
+    private static final Duration REPLACEMENT_TIMEOUT = Duration.ofMinutes(3);
 
     /** The fail points that a member of a cluster reaches under load. */
     private static final List<String> FAIL_POINTS = List.of(
@@ -96,8 +96,8 @@ final class Faults {
             var disks = new DiskFaults(cluster, random);
             diskFaults.put("empty the disk of a member", () -> disks.empty(any()));
             diskFaults.put("empty the disk of the leader", () -> disks.empty(leader()));
-            diskFaults.put("flip bits in a store", () -> disks.damageStore(any()));
-            diskFaults.put("flip a bit in a log", () -> disks.damageLog(any()));
+            diskFaults.put("flip bits in a store", () -> disks.corruptionStore(any()));
+            diskFaults.put("flip a bit in a log", () -> disks.corruptionLog(any()));
             faults.putAll(diskFaults);
         }
     }
@@ -112,8 +112,8 @@ final class Faults {
         oneOf(faults);
     }
 
-    /** Damages the disk of a member, unless the program cannot repair that, and waits for the repair. */
-    void damageDisk() throws InterruptedException, ExecutionException, TimeoutException {
+    /** Corrupts the disk of a member, unless the program cannot repair that, and waits for the repair. */
+    void corruptionDisk() throws InterruptedException, ExecutionException, TimeoutException {
         if (!diskFaults.isEmpty()) {
             oneOf(diskFaults);
         }
@@ -145,7 +145,7 @@ final class Faults {
         long deadId = cluster.idOf(dead);
         dead.kill();
         var by = cluster.alive().get(0);
-        KvorumCluster.await("the dead member's removal", REPLACEMENT_PATIENCE, () -> {
+        KvorumCluster.await("the dead member's removal", REPLACEMENT_TIMEOUT, () -> {
             if (cluster.list().stream().noneMatch(entry -> entry.getId() == deadId)) {
                 return Optional.of(true);
             }
@@ -155,7 +155,7 @@ final class Faults {
         cluster.forget(dead);
         var fresh = KvorumCluster.await(
                 "a new member to be let in",
-                REPLACEMENT_PATIENCE,
+                REPLACEMENT_TIMEOUT,
                 () -> Optional.of(cluster.add(cluster.alive().get(0), learner)));
         publish();
         cluster.updateUnits();
@@ -164,7 +164,7 @@ final class Faults {
             long id = cluster.idOf(fresh);
             KvorumCluster.await(
                     "the learner's promotion",
-                    REPLACEMENT_PATIENCE,
+                    REPLACEMENT_TIMEOUT,
                     () -> Optional.of(KvorumCluster.get(
                             cluster.anyBut(fresh).client().getClusterClient().promoteMember(id))));
         }

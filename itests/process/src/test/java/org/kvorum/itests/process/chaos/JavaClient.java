@@ -6,18 +6,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import org.kvorum.api.client.Condition;
 import org.kvorum.api.client.Delete;
 import org.kvorum.api.client.DeleteResult;
-import org.kvorum.api.client.Entry;
 import org.kvorum.api.client.Get;
 import org.kvorum.api.client.GetResult;
+import org.kvorum.api.client.KvEntry;
 import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.client.Op;
 import org.kvorum.api.client.OpResult;
 import org.kvorum.api.client.Put;
 import org.kvorum.api.client.PutResult;
 import org.kvorum.api.client.Txn;
+import org.kvorum.api.client.TxnCondition;
 import org.kvorum.api.client.TxnResult;
 import org.kvorum.api.client.WatchRequest;
 import org.kvorum.api.client.listener.WatchListener;
@@ -101,7 +101,7 @@ final class JavaClient implements AutoCloseable {
             }
 
             @Override
-            public void changed(long revision, List<org.kvorum.api.client.WatchEvent> events) {
+            public void changed(long revision, List<org.kvorum.api.client.KeyEvent> events) {
                 var recorded =
                         events.stream().map(event -> new WatchEvent(event.isDelete(), pair(event.entry()), null));
                 recorder.received(id, WatchMessage.events(clock.now(), revision, recorded.toList()));
@@ -137,12 +137,12 @@ final class JavaClient implements AutoCloseable {
                 txn.failure().stream().map(JavaClient::op).toList());
     }
 
-    private static Condition condition(Compare compare) {
+    private static TxnCondition condition(Compare compare) {
         var target = compare.target().name().replaceFirst("CREATE|MOD", "$0_REVISION");
-        return new Condition(
+        return new TxnCondition(
                 keys(compare.range()),
-                Condition.Target.valueOf(target),
-                Condition.Relation.valueOf(compare.result().name()),
+                TxnCondition.Target.valueOf(target),
+                TxnCondition.Relation.valueOf(compare.result().name()),
                 compare.number(),
                 compare.value());
     }
@@ -167,11 +167,11 @@ final class JavaClient implements AutoCloseable {
                 txn.results().stream().map(JavaClient::response).toList());
     }
 
-    private static List<KeyValue> pairs(List<Entry> entries) {
+    private static List<KeyValue> pairs(List<KvEntry> entries) {
         return entries.stream().map(JavaClient::pair).toList();
     }
 
-    private static KeyValue pair(Entry entry) {
+    private static KeyValue pair(KvEntry entry) {
         return new KeyValue(
                 entry.key(),
                 entry.value(),

@@ -177,7 +177,7 @@ final class LoadClient implements Runnable {
         return Bytes.utf8(number + "-" + clock.now() / 1000 + "-" + ++valuesUsed);
     }
 
-    /** Returns whether there was an answer. */
+    /** Returns whether there was a response. */
     private boolean ask(Request request) {
         int id = recorder.invoke(number, clock.now(), request);
         Outcome outcome = java == null ? outcome(request) : java.send(request).orElseGet(() -> outcome(request));

@@ -73,7 +73,7 @@ final class Asked {
 
     /** A request. */
     interface Request {
-        /** Sends the request and waits for the answer. */
+        /** Sends the request and waits for the response. */
         @Nullable
         Object send() throws InterruptedException, ExecutionException, TimeoutException;
     }

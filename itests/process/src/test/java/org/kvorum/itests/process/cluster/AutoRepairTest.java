@@ -2,7 +2,7 @@
 package org.kvorum.itests.process.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.kvorum.itests.process.cluster.KvorumCluster.PATIENCE;
+import static org.kvorum.itests.process.cluster.KvorumCluster.TIMEOUT;
 import static org.kvorum.itests.process.cluster.KvorumCluster.await;
 
 import io.etcd.jetcd.cluster.Member;
@@ -93,19 +93,19 @@ class AutoRepairTest {
         var member = cluster.anyBut(cluster.awaitLeader());
         var ids = cluster.ids();
 
-        // Again and again, because a commit may write the value anew.
+        // Again and again, because a commit may write the value again.
         await("the scrub to find the bit", () -> {
-            boolean found = member.hasLogged(ClusterMember.DAMAGE_FOUND);
+            boolean found = member.hasLogged(ClusterMember.CORRUPTION_FOUND);
             if (!found) {
-                member.damageStore(BALANCE);
+                member.corruptionStore(BALANCE);
             }
             return Optional.of(found).filter(Boolean::booleanValue);
         });
 
-        member.awaitLine(STORE_REBUILT, PATIENCE);
+        member.awaitLine(STORE_REBUILT, TIMEOUT);
         assertWhole();
         assertThat(cluster.ids()).isEqualTo(ids);
-        assertThat(member.unit().dataDirectory().resolve("damaged")).isNotEmptyDirectory();
+        assertThat(member.unit().dataDirectory().resolve("quarantine")).isNotEmptyDirectory();
     }
 
     @Test
@@ -113,7 +113,7 @@ class AutoRepairTest {
         var member = cluster.anyBut(cluster.awaitLeader());
         long id = cluster.idOf(member);
 
-        member.damageLog();
+        member.corruptionLog();
 
         cluster.awaitReplaced(member, id);
         assertWhole();
@@ -153,7 +153,7 @@ class AutoRepairTest {
 
         assertThat(corrupt.hasLogged(READY)).isFalse();
         down.spawn();
-        corrupt.awaitLine(STORE_REBUILT, PATIENCE);
+        corrupt.awaitLine(STORE_REBUILT, TIMEOUT);
         assertWhole();
         assertThat(cluster.ids()).isEqualTo(ids);
     }
@@ -174,7 +174,7 @@ class AutoRepairTest {
 
         try (var impostor = new ClusterMember(unit)) {
             impostor.spawn();
-            impostor.awaitLine(WAITS, PATIENCE);
+            impostor.awaitLine(WAITS, TIMEOUT);
             MemberProcess.pause(WHILE);
 
             assertThat(impostor.hasLogged(READY)).isFalse();
@@ -191,11 +191,11 @@ class AutoRepairTest {
             cluster.remove(cluster.anyBut(gone), gone);
             return Optional.of(true);
         });
-        gone.process().awaitEnd(PATIENCE);
+        gone.process().awaitEnd(TIMEOUT);
         gone.wipe();
 
         gone.spawn();
-        gone.awaitLine(WAITS, PATIENCE);
+        gone.awaitLine(WAITS, TIMEOUT);
         MemberProcess.pause(WHILE);
 
         assertThat(gone.hasLogged(READY)).isFalse();

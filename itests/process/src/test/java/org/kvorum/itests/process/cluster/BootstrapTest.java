@@ -24,8 +24,8 @@ class BootstrapTest {
             cluster.member(0).process().awaitReady();
             cluster.member(1).process().awaitReady();
             putSoon(cluster.member(0), "two", "are enough");
-            stranger.awaitLine("due to cluster ID mismatch", KvorumCluster.PATIENCE);
-            cluster.member(0).awaitLine("\"msg\":\"request cluster ID mismatch\"", KvorumCluster.PATIENCE);
+            stranger.awaitLine("due to cluster ID mismatch", KvorumCluster.TIMEOUT);
+            cluster.member(0).awaitLine("\"msg\":\"request cluster ID mismatch\"", KvorumCluster.TIMEOUT);
             // After some seconds it serves clients, like etcd, but it never has a leader.
             assertThat(stranger.process().log()).noneMatch(line -> line.contains("elected leader"));
             assertThat(read(cluster.member(1), "two")).isEqualTo("are enough");
@@ -39,7 +39,7 @@ class BootstrapTest {
             var others = member.unit().initialCluster().replace(member.name() + "=", "other=");
             member.setUnit(member.unit().withInitialCluster(others, false));
             member.spawn();
-            assertThat(member.process().awaitEnd(KvorumCluster.PATIENCE)).isNotZero();
+            assertThat(member.process().awaitEnd(KvorumCluster.TIMEOUT)).isNotZero();
             assertThat(String.join("\n", member.process().log()))
                     .contains("couldn't find local name \\\"m1\\\" in the initial cluster configuration");
         }

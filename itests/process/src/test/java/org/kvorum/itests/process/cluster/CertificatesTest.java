@@ -223,7 +223,7 @@ final class CertificatesTest {
     private static void assertRefused(ClusterMember member, Login login, String reason) {
         try (var client = login.at(member)) {
             var put = client.getKVClient().put(bytes("key"), bytes("value"));
-            member.awaitLine(reason, KvorumCluster.PATIENCE);
+            member.awaitLine(reason, KvorumCluster.TIMEOUT);
             assertThat(put.isDone() && !put.isCompletedExceptionally()).isFalse();
         }
     }

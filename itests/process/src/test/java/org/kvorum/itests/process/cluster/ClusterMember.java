@@ -15,8 +15,8 @@ import org.kvorum.itests.process.MemberProcess;
 
 /** A member of a cluster of processes, with a client that uses only this member. One thread at a time. */
 public final class ClusterMember implements AutoCloseable {
-    /** The beginning of the line that a member logs when it finds damage. */
-    public static final String DAMAGE_FOUND = "the data of this member is damaged";
+    /** The beginning of the line that a member logs when it finds corruption. */
+    public static final String CORRUPTION_FOUND = "the data of this member is corrupt";
 
     private static final int IN_METADATA_RECORD = 40;
 
@@ -100,7 +100,7 @@ public final class ClusterMember implements AutoCloseable {
     }
 
     /** Flips a bit in each copy of the text in the member's database. */
-    public void damageStore(String text) {
+    public void corruptionStore(String text) {
         var database = unit.dataDirectory().resolve("member/snap/db");
         try {
             var content = Files.readString(database, StandardCharsets.ISO_8859_1);
@@ -113,7 +113,7 @@ public final class ClusterMember implements AutoCloseable {
     }
 
     /** Flips a bit in the last segment of the member's log, in a record that every start reads. */
-    public void damageLog() {
+    public void corruptionLog() {
         try (var files = Files.list(unit.dataDirectory().resolve("member/wal"))) {
             var segments = files.filter(file -> file.toString().endsWith(".wal"));
             flip(segments.max(Comparator.naturalOrder()).orElseThrow(), IN_METADATA_RECORD);
@@ -137,8 +137,8 @@ public final class ClusterMember implements AutoCloseable {
     }
 
     /** Waits for a line of its log. */
-    public void awaitLine(String text, Duration patience) {
-        process.awaitLine(text, patience);
+    public void awaitLine(String text, Duration timeout) {
+        process.awaitLine(text, timeout);
     }
 
     private void closeClient() {

@@ -332,7 +332,7 @@ class ClusterTest {
     }
 
     private static <T> T next(BlockingQueue<T> queue) throws InterruptedException {
-        var next = queue.poll(KvorumCluster.PATIENCE.toSeconds(), TimeUnit.SECONDS);
+        var next = queue.poll(KvorumCluster.TIMEOUT.toSeconds(), TimeUnit.SECONDS);
         if (next == null) {
             throw new AssertionError("nothing came");
         }

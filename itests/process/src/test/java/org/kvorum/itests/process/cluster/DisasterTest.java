@@ -68,15 +68,15 @@ class DisasterTest {
     private final Map<Path, byte[]> objects = new TreeMap<>();
 
     /** The ways to spoil an object. */
-    enum Damage {
+    enum Corruption {
         FLIPPED,
         CUT,
         MISSING
     }
 
     @BeforeAll
-    void loseEverything(@TempDir Path folder) throws Exception {
-        directory = folder;
+    void loseEverything(@TempDir Path dir) throws Exception {
+        directory = dir;
         s3 = new S3Server(directory);
         var keys = new X25519KeyPairGenerator().generateKeyPair();
         identity = Files.writeString(directory.resolve("identity"), keys.getPrivate() + "\n");
@@ -156,7 +156,7 @@ class DisasterTest {
 
     private void awaitBackupOf(long revision) {
         await("revision " + revision + " in the backup", () -> Optional.of(true)
-                .filter(any -> StoredChunk.reach(s3.folder(PREFIX), revision)));
+                .filter(any -> StoredChunk.reach(s3.directory(PREFIX), revision)));
     }
 
     @AfterAll
@@ -171,7 +171,7 @@ class DisasterTest {
 
     @Test
     void theNewClusterLacksOnlyTheLastChunkAndBacksUpBesideTheOldOne() throws Exception {
-        var old = lastTimeline(s3.folder(PREFIX));
+        var old = lastTimeline(s3.directory(PREFIX));
         assertThat(old.get(0).revision())
                 .as("one timeline has all changes of the leader")
                 .isLessThanOrEqualTo(beforeChanges);
@@ -220,8 +220,8 @@ class DisasterTest {
 
     @ParameterizedTest
     @EnumSource
-    void aSpoiledChunkGivesAnErrorWithTheLastMomentThatCanBeReached(Damage damage) throws Exception {
-        var copy = s3.folder(damage.name());
+    void aSpoiledChunkGivesAnErrorWithTheLastMomentThatCanBeReached(Corruption corruption) throws Exception {
+        var copy = s3.directory(corruption.name());
         for (var object : objects.entrySet()) {
             var file = copy.resolve(object.getKey());
             Files.createDirectories(file.getParent());
@@ -229,18 +229,18 @@ class DisasterTest {
         }
         var chunks = lastTimeline(copy);
         int at = lastIrreplaceable(chunks);
-        spoil(chunks.get(at).file(), damage);
+        spoil(chunks.get(at).file(), corruption);
         long reachable = chunks.get(at - 1).revision();
-        var data = directory.resolve("from-" + damage);
+        var data = directory.resolve("from-" + corruption);
 
-        assertThat(utl(damage.name(), List.of("restore", "--latest", "--data-dir=" + data))
+        assertThat(utl(corruption.name(), List.of("restore", "--latest", "--data-dir=" + data))
                         .failure())
                 .contains("The last moment that can be reached is revision " + reachable + " at ");
 
         assertThat(data.resolve("member")).doesNotExist();
         // Once is enough: each run starts a JVM and the SDK.
-        if (damage == Damage.FLIPPED) {
-            assertThat(utl(damage.name(), List.of("restore", "--to-revision=" + reachable, "--data-dir=" + data))
+        if (corruption == Corruption.FLIPPED) {
+            assertThat(utl(corruption.name(), List.of("restore", "--to-revision=" + reachable, "--data-dir=" + data))
                             .success())
                     .contains("Restored revision " + reachable + " at ");
         }
@@ -280,9 +280,9 @@ class DisasterTest {
         throw new AssertionError("all chunks overlap: " + chunks);
     }
 
-    private static void spoil(Path file, Damage damage) throws IOException {
+    private static void spoil(Path file, Corruption corruption) throws IOException {
         var content = Files.readAllBytes(file);
-        switch (damage) {
+        switch (corruption) {
             case FLIPPED -> {
                 content[content.length - 20] ^= 1;
                 Files.write(file, content);
@@ -313,7 +313,7 @@ class DisasterTest {
 
     /** Leaves out the server's files for uploads that a killed member has not finished. */
     private Map<Path, byte[]> objectsNow() throws IOException {
-        var root = s3.folder(PREFIX);
+        var root = s3.directory(PREFIX);
         var found = new TreeMap<Path, byte[]>();
         try (var files = Files.walk(root)) {
             for (var file : files.filter(Files::isRegularFile).toList()) {

@@ -30,7 +30,7 @@ import org.kvorum.itests.process.MemberProcess;
 /** Members as processes, each with the flags of its own unit file and its own address. One thread at a time. */
 public final class KvorumCluster implements AutoCloseable {
     /** The timeout for everything that must happen, long enough for a busy machine. */
-    public static final Duration PATIENCE = Duration.ofMinutes(3);
+    public static final Duration TIMEOUT = Duration.ofMinutes(3);
 
     /** A busy machine may delay a member for a second; a test must not lose its leader because of that. */
     private static final List<String> UNHURRIED = List.of("--heartbeat-interval", "250", "--election-timeout", "2500");
@@ -336,18 +336,18 @@ public final class KvorumCluster implements AutoCloseable {
 
     /** Something that happens sooner or later. */
     public interface Attempt<T> {
-        /** Returns the result if there is one; a failed request, or one without an answer, counts as none. */
+        /** Returns the result if there is one; a failed request, or one without a response, counts as none. */
         Optional<T> get() throws InterruptedException, ExecutionException, TimeoutException;
     }
 
     /** Repeats the attempt until there is a result. */
     public static <T> T await(String what, Attempt<T> attempt) {
-        return await(what, PATIENCE, attempt);
+        return await(what, TIMEOUT, attempt);
     }
 
     /** Repeats the attempt until there is a result. */
-    public static <T> T await(String what, Duration patience, Attempt<T> attempt) {
-        long deadline = System.nanoTime() + patience.toNanos();
+    public static <T> T await(String what, Duration timeout, Attempt<T> attempt) {
+        long deadline = System.nanoTime() + timeout.toNanos();
         Exception last = null;
         while (true) {
             try {
@@ -362,7 +362,7 @@ public final class KvorumCluster implements AutoCloseable {
                 last = notYet;
             }
             if (deadline < System.nanoTime()) {
-                throw new AssertionError("waited " + patience + " in vain for " + what, last);
+                throw new AssertionError("waited " + timeout + " in vain for " + what, last);
             }
             MemberProcess.pause(Duration.ofMillis(20));
         }

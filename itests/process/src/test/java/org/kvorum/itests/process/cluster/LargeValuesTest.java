@@ -47,7 +47,7 @@ class LargeValuesTest {
             }
 
             absent.start();
-            absent.awaitLine("applied snapshot", KvorumCluster.PATIENCE);
+            absent.awaitLine("applied snapshot", KvorumCluster.TIMEOUT);
             Asked.assertSameHash(cluster);
 
             for (var member : cluster.members()) {

@@ -60,11 +60,11 @@ class MembershipTest {
         assertThat(cluster.list()).extracting(Member::getName).contains(added.name());
 
         removeSoon(added);
-        assertThat(added.process().awaitEnd(KvorumCluster.PATIENCE)).isZero();
+        assertThat(added.process().awaitEnd(KvorumCluster.TIMEOUT)).isZero();
         assertThat(String.join("\n", added.process().log())).contains("removed from the cluster");
         assertThat(cluster.list()).hasSize(3);
         added.spawn();
-        added.process().awaitEnd(KvorumCluster.PATIENCE);
+        added.process().awaitEnd(KvorumCluster.TIMEOUT);
         assertThat(String.join("\n", added.process().log())).contains("removed from the cluster");
         cluster.forget(added);
     }
@@ -113,7 +113,7 @@ class MembershipTest {
                 "etcdserver: can only promote a learner member",
                 () -> get(by.client().getClusterClient().promoteMember(id)));
         removeSoon(learner);
-        learner.process().awaitEnd(KvorumCluster.PATIENCE);
+        learner.process().awaitEnd(KvorumCluster.TIMEOUT);
         cluster.forget(learner);
     }
 
@@ -172,7 +172,7 @@ class MembershipTest {
         wiped.kill();
         wiped.wipe();
         wiped.spawn();
-        assertThat(wiped.process().awaitEnd(KvorumCluster.PATIENCE)).isNotZero();
+        assertThat(wiped.process().awaitEnd(KvorumCluster.TIMEOUT)).isNotZero();
         assertThat(String.join("\n", wiped.process().log())).contains("has already been bootstrapped");
         removeSoon(wiped);
         cluster.forget(wiped);
@@ -185,20 +185,20 @@ class MembershipTest {
         var right = added.unit();
         added.setUnit(right.withInitialCluster(right.name() + "=" + right.peerUrl(), true));
         added.spawn();
-        assertThat(added.process().awaitEnd(KvorumCluster.PATIENCE)).isNotZero();
+        assertThat(added.process().awaitEnd(KvorumCluster.TIMEOUT)).isNotZero();
         assertThat(String.join("\n", added.process().log()))
                 .containsAnyOf("could not retrieve cluster information", "member count is unequal");
         assertThat(right.dataDirectory()).doesNotExist();
         var elsewhere = right.initialCluster().replace(cluster.member(0).unit().peerUrl(), "http://127.0.0.1:9");
         added.setUnit(right.withInitialCluster(elsewhere, true));
         added.spawn();
-        assertThat(added.process().awaitEnd(KvorumCluster.PATIENCE)).isNotZero();
+        assertThat(added.process().awaitEnd(KvorumCluster.TIMEOUT)).isNotZero();
         assertThat(String.join("\n", added.process().log())).contains("error validating peerURLs");
         assertThat(right.dataDirectory()).doesNotExist();
         added.setUnit(right);
         added.start();
         removeSoon(added);
-        added.process().awaitEnd(KvorumCluster.PATIENCE);
+        added.process().awaitEnd(KvorumCluster.TIMEOUT);
         cluster.forget(added);
     }
 

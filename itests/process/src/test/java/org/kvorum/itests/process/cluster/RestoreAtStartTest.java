@@ -2,7 +2,7 @@
 package org.kvorum.itests.process.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.kvorum.itests.process.cluster.KvorumCluster.PATIENCE;
+import static org.kvorum.itests.process.cluster.KvorumCluster.TIMEOUT;
 import static org.kvorum.itests.process.cluster.KvorumCluster.await;
 
 import java.io.File;
@@ -21,9 +21,9 @@ final class RestoreAtStartTest {
                 directory, 2, "--auto-repair", "--restore-if-empty", "--backup-to=file://" + backup)) {
             long revision = Asked.putSoon(cluster.member(0), "account", "100");
             long index = KvorumCluster.status(cluster.member(0)).getRaftIndex();
-            await("an image and the key in the backup", () -> Optional.of(0 < lastIndex(backup, "images"))
-                    .filter(image ->
-                            image && index <= Math.max(lastIndex(backup, "images"), lastIndex(backup, "log"))));
+            await("a snapshot and the key in the backup", () -> Optional.of(0 < lastIndex(backup, "snapshots"))
+                    .filter(snapshot ->
+                            snapshot && index <= Math.max(lastIndex(backup, "snapshots"), lastIndex(backup, "log"))));
             for (var member : cluster.members()) {
                 member.kill();
                 member.wipe();
@@ -31,7 +31,7 @@ final class RestoreAtStartTest {
 
             cluster.members().forEach(ClusterMember::spawn);
 
-            cluster.member(0).awaitLine("restore-backup", PATIENCE);
+            cluster.member(0).awaitLine("restore-backup", TIMEOUT);
             cluster.awaitHealthy();
             for (var member : cluster.members()) {
                 assertThat(Asked.read(member, "account")).isEqualTo("100");
@@ -41,11 +41,11 @@ final class RestoreAtStartTest {
         }
     }
 
-    /** The name of an image, and of a piece of the log, begins with its last index. */
-    private static long lastIndex(Path backup, String folder) {
+    /** The name of a snapshot, and of a piece of the log, begins with its last index. */
+    private static long lastIndex(Path backup, String dir) {
         return Stream.ofNullable(backup.toFile().listFiles())
                 .flatMap(Stream::of)
-                .flatMap(timeline -> Stream.ofNullable(new File(timeline, folder).list()))
+                .flatMap(timeline -> Stream.ofNullable(new File(timeline, dir).list()))
                 .flatMap(Stream::of)
                 .mapToLong(name -> Long.parseLong(name.substring(0, name.indexOf('_'))))
                 .max()

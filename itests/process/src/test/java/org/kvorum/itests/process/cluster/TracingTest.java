@@ -2,7 +2,7 @@
 package org.kvorum.itests.process.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.kvorum.itests.process.cluster.KvorumCluster.PATIENCE;
+import static org.kvorum.itests.process.cluster.KvorumCluster.TIMEOUT;
 import static org.kvorum.itests.process.cluster.KvorumCluster.await;
 import static org.kvorum.itests.process.cluster.KvorumCluster.bytes;
 import static org.kvorum.itests.process.cluster.KvorumCluster.get;
@@ -109,7 +109,7 @@ class TracingTest {
                         "--enable-distributed-tracing",
                         "--distributed-tracing-address",
                         "127.0.0.1:" + collector.server.getPort())) {
-            cluster.members().forEach(member -> member.awaitLine("distributed tracing enabled", PATIENCE));
+            cluster.members().forEach(member -> member.awaitLine("distributed tracing enabled", TIMEOUT));
             var asked = cluster.anyBut(cluster.awaitLeader());
             // the first write has no parent, so it is not sampled
             get(asked.client().getKVClient().put(bytes("k"), bytes("untraced")));

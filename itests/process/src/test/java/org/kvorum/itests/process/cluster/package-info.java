@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Tests with several members as processes on one machine: founding a cluster, losing members, and membership changes.
+ * Tests with several members as processes on one machine: bootstrap a cluster, losing members, and membership changes.
  */
 @NullMarked
 package org.kvorum.itests.process.cluster;

@@ -29,7 +29,7 @@ import org.openqa.selenium.support.ui.WebDriverWait;
 /** Chromium without a window. It loads nothing from other machines. */
 final class Browser implements AutoCloseable {
     private static final List<String> PROGRAMS = List.of("/usr/bin/chromium", "/usr/bin/chromedriver");
-    private static final Duration PATIENCE = Duration.ofSeconds(Long.getLong("kvorum.patience", 120));
+    private static final Duration TIMEOUT = Duration.ofSeconds(Long.getLong("kvorum.timeout", 120));
     private static final Duration POLL = Duration.ofMillis(100);
 
     private final ChromeDriver driver;
@@ -92,10 +92,10 @@ final class Browser implements AutoCloseable {
                 .usingDriverExecutable(new File(PROGRAMS.get(1)))
                 .usingAnyFreePort()
                 .withEnvironment(variables)
-                .withTimeout(PATIENCE)
+                .withTimeout(TIMEOUT)
                 .build();
         var driver = new ChromeDriver(service, options);
-        driver.manage().timeouts().scriptTimeout(PATIENCE);
+        driver.manage().timeouts().scriptTimeout(TIMEOUT);
         var browser = new Browser(driver);
         browser.resize(1280, 900);
         return browser;
@@ -133,7 +133,7 @@ final class Browser implements AutoCloseable {
 
     /** Waits until a condition in JavaScript is true. */
     void await(String condition, Object... arguments) {
-        new WebDriverWait(driver, PATIENCE, POLL)
+        new WebDriverWait(driver, TIMEOUT, POLL)
                 .withMessage(() -> condition + " with " + List.of(arguments) + "; the page: " + text("body"))
                 .until(page -> (Boolean) run("return Boolean(" + condition + ")", arguments));
     }
@@ -158,7 +158,7 @@ final class Browser implements AutoCloseable {
 
     /** Waits for an element, by a CSS selector, that contains a text. */
     WebElement find(String selector, String text) {
-        return new WebDriverWait(driver, PATIENCE, POLL)
+        return new WebDriverWait(driver, TIMEOUT, POLL)
                 .ignoring(StaleElementReferenceException.class)
                 .withMessage(() -> selector + " with \"" + text + "\"; the page begins with: "
                         + text("body").lines().limit(80).toList())
@@ -187,7 +187,7 @@ final class Browser implements AutoCloseable {
 
     /** Waits until the first element of a selector does not contain the text any more, nor "none". */
     void findNot(String selector, String text) {
-        new WebDriverWait(driver, PATIENCE, Duration.ofMillis(20)).until(page -> {
+        new WebDriverWait(driver, TIMEOUT, Duration.ofMillis(20)).until(page -> {
             var now = text(selector);
             return !now.contains(text) && !now.contains("none");
         });

@@ -297,7 +297,7 @@ final class ConsoleClusterTest {
         awaitEvent(page, "m1 lost its leader", before);
     }
 
-    /** Waits until the console and {@code kvorumctl doctor} agree, and returns the answer of the console. */
+    /** Waits until the console and {@code kvorumctl doctor} agree, and returns the response of the console. */
     private JsonObject awaitVerdictOfDoctor(ClusterMember member, int failuresTolerated, String... flags) {
         return await("the verdict of the doctor", () -> {
             var health = at(member).data("health");

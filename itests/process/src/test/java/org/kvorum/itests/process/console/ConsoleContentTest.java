@@ -65,16 +65,16 @@ final class ConsoleContentTest {
     private ConsoleUser eve;
 
     @BeforeAll
-    void start(@TempDir Path folder) throws Exception {
-        directory = folder;
-        Files.createDirectories(folder.resolve("backup"));
+    void start(@TempDir Path dir) throws Exception {
+        directory = dir;
+        Files.createDirectories(dir.resolve("backup"));
         cluster = KvorumCluster.prepare(
-                folder,
+                dir,
                 2,
                 "--bcrypt-cost=4",
                 "--auth-token-ttl=3000",
                 "--backup-to=" + target(),
-                "--plugins-dir=" + Files.createDirectories(folder.resolve("plugins")));
+                "--plugins-dir=" + Files.createDirectories(dir.resolve("plugins")));
         var options = Map.of("KVORUM_JAVA_OPTS", "-XX:TieredStopAtLevel=1 -Xmx512m");
         cluster.members().forEach(member -> member.process().setVariables(options));
         cluster.startAll();
@@ -382,7 +382,7 @@ final class ConsoleContentTest {
         put("undo/changed", "wrong", 0);
         put("undo/later", "wrong", 0);
         put("undo/created", "wrong", 0);
-        var damaged = contents("undo/");
+        var corrupt = contents("undo/");
 
         var preview = root.ask(undo("undo/", "time=" + time));
         assertThat(fields(preview, "revision", "source")).isEqualTo(good + " history");
@@ -394,7 +394,7 @@ final class ConsoleContentTest {
                         "undo/deleted restore -",
                         "undo/later revert -",
                         "undo/leased skip its lease is gone");
-        assertThat(contents("undo/")).isEqualTo(damaged);
+        assertThat(contents("undo/")).isEqualTo(corrupt);
 
         put("undo/later", "newer", 0);
         put("undo/same", "newer", 0);

@@ -114,7 +114,7 @@ final class ConsoleTest {
         browser.find(part(leader), "Up to date");
         browser.find(part(leader), "of 2 GiB quota");
         browser.find("[data-tile='Failures tolerated'] .large", "1");
-        browser.find("[data-tile='Last proven backup']", "Restored in a test");
+        browser.find("[data-tile='Last verified backup']", "Restored in a test");
         browser.find("[data-tile='Space runs out']", "left on m");
         cluster.members().forEach(each -> browser.find(".legend li", each.name()));
 
@@ -190,7 +190,7 @@ final class ConsoleTest {
         browser.click("a", "All members");
         browser.click(part(leader) + " button", "Defragment");
         console.confirm();
-        leader.process().awaitLine("finished defragmenting", KvorumCluster.PATIENCE);
+        leader.process().awaitLine("finished defragmenting", KvorumCluster.TIMEOUT);
 
         browser.click(part(leader) + " a", "Platform");
         browser.find("tbody tr", "org.kvorum.raft");

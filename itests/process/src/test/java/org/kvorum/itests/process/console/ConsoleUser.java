@@ -48,7 +48,7 @@ record ConsoleUser(HttpClient http, String url, String token) {
         return http.send(request.build(), HttpResponse.BodyHandlers.ofString());
     }
 
-    /** Returns the answer to a request that must succeed. */
+    /** Returns the response to a request that must succeed. */
     JsonObject ask(String path) {
         try {
             return json(send(path));
@@ -82,7 +82,7 @@ record ConsoleUser(HttpClient http, String url, String token) {
                 .toList();
     }
 
-    /** Returns some fields with blanks between them, and a dash for one that is absent. */
+    /** Returns some fields with spaces between them, and a dash for one that is absent. */
     static String fields(JsonObject object, String... names) {
         return Stream.of(names)
                 .map(name -> object.has(name) ? object.get(name).getAsString() : "-")

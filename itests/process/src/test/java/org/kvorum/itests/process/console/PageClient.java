@@ -67,7 +67,7 @@ record PageClient(HttpClient http, String url, String token) {
     }
 
     HttpRequest.Builder request(String path) {
-        var request = HttpRequest.newBuilder(URI.create(url + path)).timeout(KvorumCluster.PATIENCE);
+        var request = HttpRequest.newBuilder(URI.create(url + path)).timeout(KvorumCluster.TIMEOUT);
         return token.isEmpty() ? request : request.header("Authorization", token);
     }
 

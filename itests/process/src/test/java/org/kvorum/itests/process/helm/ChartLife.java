@@ -17,7 +17,7 @@ import org.kvorum.tls.TestCertificates;
 
 /** The life of two installations. It runs as a program of its own, in the namespaces that {@link ChartTest} creates. */
 final class ChartLife {
-    private static final Duration PATIENCE = Duration.ofMinutes(4);
+    private static final Duration TIMEOUT = Duration.ofMinutes(4);
     private static final String PODS = ApiClient.CORE + "/pods/";
     private static final String CLAIMS = ApiClient.CORE + "/persistentvolumeclaims/";
 
@@ -31,14 +31,14 @@ final class ChartLife {
         void check() throws IOException, InterruptedException;
     }
 
-    private ChartLife(Path folder) throws GeneralSecurityException, IOException {
-        authority = TestCertificates.authority(folder, "authority");
-        plane = new ControlPlane(folder, authority);
+    private ChartLife(Path directory) throws GeneralSecurityException, IOException {
+        authority = TestCertificates.authority(directory, "authority");
+        plane = new ControlPlane(directory, authority);
         api = plane.api();
-        kubelet = new Kubelet(api, folder);
+        kubelet = new Kubelet(api, directory);
     }
 
-    /** The argument is an empty folder. */
+    /** The argument is an empty directory. */
     public static void main(String[] arguments) throws Exception {
         var life = new ChartLife(Path.of(arguments[0]));
         life.plane.start();
@@ -50,7 +50,7 @@ final class ChartLife {
         var release = new Release(plane, "kvorum", "monitoring.dashboard=true", List.of());
         plane.growTo(2);
         release.apply("storage.whenDeleted=Delete");
-        await("two founders wait for the third, which has no node", () -> assertThat(
+        await("two initial members wait for the third, which has no node", () -> assertThat(
                         List.of("kvorum-0", "kvorum-1", "kvorum-2"))
                 .filteredOn(name -> kubelet.log(name).contains("they have no data; waiting for kvorum-"))
                 .hasSize(2));
@@ -58,7 +58,7 @@ final class ChartLife {
                 .hasSize(2));
         assertThat(kubelet.passing("readinessProbe")).isEmpty();
         plane.growTo(5);
-        awaitHealthy("three founders", release, 3);
+        awaitHealthy("three initial members", release, 3);
 
         var voters = release.voters();
         var pods = release.pods();
@@ -141,7 +141,7 @@ final class ChartLife {
         return api.send("POST", PODS + pod + "/eviction", eviction).statusCode();
     }
 
-    /** The first member is the one that has once founded the cluster alone. */
+    /** The first member is the one that has once bootstrapped the cluster alone. */
     private void deleteVolume(Release release) throws IOException, InterruptedException {
         var id = release.voters().get("kvorum-tls-0");
         var pod = Map.of("kvorum-tls-0", Objects.requireNonNull(release.pods().get("kvorum-tls-0")));
@@ -198,7 +198,7 @@ final class ChartLife {
 
     /** Lets the kubelet work until an assertion holds. */
     private void await(String what, Assertion assertion) throws IOException, InterruptedException {
-        var end = Instant.now().plus(PATIENCE);
+        var end = Instant.now().plus(TIMEOUT);
         while (true) {
             plane.requireRunning();
             kubelet.sync();

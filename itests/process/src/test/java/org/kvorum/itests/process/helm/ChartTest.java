@@ -129,7 +129,7 @@ final class ChartTest {
 
     @Test
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
-    void everyChangeEndsHealthy(@TempDir Path folder) throws Exception {
+    void everyChangeEndsHealthy(@TempDir Path directory) throws Exception {
         assumeTrue(
                 succeeds("for p in kube-apiserver kube-controller-manager kube-scheduler coredns bwrap; do"
                         + " command -v $p || exit 1; done"),
@@ -139,23 +139,23 @@ final class ChartTest {
                 "needs Linux with user namespaces, and the programs ip and curl");
         var command = new ArrayList<>(ISOLATION);
         command.addAll(List.of(
-                "env", "HOME=" + folder, System.getProperty("java.home") + "/bin/java", "-XX:TieredStopAtLevel=1"));
+                "env", "HOME=" + directory, System.getProperty("java.home") + "/bin/java", "-XX:TieredStopAtLevel=1"));
         command.addAll(
-                List.of("-cp", System.getProperty("java.class.path"), ChartLife.class.getName(), folder.toString()));
-        var life = Programs.start(folder.resolve("steps.txt"), command);
+                List.of("-cp", System.getProperty("java.class.path"), ChartLife.class.getName(), directory.toString()));
+        var life = Programs.start(directory.resolve("steps.txt"), command);
         try {
             int status = life.waitFor();
-            System.out.println(Files.readString(folder.resolve("steps.txt")));
-            assertThat(status).as(report(folder)).isZero();
+            System.out.println(Files.readString(directory.resolve("steps.txt")));
+            assertThat(status).as(report(directory)).isZero();
         } finally {
             life.destroyForcibly().waitFor();
         }
     }
 
     /** Returns the steps, and the end of each log. */
-    private static String report(Path folder) throws IOException {
-        var report = new StringBuilder(Files.readString(folder.resolve("steps.txt")));
-        try (var logs = Files.newDirectoryStream(folder, "*.log")) {
+    private static String report(Path directory) throws IOException {
+        var report = new StringBuilder(Files.readString(directory.resolve("steps.txt")));
+        try (var logs = Files.newDirectoryStream(directory, "*.log")) {
             for (var log : logs) {
                 var lines = Files.readAllLines(log, StandardCharsets.ISO_8859_1);
                 report.append("\n== ").append(log.getFileName()).append('\n');

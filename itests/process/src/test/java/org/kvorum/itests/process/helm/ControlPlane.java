@@ -25,14 +25,14 @@ final class ControlPlane {
 
     private static final int VOLUMES = 12;
 
-    private final Path folder;
+    private final Path directory;
     private final TestCertificates authority;
     private final ApiClient api;
     private final Map<String, Process> programs = new HashMap<>();
     private int nodes;
 
-    ControlPlane(Path folder, TestCertificates authority) throws GeneralSecurityException, IOException {
-        this.folder = folder;
+    ControlPlane(Path directory, TestCertificates authority) throws GeneralSecurityException, IOException {
+        this.directory = directory;
         this.authority = authority;
         this.api = new ApiClient(authority.self().certificate());
     }
@@ -42,7 +42,7 @@ final class ControlPlane {
     }
 
     Path kubeconfig() {
-        return folder.resolve("kubeconfig");
+        return directory.resolve("kubeconfig");
     }
 
     /** Starts all programs. The cluster then has a namespace with the policy "restricted", and empty volumes. */
@@ -72,7 +72,7 @@ final class ControlPlane {
             api.create("/api/v1/persistentvolumes", """
                     {'metadata': {'name': 'volume-%d'}, 'spec': {'capacity': {'storage': '10Gi'},
                      'accessModes': ['ReadWriteOnce'], 'hostPath': {'path': '%s'}}}
-                    """.formatted(i, folder.resolve("volume-" + i)));
+                    """.formatted(i, directory.resolve("volume-" + i)));
         }
     }
 
@@ -82,9 +82,9 @@ final class ControlPlane {
                 "env",
                 "KVORUM_JAVA_OPTS=-XX:TieredStopAtLevel=1",
                 Programs.DISTRIBUTION.resolve("bin/kvorum").toString(),
-                "--data-dir=" + folder.resolve("store"));
+                "--data-dir=" + directory.resolve("store"));
         var certificate = authority.issue("kube-apiserver", "127.0.0.1");
-        var tokens = Files.writeString(folder.resolve("tokens"), ApiClient.TOKEN + ",admin,admin,system:masters\n");
+        var tokens = Files.writeString(directory.resolve("tokens"), ApiClient.TOKEN + ",admin,admin,system:masters\n");
         start(
                 "kube-apiserver",
                 "kube-apiserver",
@@ -124,7 +124,7 @@ final class ControlPlane {
                         + "garbagecollector");
         start("kube-scheduler", "kube-scheduler", config, "--leader-elect=false", "--secure-port=0");
         // Answers are stale for a while, also those for names that do not exist yet. The usual time is 30 s.
-        var corefile = Files.writeString(folder.resolve("Corefile"), """
+        var corefile = Files.writeString(directory.resolve("Corefile"), """
                 .:53 {
                     kubernetes cluster.local in-addr.arpa {
                         kubeconfig %s test
@@ -137,7 +137,7 @@ final class ControlPlane {
     }
 
     private void start(String name, String... command) throws IOException {
-        programs.put(name, Programs.start(folder.resolve(name + ".log"), List.of(command)));
+        programs.put(name, Programs.start(directory.resolve(name + ".log"), List.of(command)));
     }
 
     void requireRunning() {

@@ -25,7 +25,7 @@ final class Kubelet {
     private static final Duration REFRESH = Duration.ofSeconds(5);
 
     private final ApiClient api;
-    private final Path folder;
+    private final Path directory;
     private final Map<String, Running> running = new HashMap<>();
     private int lastAddress = 1;
 
@@ -46,9 +46,9 @@ final class Kubelet {
         }
     }
 
-    Kubelet(ApiClient api, Path folder) {
+    Kubelet(ApiClient api, Path directory) {
         this.api = api;
-        this.folder = folder;
+        this.directory = directory;
     }
 
     /** Does once what the pods need. */
@@ -89,13 +89,13 @@ final class Kubelet {
     }
 
     private Path logFile(String name) {
-        return folder.resolve(name + ".log");
+        return directory.resolve(name + ".log");
     }
 
     private void start(Json pod) throws IOException, InterruptedException {
         var name = pod.text("metadata.name");
         var address = "10.0.0." + ++lastAddress;
-        var own = Files.createDirectory(folder.resolve("pod-" + address));
+        var own = Files.createDirectory(directory.resolve("pod-" + address));
         var sandbox = new Sandbox(api, pod, own, address);
         var volumes = new Volumes(api, pod, own);
         var process = sandbox.start(volumes, logFile(name));

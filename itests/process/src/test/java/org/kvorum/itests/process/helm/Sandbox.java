@@ -27,14 +27,14 @@ final class Sandbox {
     private final ApiClient api;
     private final Json pod;
     private final Json container;
-    private final Path folder;
+    private final Path directory;
     private final String address;
     private final List<String> command = new ArrayList<>();
 
-    Sandbox(ApiClient api, Json pod, Path folder, String address) {
+    Sandbox(ApiClient api, Json pod, Path directory, String address) {
         this.api = api;
         this.pod = pod;
-        this.folder = folder;
+        this.directory = directory;
         this.address = address;
         assertThat(pod.list("spec.initContainers")).isEmpty();
         assertThat(pod.list("spec.containers")).hasSize(1);
@@ -64,7 +64,7 @@ final class Sandbox {
 
     /** Creates a network namespace at the bridge, and returns its file. */
     private Path connect() throws IOException, InterruptedException {
-        var namespace = Files.createFile(folder.resolve("network"));
+        var namespace = Files.createFile(directory.resolve("network"));
         Programs.run("sh", "-ec", """
                 unshare --net="$1" true
                 ip link add name "$2" master "$3" up type veth peer name eth0 netns "$1"
@@ -109,7 +109,7 @@ final class Sandbox {
     }
 
     private void addFile(String name, String text) throws IOException {
-        add("--ro-bind", Files.writeString(folder.resolve(name), text).toString(), "/etc/" + name);
+        add("--ro-bind", Files.writeString(directory.resolve(name), text).toString(), "/etc/" + name);
     }
 
     private Map<String, String> variables() throws IOException, InterruptedException {

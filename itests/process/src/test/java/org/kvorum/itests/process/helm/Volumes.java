@@ -13,20 +13,20 @@ import java.util.Base64;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The volumes of one pod, as folders with the modes and links that the kubelet gives them. */
+/** The volumes of one pod, as directories with the modes and links that the kubelet gives them. */
 final class Volumes {
     private final ApiClient api;
     private final Json pod;
-    private final Path folder;
+    private final Path directory;
     private final Map<String, Map<String, String>> projected = new HashMap<>();
 
-    Volumes(ApiClient api, Json pod, Path folder) {
+    Volumes(ApiClient api, Json pod, Path directory) {
         this.api = api;
         this.pod = pod;
-        this.folder = folder;
+        this.directory = directory;
     }
 
-    /** Returns the folder of a volume, with its current content. */
+    /** Returns the directory of a volume, with its current content. */
     Path provide(String name) throws IOException, InterruptedException {
         var volume = pod.named("spec.volumes", name);
         if (volume.has("persistentVolumeClaim")) {
@@ -37,7 +37,7 @@ final class Volumes {
             Files.createDirectories(root.resolve("lost+found"));
             return root;
         }
-        var root = create(folder.resolve(name), "rwxrwxrwx");
+        var root = create(directory.resolve(name), "rwxrwxrwx");
         if (volume.has("configMap")) {
             project(
                     name,
@@ -73,7 +73,7 @@ final class Volumes {
         if (files.equals(before)) {
             return;
         }
-        var root = folder.resolve(name);
+        var root = directory.resolve(name);
         var version = Files.createTempDirectory(root, "..");
         for (var file : files.entrySet()) {
             Files.writeString(version.resolve(file.getKey()), file.getValue());

@@ -2,7 +2,7 @@
 package org.kvorum.itests.osgi.brought.echo;
 
 import java.util.List;
-import org.kvorum.api.auth.Access;
+import org.kvorum.api.auth.MethodAccess;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.RpcService;
 import org.kvorum.bytes.Bytes;
@@ -31,11 +31,13 @@ public final class EchoService implements RpcService {
         return List.of(
                 new RpcMethod.Unary(
                         "Say",
-                        Access.EVERYBODY,
+                        MethodAccess.EVERYBODY,
                         (context, request, reply) ->
                                 reply.send(Bytes.utf8(self + ": ").concat(request))),
                 // a method that only one of the bundles has
                 new RpcMethod.Unary(
-                        self.replace('.', '_'), Access.EVERYBODY, (context, request, reply) -> reply.send(request)));
+                        self.replace('.', '_'),
+                        MethodAccess.EVERYBODY,
+                        (context, request, reply) -> reply.send(request)));
     }
 }

@@ -3,7 +3,7 @@ package org.kvorum.itests.osgi.brought.faulty;
 
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import org.kvorum.api.auth.Access;
+import org.kvorum.api.auth.MethodAccess;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.RpcService;
 import org.kvorum.api.web.WebPages;
@@ -25,13 +25,13 @@ public final class DefectiveService implements RpcService, WebPages {
     @Override
     public List<RpcMethod> methods() {
         return List.of(
-                new RpcMethod.Unary("Bug", Access.EVERYBODY, (context, request, reply) -> {
+                new RpcMethod.Unary("Bug", MethodAccess.EVERYBODY, (context, request, reply) -> {
                     throw new IllegalStateException("defect in Bug");
                 }),
-                new RpcMethod.Unary("Library", Access.EVERYBODY, (context, request, reply) -> {
+                new RpcMethod.Unary("Library", MethodAccess.EVERYBODY, (context, request, reply) -> {
                     throw new NoSuchMethodError("defect in Library");
                 }),
-                new RpcMethod.ServerStreaming("Stream", Access.EVERYBODY, (context, responses) -> {
+                new RpcMethod.ServerStreaming("Stream", MethodAccess.EVERYBODY, (context, responses) -> {
                     throw new IllegalStateException("defect in Stream");
                 }));
     }

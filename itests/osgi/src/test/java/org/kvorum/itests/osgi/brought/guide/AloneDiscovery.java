@@ -7,7 +7,7 @@ import org.kvorum.api.discovery.Discovery;
 import org.kvorum.api.discovery.DiscoveryRequest;
 import org.osgi.service.component.annotations.Component;
 
-/** Each member founds a cluster of its own. */
+/** Each member bootstraps a cluster of its own. */
 @Component(property = Discovery.MODE + "=alone")
 public final class AloneDiscovery implements Discovery {
     @Override

@@ -2,7 +2,7 @@
 package org.kvorum.itests.osgi.brought.guide;
 
 import java.util.List;
-import org.kvorum.api.auth.Access;
+import org.kvorum.api.auth.MethodAccess;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.RpcService;
 import org.osgi.service.component.annotations.Component;
@@ -17,6 +17,7 @@ public final class Echo implements RpcService {
 
     @Override
     public List<RpcMethod> methods() {
-        return List.of(new RpcMethod.Unary("Say", Access.USERS, (context, request, reply) -> reply.send(request)));
+        return List.of(
+                new RpcMethod.Unary("Say", MethodAccess.USERS, (context, request, reply) -> reply.send(request)));
     }
 }

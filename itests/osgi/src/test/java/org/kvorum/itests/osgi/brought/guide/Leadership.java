@@ -2,9 +2,9 @@
 package org.kvorum.itests.osgi.brought.guide;
 
 import java.util.List;
-import org.kvorum.api.auth.Access;
+import org.kvorum.api.auth.MethodAccess;
 import org.kvorum.api.env.Environment;
-import org.kvorum.api.member.Member;
+import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.RpcService;
 import org.kvorum.api.rpc.RpcServiceFactory;
@@ -16,9 +16,10 @@ import org.osgi.service.component.annotations.Component;
 @Component
 public final class Leadership implements RpcServiceFactory {
     @Override
-    public List<RpcService> create(Member member, Environment environment) {
+    public List<RpcService> create(KvorumMember member, Environment environment) {
         UnaryHandler handler = (context, request, reply) -> reply.send(Bytes.utf8(member.isLeader() ? "yes" : "no"));
-        return List.of(new Service("example.Leadership", List.of(new RpcMethod.Unary("Ask", Access.USERS, handler))));
+        return List.of(
+                new Service("example.Leadership", List.of(new RpcMethod.Unary("Ask", MethodAccess.USERS, handler))));
     }
 
     private record Service(String name, List<RpcMethod> methods) implements RpcService {}

@@ -24,15 +24,15 @@ final class PlainObjects implements ObjectStore {
 
     @Override
     public void put(String name, Content content) throws IOException {
-        var folder = Files.createDirectories(path(name).resolve("..").normalize());
-        var draft = Files.createTempFile(folder, ".", "");
+        var directory = Files.createDirectories(path(name).resolve("..").normalize());
+        var draft = Files.createTempFile(directory, ".", "");
         try {
             try (var out = Files.newOutputStream(draft)) {
                 content.writeTo(out);
             }
             sync(draft);
             Files.move(draft, path(name), StandardCopyOption.ATOMIC_MOVE);
-            for (var above = folder; above != null && above.startsWith(root); above = above.getParent()) {
+            for (var above = directory; above != null && above.startsWith(root); above = above.getParent()) {
                 sync(above);
             }
         } finally {
@@ -52,8 +52,8 @@ final class PlainObjects implements ObjectStore {
     }
 
     @Override
-    public List<StoredObject> list(String folder, String after, int countMax) throws IOException {
-        try (var files = Files.list(path(folder))) {
+    public List<StoredObject> list(String directory, String after, int countMax) throws IOException {
+        try (var files = Files.list(path(directory))) {
             return files.filter(Files::isRegularFile)
                     .map(file -> new StoredObject(
                             file.getFileName().toString(), file.toFile().length()))
@@ -68,10 +68,10 @@ final class PlainObjects implements ObjectStore {
     }
 
     @Override
-    public List<String> folders() throws IOException {
+    public List<String> directories() throws IOException {
         try (var files = Files.list(path(""))) {
             return files.filter(Files::isDirectory)
-                    .map(folder -> folder.getFileName().toString())
+                    .map(directory -> directory.getFileName().toString())
                     .toList();
         } catch (NoSuchFileException e) {
             return List.of();

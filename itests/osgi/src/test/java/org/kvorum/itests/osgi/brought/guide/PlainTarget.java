@@ -7,7 +7,7 @@ import org.kvorum.api.backup.store.ObjectStore;
 import org.kvorum.api.env.Environment;
 import org.osgi.service.component.annotations.Component;
 
-/** Keeps backups in a folder. */
+/** Keeps backups in a directory. */
 @Component(property = BackupTarget.SCHEME + "=plain")
 public final class PlainTarget implements BackupTarget {
     @Override
@@ -18,7 +18,7 @@ public final class PlainTarget implements BackupTarget {
     @Override
     public ObjectStore open(String url, Environment environment) {
         if (!url.startsWith("plain:///")) {
-            throw new IllegalArgumentException("expected plain:///FOLDER");
+            throw new IllegalArgumentException("expected plain:///DIRECTORY");
         }
         return new PlainObjects(Path.of(url.substring("plain://".length())));
     }

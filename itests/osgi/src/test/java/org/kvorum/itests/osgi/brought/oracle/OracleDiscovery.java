@@ -10,11 +10,11 @@ import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 
-/** Reads the founders from a framework property. */
+/** Reads the initial members from a framework property. */
 @Component(property = Discovery.MODE + "=oracle")
 public final class OracleDiscovery implements Discovery {
-    /** The property with the founders, in the form of {@code --initial-cluster}. */
-    public static final String FOUNDERS = "oracle.founders";
+    /** The property with the initial members, in the form of {@code --initial-cluster}. */
+    public static final String INITIAL_MEMBERS = "oracle.initialMembers";
 
     private final BundleContext context;
 
@@ -26,9 +26,9 @@ public final class OracleDiscovery implements Discovery {
 
     @Override
     public CompletableFuture<DiscoveredCluster> discover(DiscoveryRequest request) {
-        var founders = context.getProperty(FOUNDERS);
-        return founders == null
-                ? CompletableFuture.failedFuture(new DiscoveryException("the oracle is silent: set " + FOUNDERS))
-                : CompletableFuture.completedFuture(new DiscoveredCluster(founders, "of the oracle"));
+        var initialMembers = context.getProperty(INITIAL_MEMBERS);
+        return initialMembers == null
+                ? CompletableFuture.failedFuture(new DiscoveryException("the oracle is silent: set " + INITIAL_MEMBERS))
+                : CompletableFuture.completedFuture(new DiscoveredCluster(initialMembers, "of the oracle"));
     }
 }

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.Executor;
 import java.util.stream.Stream;
-import org.kvorum.api.auth.Access;
+import org.kvorum.api.auth.MethodAccess;
 import org.kvorum.api.kv.StatusCode;
 import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.rpc.RpcMethod;
@@ -41,7 +41,7 @@ public final class UpdaterService implements RpcService {
     public List<RpcMethod> methods() {
         return List.of(
                 // <class> <bundle>: returns the version, and the source of the class's code
-                new RpcMethod.Unary("Describe", Access.EVERYBODY, (call, request, reply) -> {
+                new RpcMethod.Unary("Describe", MethodAccess.EVERYBODY, (call, request, reply) -> {
                     var words = request.toStringUtf8().split(" ", -1);
                     try {
                         reply.send(Bytes.utf8(describe(bundle(words[1]), words[0])));
@@ -50,7 +50,7 @@ public final class UpdaterService implements RpcService {
                     }
                 }),
                 // <bundle> [<jar>]: starts an update, which may end this call too
-                new RpcMethod.Unary("Update", Access.EVERYBODY, (call, request, reply) -> {
+                new RpcMethod.Unary("Update", MethodAccess.EVERYBODY, (call, request, reply) -> {
                     var words = request.toStringUtf8().split(" ", -1);
                     executor.execute(() -> update(words));
                     reply.send(Bytes.utf8("begun"));

@@ -1,0 +1,123 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.api.auth;
+
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.bytes.Bytes;
+import org.osgi.annotation.versioning.ProviderType;
+
+/**
+ * One call of a client over a network. It may consist of several requests to the member, as a lock does. They count as
+ * one for the limits of rates, and the audit log shows them under the method of the call. Thread-safe.
+ */
+public final class ClientCall {
+    private final String method;
+    private final boolean manyMessages;
+    private final String certificateName;
+    private final Supplier<String> remoteAddress;
+    private volatile @Nullable Receipt receipt;
+    private volatile boolean ended;
+    private volatile @Nullable Bytes trace;
+
+    /** The accounts that a member has charged for a call. Thread-safe. */
+    @ProviderType
+    public interface Receipt {
+        /** Returns the name under which the call takes turns with others: its client and the group of its keys. */
+        String owner();
+
+        /** Charges the size of a response. */
+        void responded(long bytes);
+
+        /** Releases what the call holds of a limit. Idempotent. */
+        void release();
+    }
+
+    /**
+     * Creates the call.
+     *
+     * @param method the full name of its method
+     * @param manyMessages whether the client sends a stream of messages; then each of them counts
+     * @param certificateName the common name of the client's certificate; empty if there is none
+     * @param remoteAddress returns the host and port of the client
+     */
+    public ClientCall(String method, boolean manyMessages, String certificateName, Supplier<String> remoteAddress) {
+        this.method = method;
+        this.manyMessages = manyMessages;
+        this.certificateName = certificateName;
+        this.remoteAddress = remoteAddress;
+    }
+
+    /** Returns the full name of the method. */
+    public String method() {
+        return method;
+    }
+
+    /** Returns whether the client sends a stream of messages. */
+    public boolean hasManyMessages() {
+        return manyMessages;
+    }
+
+    /** Returns the common name of the client's certificate; may be empty. */
+    public String certificateName() {
+        return certificateName;
+    }
+
+    /** Returns the host and port of the client; empty for one in the same process. */
+    public String remoteAddress() {
+        return remoteAddress.get();
+    }
+
+    /** Returns the host of the client. */
+    public String remoteHost() {
+        var address = remoteAddress();
+        return address.substring(0, Math.max(0, address.lastIndexOf(':')));
+    }
+
+    /** Returns the receipt; {@code null} until the member has counted a request. */
+    public @Nullable Receipt receipt() {
+        return receipt;
+    }
+
+    /** Sets the receipt. Only for the member. */
+    public void receipt(Receipt next) {
+        receipt = next;
+    }
+
+    /** Returns the context of the call's span; {@code null} if the call is not sampled. */
+    public @Nullable Bytes trace() {
+        return trace;
+    }
+
+    /** Sets the context of the call's span. Only for the edge. */
+    public void trace(Bytes context) {
+        trace = context;
+    }
+
+    /** Returns the name under which the call takes turns with others. */
+    public String owner() {
+        var known = receipt;
+        return known == null ? remoteHost() : known.owner();
+    }
+
+    /** Must be called for each response, with its size. */
+    public void responded(long bytes) {
+        var known = receipt;
+        if (known != null) {
+            known.responded(bytes);
+        }
+    }
+
+    /** Must be called when the last response is sent, or will never be. Idempotent. */
+    public void end() {
+        ended = true;
+        var known = receipt;
+        if (known != null) {
+            known.release();
+        }
+    }
+
+    /** Returns whether {@link #end} was called. */
+    public boolean hasEnded() {
+        return ended;
+    }
+}

@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.api.backup;
+
+import java.io.Closeable;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.OptionalInt;
+import java.util.Set;
+import org.kvorum.api.member.MemberSettings;
+import org.kvorum.api.offline.OfflineTools;
+import org.osgi.annotation.versioning.ConsumerType;
+import org.osgi.annotation.versioning.ProviderType;
+
+/**
+ * A backup that is opened for reading. One thread at a time; every call blocks. Only {@link #exclude} writes to the
+ * target.
+ */
+@ProviderType
+public interface BackupRepository extends AutoCloseable {
+    /**
+     * How far a restored cluster begins above {@link Plan#lastRevision} by default, because clients may have seen later
+     * revisions than the backup has. etcd recommends this number.
+     */
+    long REVISION_MARGIN = 1_000_000_000;
+
+    /** The file in {@link MemberSettings#ownDirectory()} that names the timeline from which a member descends. */
+    String TIMELINE_FILE = "timeline";
+
+    /** Returns all timelines, oldest first; empty if the target has no backup. Reads only names, so it needs no key. */
+    List<Timeline> timelines() throws IOException;
+
+    /**
+     * Finds the position of a moment, and the objects that lead to it. Reads the last chunk, and tests that the keys
+     * fit.
+     *
+     * @param timeline an id, which includes the timelines that it continues; empty for the current history and its
+     *     ancestors
+     * @throws BackupException if the moment cannot be reached or is ambiguous, if no key fits, or if no timeline is
+     *     given although histories overlap
+     */
+    Plan plan(RecoveryTarget moment, String timeline) throws IOException;
+
+    /**
+     * Writes the state of a plan to {@link OfflineTools#RESTORING} in a data directory. Uses an older snapshot if the
+     * planned one is corrupt. If it fails, it leaves nothing behind.
+     *
+     * @throws BackupException if an object is corrupt or missing, or no key fits
+     */
+    Prepared prepare(Plan plan, Path dataDirectory, Progress progress) throws IOException;
+
+    /**
+     * Proves the newest backup of a timeline by a restore in a scratch directory: the log from the snapshot before the
+     * last one, the last snapshot, and the log after it. Compares the hash that the member has recorded with the
+     * snapshot, and the revision after each entry.
+     *
+     * @param timeline as for {@link #plan}
+     * @param scratch a directory for one database; it is made and deleted
+     * @throws BackupException if the verification fails
+     */
+    Verification verify(String timeline, Path scratch, Progress progress) throws IOException;
+
+    /**
+     * Gives a snapshot the mark "do not use".
+     *
+     * @param snapshot its {@link Timeline.Snapshot#name}
+     */
+    void exclude(String snapshot) throws IOException;
+
+    /** Ends the connections. Any thread may call it, also again; a running call then fails soon. Never blocks. */
+    @Override
+    void close();
+
+    /**
+     * The objects for the restore of a moment.
+     *
+     * @param moment a revision or a log index; never a time, and never the latest moment
+     * @param timeline the id of their timeline
+     * @param clusterId the cluster that has written that timeline; 0 if that is unknown
+     * @param writers the members that have written its snapshots
+     * @param snapshot where the restore begins
+     * @param chunks how many pieces of the log follow
+     * @param end the position that will be restored
+     * @param lastRevision the highest revision in all timelines of the target; clients may have seen it
+     * @param sizeBytes how much is read from the target
+     */
+    record Plan(
+            RecoveryTarget moment,
+            String timeline,
+            long clusterId,
+            Set<Long> writers,
+            Timeline.Snapshot snapshot,
+            int chunks,
+            Position end,
+            long lastRevision,
+            long sizeBytes) {
+        public Plan {
+            writers = Set.copyOf(writers);
+        }
+
+        /** Returns an increase that leads at least {@link #REVISION_MARGIN} above {@link #lastRevision}. */
+        public long defaultBump() {
+            return Math.max(
+                            0,
+                            lastRevision
+                                    - Math.max(end.revision(), snapshot.at().revision()))
+                    + REVISION_MARGIN;
+        }
+    }
+
+    /** A restored database that is not a member yet. Closing it deletes the database, unless it was installed. */
+    @ProviderType
+    interface Prepared extends Closeable {
+        /** Returns the position that was restored, before the revision is raised. */
+        Position position();
+
+        /**
+         * Makes the data directory of a member of a new history; see {@link OfflineTools#restoreAsNewHistory}. The
+         * cluster ID depends on the position and on {@code bumpRevision}, so members with different states refuse each
+         * other.
+         *
+         * @return the alarms that were dropped
+         */
+        List<String> install(MemberSettings member, long bumpRevision) throws IOException;
+    }
+
+    /**
+     * A backup that was restored and found whole.
+     *
+     * @param snapshot the snapshot whose hash was compared
+     * @param hash its HashKV; empty if a compaction has kept the member from recording one
+     * @param entries how many log entries were applied
+     * @param end the last moment that was reached
+     */
+    record Verification(String timeline, Timeline.Snapshot snapshot, OptionalInt hash, long entries, Position end) {}
+
+    /** Follows long work, on the thread that does it. */
+    @ConsumerType
+    @FunctionalInterface
+    interface Progress {
+        /** Ignores all reports. */
+        Progress NONE = (step, doneBytes, totalBytes) -> {};
+
+        /** Reports how much of all objects is read, and the step in a few words. Called often. */
+        void report(String step, long doneBytes, long totalBytes);
+
+        /** Reports a corrupt object. The restore begins again with other objects, for the same moment. */
+        default void skipped(String finding) {}
+    }
+}

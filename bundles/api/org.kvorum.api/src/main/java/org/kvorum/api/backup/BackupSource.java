@@ -1,0 +1,30 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.api.backup;
+
+import java.util.concurrent.CompletableFuture;
+import org.kvorum.api.member.KvorumMember;
+import org.kvorum.api.snapshot.SnapshotContent;
+import org.osgi.annotation.versioning.ProviderType;
+
+/** A running member, with the means that its backup needs and clients do not have. Thread-safe; nothing blocks. */
+@ProviderType
+public interface BackupSource {
+    /** Returns the member. */
+    KvorumMember member();
+
+    /** Returns whether the member's data may be copied: no corruption is known, and no doubt. */
+    boolean isTrusted();
+
+    /** Returns whether a defragmentation runs. It waits for each open {@link #snapshot}. */
+    boolean isDefragmenting();
+
+    /** Returns whether a member with this id was removed from the cluster. */
+    boolean isRemoved(long memberId);
+
+    /**
+     * Returns a snapshot of the database; the caller must close it.
+     *
+     * @param atThatMoment runs on the apply loop, when the state is exactly that of the snapshot
+     */
+    CompletableFuture<SnapshotContent> snapshot(Runnable atThatMoment);
+}

@@ -1,0 +1,69 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.api.backup.store;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.List;
+import org.osgi.annotation.versioning.ConsumerType;
+import org.osgi.annotation.versioning.ProviderType;
+
+/**
+ * Objects that are written once, whole, and never changed. A name has up to three parts with {@code /} between them; a
+ * part has at most 210 letters, digits and {@code . _ -}, and does not begin with a dot.
+ *
+ * <p>Thread-safe. Calls block, but fail when the other side makes no progress for a minute. After a failure, a change
+ * may still happen, also later. Messages of exceptions name the place and the reason, and no secret.
+ */
+@ConsumerType
+public interface ObjectStore extends AutoCloseable {
+    /**
+     * Writes a new object. It is durable and listed when this returns, and no part of it is visible before it is whole.
+     * Needs a bounded amount of memory for any size. Kvorum never uses a name for two different contents.
+     *
+     * @param content called once. If it throws, no object is made
+     */
+    void put(String name, Content content) throws IOException;
+
+    /**
+     * Opens an object for reading; the caller closes the stream.
+     *
+     * @throws java.nio.file.NoSuchFileException if there is no such object
+     */
+    InputStream get(String name) throws IOException;
+
+    /**
+     * Lists the objects directly in a directory, in the order of their names; empty if the directory has none. A place
+     * that cannot be reached is an error, not an empty directory.
+     *
+     * @param directory the beginning of the names, without the last {@code /}
+     * @param after only objects whose last part is greater than this text; empty for all
+     * @param countMax the length of the result, unless there are fewer objects; at most 1000
+     */
+    List<StoredObject> list(String directory, String after, int countMax) throws IOException;
+
+    /**
+     * Returns the first parts of all names that have several, in any order. A directory without objects may be among
+     * them.
+     */
+    List<String> directories() throws IOException;
+
+    /**
+     * Deletes an object; nothing happens if it is missing.
+     *
+     * @throws java.nio.file.AccessDeniedException if that is not allowed
+     */
+    void delete(String name) throws IOException;
+
+    /** Makes running and later calls fail soon, where that is possible. Never blocks; idempotent. */
+    @Override
+    void close();
+
+    /** The bytes of a new object. */
+    @ProviderType
+    @FunctionalInterface
+    interface Content {
+        /** Writes all bytes to the stream, and does not close it. */
+        void writeTo(OutputStream out) throws IOException;
+    }
+}

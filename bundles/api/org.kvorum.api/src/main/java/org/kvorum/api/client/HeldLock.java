@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.api.client;
+
+import java.util.concurrent.CompletableFuture;
+import org.kvorum.bytes.Bytes;
+import org.osgi.annotation.versioning.ProviderType;
+
+/**
+ * A lock that this client holds. Like every lock kept in a store it can be lost without the holder noticing at once.
+ * Therefore make each write a transaction with the condition {@link #isHeld()}, and give {@link #revision()} to other
+ * systems as a fencing token. Thread-safe.
+ */
+@ProviderType
+public interface HeldLock extends AutoCloseable {
+    /** Returns the key that exists while the lock is held. */
+    Bytes key();
+
+    /** Returns the revision that created the key. It grows with every new holder, so it serves as a fencing token. */
+    long revision();
+
+    /** Returns the lease that the key is attached to. */
+    long lease();
+
+    /** Returns the condition that this client still holds the lock. */
+    default TxnCondition isHeld() {
+        return TxnCondition.number(key(), TxnCondition.Target.CREATE_REVISION, TxnCondition.Relation.EQUAL, revision());
+    }
+
+    /**
+     * Returns a future that completes when the lock is lost; see {@link HeldLease#lost()}. Never completes if the lock
+     * is released first.
+     */
+    CompletableFuture<Void> lost();
+
+    /** Releases the lock; completes when the next client can take it. */
+    CompletableFuture<Void> release();
+
+    /** As {@link #release()}, without waiting for it. */
+    @Override
+    default void close() {
+        var unused = release();
+    }
+}

@@ -1,0 +1,115 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.api.client;
+
+import java.io.Serial;
+import java.util.EnumSet;
+import java.util.Set;
+import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.kv.StatusCode;
+
+/**
+ * A request that was refused or whose outcome is unknown. The message is the server's error text, or says why no server
+ * has answered. Has no stack trace.
+ */
+public final class KvorumException extends RuntimeException {
+    @Serial
+    private static final long serialVersionUID = 1;
+
+    private static final Set<ErrorCode> INDETERMINATE = EnumSet.of(
+            ErrorCode.STOPPED,
+            ErrorCode.TIMEOUT,
+            ErrorCode.TIMEOUT_LEADER_FAILURE,
+            ErrorCode.TIMEOUT_CONNECTION_LOST,
+            ErrorCode.TIMEOUT_WAIT_APPLIED,
+            ErrorCode.DEADLINE_EXCEEDED,
+            ErrorCode.REQUEST_CANCELED,
+            ErrorCode.TXN_ANSWER_TOO_LARGE,
+            ErrorCode.MEMBER_CORRUPT,
+            ErrorCode.CONNECTION_LOST,
+            ErrorCode.CLIENT_CLOSED);
+
+    /** The codes of gRPC that no server uses for a request that it has executed. */
+    private static final Set<StatusCode> REFUSALS = EnumSet.of(
+            StatusCode.INVALID_ARGUMENT,
+            StatusCode.NOT_FOUND,
+            StatusCode.ALREADY_EXISTS,
+            StatusCode.PERMISSION_DENIED,
+            StatusCode.FAILED_PRECONDITION,
+            StatusCode.OUT_OF_RANGE,
+            StatusCode.UNIMPLEMENTED,
+            StatusCode.UNAUTHENTICATED);
+
+    /** The errors that pass, in addition to those with the codes Unavailable and DeadlineExceeded. */
+    private static final Set<ErrorCode> TEMPORARY = EnumSet.of(
+            ErrorCode.NOT_LEADER,
+            ErrorCode.NOT_PRIMARY_LESSOR,
+            ErrorCode.PROPOSAL_DROPPED,
+            ErrorCode.TOO_MANY_REQUESTS,
+            ErrorCode.LIMIT_REACHED,
+            ErrorCode.REQUEST_CANCELED);
+
+    /** What a member of etcd answers while it is removed. */
+    private static final String RAFT_STOPPED = "raft: stopped";
+
+    private final ErrorCode code;
+    private final StatusCode status;
+    private final boolean sent;
+
+    /** Creates the exception with the usual text of the error. */
+    public KvorumException(ErrorCode code) {
+        this(code, code.status(), code.text(), true);
+    }
+
+    /** Creates the exception with details, which follow the text of the error. */
+    public KvorumException(ErrorCode code, String details) {
+        this(code, code.status(), code.text() + ": " + details, true);
+    }
+
+    /** Creates the exception for the status of a gRPC call. */
+    public KvorumException(StatusCode status, String text) {
+        this(ErrorCode.ofText(text), status, text, true);
+    }
+
+    private KvorumException(ErrorCode code, StatusCode status, String text, boolean sent) {
+        super(text, null, false, false);
+        this.sent = sent;
+        this.code = code;
+        this.status = status;
+    }
+
+    /** Returns this error for a request that has not left the client, so that its outcome is known. */
+    public KvorumException beforeSending() {
+        return new KvorumException(code, status, getMessage(), false);
+    }
+
+    /** Returns the reason. */
+    public ErrorCode code() {
+        return code;
+    }
+
+    /** Returns the status code of gRPC. */
+    public StatusCode status() {
+        return status;
+    }
+
+    @Override
+    public String getMessage() {
+        return String.valueOf(super.getMessage());
+    }
+
+    /** Returns whether the outcome is unknown: a write may have been applied or not. A read can simply be repeated. */
+    public boolean isIndeterminate() {
+        return sent && (code == ErrorCode.OTHER ? !REFUSALS.contains(status) : INDETERMINATE.contains(code));
+    }
+
+    /**
+     * Returns whether the same request may succeed later. If {@link #isIndeterminate()} is also true, a repeated write
+     * may be applied twice: guard it with a {@link TxnCondition}.
+     */
+    public boolean isRetryable() {
+        return status == StatusCode.UNAVAILABLE
+                || status == StatusCode.DEADLINE_EXCEEDED
+                || TEMPORARY.contains(code)
+                || getMessage().equals(RAFT_STOPPED);
+    }
+}

@@ -1,0 +1,34 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.api.client;
+
+import java.util.List;
+
+/**
+ * Runs one of two branches atomically, as one revision.
+ *
+ * @param conditions the guards
+ * @param success the operations to run if all conditions hold
+ * @param failure the operations to run otherwise
+ */
+public record Txn(List<TxnCondition> conditions, List<Op> success, List<Op> failure) implements Op {
+    public Txn {
+        conditions = List.copyOf(conditions);
+        success = List.copyOf(success);
+        failure = List.copyOf(failure);
+    }
+
+    /** Returns a transaction with these conditions and no operations yet. Without conditions it always succeeds. */
+    public static Txn when(TxnCondition... conditions) {
+        return new Txn(List.of(conditions), List.of(), List.of());
+    }
+
+    /** Returns this transaction with the operations to run if all conditions hold. */
+    public Txn then(Op... ops) {
+        return new Txn(conditions, List.of(ops), failure);
+    }
+
+    /** Returns this transaction with the operations to run if a condition does not hold. */
+    public Txn otherwise(Op... ops) {
+        return new Txn(conditions, success, List.of(ops));
+    }
+}

@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.api.kv;
+
+import java.util.List;
+import org.kvorum.bytes.Bytes;
+import org.osgi.annotation.versioning.ProviderType;
+
+/**
+ * The encoded pairs of a large response. They stay in the store and are read in pieces during the iteration, so a
+ * response of any size needs little memory.
+ *
+ * <p>Iterate once, on one thread; reading blocks. A compaction waits for the end of the iteration or for
+ * {@link #release()}, but only for a limited time. After that, a deleted pair causes a {@link CompactedException}.
+ */
+@ProviderType
+public interface StoredPairs extends List<Bytes> {
+    /** The approximate memory of the list for each of its pairs. */
+    int ROW_BYTES = 12;
+
+    /** Returns the length of the pair at the index without reading it. */
+    int length(int index);
+
+    /**
+     * Copies successive pairs into an array. This is faster than the iteration, because no pair needs memory of its
+     * own. Like the iteration, do it once for each pair, in ascending order.
+     *
+     * @param from the index of the first pair
+     * @param to the index after the last pair
+     * @param positions the position in the array for each of these pairs
+     */
+    void copyTo(int from, int to, byte[] target, int[] positions);
+
+    /** Allows compactions to delete the pairs. Thread-safe and idempotent. */
+    void release();
+}

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.api.member;
+
+import static org.kvorum.bytes.WireReader.BYTES;
+import static org.kvorum.bytes.WireReader.VARINT;
+
+import java.time.Instant;
+import org.kvorum.api.backup.RecoveryTarget;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.WireReader;
+import org.kvorum.bytes.WireWriter;
+import org.kvorum.command.KeyRange;
+
+/**
+ * A read of one page of keys from the continuous backup: the request of {@link ApiMethod#RANGE_BACKUP}. The response is
+ * that of a range, with the revision of the moment in its header. Ask for further pages by that revision.
+ *
+ * @param keys the keys; the page has the first ones
+ * @param limit the most pairs; 0 for as many as the member allows. It may answer with fewer
+ * @param moment the moment at which they are read
+ */
+public record BackupRange(KeyRange keys, long limit, RecoveryTarget moment) {
+    private static final int NUMBERS_BYTES = 48;
+
+    /**
+     * Returns the wire format of protobuf: {@code 1 key, 2 range end, 3 limit, 4 revision, 5 time in ms, 6 log index}.
+     * Without the last three, it means the latest moment.
+     */
+    public Bytes encode() {
+        var out = new WireWriter(keys.key().length() + keys.rangeEnd().length() + NUMBERS_BYTES)
+                .bytes(1, keys.key())
+                .bytes(2, keys.rangeEnd())
+                .varint(3, limit);
+        if (moment instanceof RecoveryTarget.Revision at) {
+            out.varintPresent(4, at.revision());
+        } else if (moment instanceof RecoveryTarget.Time at) {
+            out.varintPresent(5, at.time().toEpochMilli());
+        } else if (moment instanceof RecoveryTarget.Index at) {
+            out.varintPresent(6, at.index());
+        }
+        return out.toBytes();
+    }
+
+    /**
+     * Reads the wire format.
+     *
+     * @throws org.kvorum.bytes.WireFormatException if it is malformed
+     */
+    public static BackupRange decode(Bytes message) {
+        Bytes key = Bytes.EMPTY;
+        Bytes rangeEnd = Bytes.EMPTY;
+        long limit = 0;
+        RecoveryTarget moment = new RecoveryTarget.Latest();
+        var in = new WireReader(message);
+        while (in.next()) {
+            switch (in.tag()) {
+                case BYTES + 1 -> key = in.bytes();
+                case BYTES + 2 -> rangeEnd = in.bytes();
+                case VARINT + 3 -> limit = in.varint();
+                case VARINT + 4 -> moment = new RecoveryTarget.Revision(in.varint());
+                case VARINT + 5 -> moment = new RecoveryTarget.Time(Instant.ofEpochMilli(in.varint()));
+                case VARINT + 6 -> moment = new RecoveryTarget.Index(in.varint());
+                default -> in.skip();
+            }
+        }
+        return new BackupRange(new KeyRange(key, rangeEnd), limit, moment);
+    }
+}

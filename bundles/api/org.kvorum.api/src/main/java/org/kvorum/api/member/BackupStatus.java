@@ -1,0 +1,35 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.api.member;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * The state of the continuous backup, as one member sees it.
+ *
+ * @param target the URL of {@code --backup-to}; empty if this member has no backup
+ * @param timeline the id of its timeline; empty until it has found or begun one
+ * @param writing whether this member writes the backup now; otherwise it stands by
+ * @param lag the age of the oldest applied entry that the target lacked at the last look; zero if it has all
+ * @param lastSnapshot when the newest snapshot was made
+ * @param lastVerification when a member has last restored the backup and found it whole
+ * @param problems one sentence for each thing that is wrong now; empty if all is well
+ */
+public record BackupStatus(
+        String target,
+        String timeline,
+        boolean writing,
+        Duration lag,
+        Optional<Instant> lastSnapshot,
+        Optional<Instant> lastVerification,
+        List<String> problems) {
+    /** The status of a member without {@code --backup-to}. */
+    public static final BackupStatus OFF =
+            new BackupStatus("", "", false, Duration.ZERO, Optional.empty(), Optional.empty(), List.of());
+
+    public BackupStatus {
+        problems = List.copyOf(problems);
+    }
+}

@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.api.member;
+
+/**
+ * The facts that the others need to share the routine work with a running member.
+ *
+ * @param defragmentation how far its automatic defragmentation is
+ * @param hasRoom whether it has the alarm {@code NOSPACE}, but enough room again
+ * @param delayMillis how long it has taken to write or to apply the latest entries
+ * @param resting whether it has lately handed over the leadership because it was slow, and must not get it back yet
+ */
+public record MaintenanceStatus(Defragmentation defragmentation, boolean hasRoom, long delayMillis, boolean resting) {
+    /** The maintenance of a member that does not run. */
+    public static final MaintenanceStatus NONE = new MaintenanceStatus(Defragmentation.NONE, false, 0, false);
+
+    /** The steps of an automatic defragmentation. */
+    public enum Defragmentation {
+        /** None is due. */
+        NONE,
+        /** The member waits for its turn. */
+        WAITING,
+        /** The member defragments, or begins as soon as it has seen that no other one does. */
+        ACTIVE
+    }
+}

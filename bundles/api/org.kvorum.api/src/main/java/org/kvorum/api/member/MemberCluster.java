@@ -1,0 +1,67 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.api.member;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.kvorum.api.auth.Caller;
+import org.kvorum.api.env.Cancellable;
+import org.kvorum.api.kv.ErrorCode;
+import org.osgi.annotation.versioning.ProviderType;
+
+/**
+ * The members of the cluster, as one of them sees and changes them.
+ *
+ * <p>The rules of {@link KvorumMember} for threads, failures and the admission apply.
+ */
+@ProviderType
+public interface MemberCluster {
+    /** Returns the members as applied here. */
+    List<MemberInfo> members();
+
+    /**
+     * Adds a member; completes with all members when this member has applied the change. The new id is derived from the
+     * URLs and the time.
+     *
+     * @param peerUrls the URLs at which others will reach it, well-formed
+     * @param learner whether it starts without a vote
+     */
+    CompletableFuture<MemberChange> addMember(List<String> peerUrls, boolean learner, Caller caller);
+
+    /** Removes a member permanently; completes with all members when this member has applied the change. */
+    CompletableFuture<MemberChange> removeMember(long id, Caller caller);
+
+    /** Changes the peer URLs of a member; completes with all members when this member has applied the change. */
+    CompletableFuture<MemberChange> updateMember(long id, List<String> peerUrls, Caller caller);
+
+    /**
+     * Makes a learner a voter if it has caught up; completes with all members when this member has applied the change.
+     * A follower forwards the request to the leader, which checks the permissions of the caller again.
+     */
+    CompletableFuture<MemberChange> promoteMember(long id, Caller caller);
+
+    /**
+     * Asks a bundle of another member, over the peer port. Needs no majority, and checks no permissions. The question
+     * is delivered at most once.
+     *
+     * @param topic as the bundle has given it to {@link #answer}
+     * @param timeout the time for the response. A member that does not take the question is given up after a few
+     *     seconds
+     * @return the response; empty if the member takes no questions of this topic, as an etcd does. Fails with
+     *     {@link ErrorCode#MEMBER_NOT_FOUND}, with {@link ErrorCode#UNREACHABLE} if the member has not got the
+     *     question, or with {@link ErrorCode#TIMEOUT} if it has got it, but its response is missing
+     */
+    CompletableFuture<Optional<String>> ask(long id, String topic, String question, Duration timeout);
+
+    /**
+     * Answers what other members {@linkplain #ask ask}. Only those in the member list can do so.
+     *
+     * @param topic lower-case letters and dots, such as the name of the bundle; replaces an earlier handler of it
+     * @param handler called on an event loop; must not block
+     * @return ends the answering
+     */
+    Cancellable answer(String topic, Function<String, CompletionStage<String>> handler);
+}

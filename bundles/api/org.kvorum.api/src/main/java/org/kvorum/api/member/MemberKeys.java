@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.api.member;
+
+import java.util.concurrent.CompletableFuture;
+import org.kvorum.api.auth.Caller;
+import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.kv.KvStore;
+import org.kvorum.api.kv.RangeResult;
+import org.kvorum.api.kv.WriteResult;
+import org.kvorum.api.watch.WatchHub;
+import org.kvorum.command.RangeRequest;
+import org.kvorum.command.TxnRequest;
+import org.osgi.annotation.versioning.ProviderType;
+
+/**
+ * The keys of a member: reads, transactions and watches. Other writes are {@linkplain KvorumMember#propose proposed}.
+ *
+ * <p>The rules of {@link KvorumMember} for threads, failures and the admission apply.
+ */
+@ProviderType
+public interface MemberKeys {
+    /** Reads keys, linearizably unless the request is serializable. Completes at once if that is safe and cheap. */
+    CompletableFuture<RangeResult> range(RangeRequest request, Caller caller);
+
+    /** Runs a transaction: locally if it only reads, otherwise through the log. */
+    CompletableFuture<WriteResult> txn(TxnRequest request, Caller caller);
+
+    /**
+     * Reads a page of keys from the continuous backup. Needs the same permission as a range of these keys. The first
+     * read of a moment restores it in a scratch directory, which may take minutes.
+     *
+     * @return a few megabytes at most, all in memory; their revision is that of the moment. Fails with
+     *     {@link ErrorCode#NO_BACKUP} or {@link ErrorCode#BACKUP_UNREADABLE}
+     */
+    CompletableFuture<RangeResult.Rows> rangeBackup(BackupRange request, Caller caller);
+
+    /** Returns when the revisions were written, up to the last one that was acknowledged before the call. */
+    CompletableFuture<RevisionTimes> revisionTimes(Caller caller);
+
+    /** Returns the store, for reads without checks of permissions. */
+    KvStore store();
+
+    /** Returns the watches. */
+    WatchHub watches();
+}

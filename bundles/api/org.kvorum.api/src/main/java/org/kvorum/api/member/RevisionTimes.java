@@ -1,0 +1,122 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.api.member;
+
+import static org.kvorum.bytes.WireReader.BYTES;
+
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.WireReader;
+import org.kvorum.bytes.WireWriter;
+
+/**
+ * When the revisions were written, as far as one member knows: the response of {@link ApiMethod#REVISION_TIMES}. A time
+ * is that at which the member has applied the revision, by its own clock. If it has applied it late, or has thinned its
+ * table, the time is an interval.
+ *
+ * @param spans sorted by revision; each begins directly after the one before. After a jump of the clock, their times
+ *     overlap
+ */
+public record RevisionTimes(List<Span> spans) {
+    /** The table of a server that keeps none. */
+    public static final RevisionTimes NONE = new RevisionTimes(List.of());
+
+    private static final int USUAL_SPAN_BYTES = 24;
+
+    /** Copies the list. */
+    public RevisionTimes {
+        spans = List.copyOf(spans);
+    }
+
+    /**
+     * Successive revisions, which were all written within an interval. Times are in microseconds since the epoch.
+     *
+     * @param lastRevision the last of them
+     * @param fromMicros none was written earlier; 0 if that is not known
+     * @param toMicros none was written later
+     */
+    public record Span(long lastRevision, long fromMicros, long toMicros) {
+        /** Returns the begin of the interval; empty if it is not known. */
+        public Optional<Instant> from() {
+            return fromMicros == 0 ? Optional.empty() : Optional.of(instant(fromMicros));
+        }
+
+        /** Returns the end of the interval. */
+        public Instant to() {
+            return instant(toMicros);
+        }
+
+        private static Instant instant(long micros) {
+            return Instant.EPOCH.plus(micros, ChronoUnit.MICROS);
+        }
+    }
+
+    /**
+     * The revisions that may have been the current one at a time. They are equal if it is known exactly.
+     *
+     * @param certain the last revision that was certainly written by then; 0 if there is none
+     * @param possible the last revision that was possibly written by then
+     */
+    public record Bounds(long certain, long possible) {}
+
+    /** Returns which revision was the current one at a time. */
+    public Bounds at(Instant time) {
+        long certain = 0;
+        long possible = 0;
+        boolean before = true;
+        for (var span : spans) {
+            before &= !span.to().isAfter(time);
+            if (before) {
+                certain = span.lastRevision();
+            }
+            if (span.from().filter(time::isBefore).isEmpty()) {
+                possible = span.lastRevision();
+            }
+        }
+        return new Bounds(certain, possible);
+    }
+
+    /** Returns the span of a revision; empty if the revision is newer than the table. */
+    public Optional<Span> of(long revision) {
+        int found =
+                Collections.binarySearch(spans, new Span(revision, 0, 0), Comparator.comparingLong(Span::lastRevision));
+        int index = found < 0 ? -found - 1 : found;
+        return index < spans.size() ? Optional.of(spans.get(index)) : Optional.empty();
+    }
+
+    /** Returns the wire format of protobuf: {@code 1 spans {1 last revision, 2 from, 3 to minus from}}. */
+    public Bytes encode() {
+        var out = new WireWriter(USUAL_SPAN_BYTES * spans.size());
+        for (var span : spans) {
+            out.message(1, body -> body.varint(1, span.lastRevision())
+                    .varint(2, span.fromMicros())
+                    .varint(3, span.toMicros() - span.fromMicros()));
+        }
+        return out.toBytes();
+    }
+
+    /**
+     * Reads the wire format.
+     *
+     * @throws org.kvorum.bytes.WireFormatException if it is malformed
+     */
+    public static RevisionTimes decode(Bytes message) {
+        var spans = new ArrayList<Span>();
+        var in = new WireReader(message);
+        while (in.next()) {
+            if (in.tag() == BYTES + 1) {
+                var span = in.bytes();
+                long from = WireReader.findNumber(2, span);
+                spans.add(new Span(WireReader.findNumber(1, span), from, from + WireReader.findNumber(3, span)));
+            } else {
+                in.skip();
+            }
+        }
+        return new RevisionTimes(spans);
+    }
+}

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.api.offline;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.kvorum.api.member.MemberSettings;
+import org.osgi.annotation.versioning.ProviderType;
+
+/** Opens and creates the files of members that do not run. Thread-safe; every call blocks. */
+@ProviderType
+public interface OfflineTools {
+    /**
+     * The name of the database in a data directory while it is being restored. A member without a WAL refuses to start
+     * beside this file, so that an interrupted restore does not become an empty cluster.
+     */
+    String RESTORING = "restoring.db";
+
+    /**
+     * Opens a database file in etcd's format, without the digest of a snapshot, as a state machine. The file is changed
+     * in place. Creates no thread that outlives the result, and no other file that remains.
+     *
+     * @throws IOException if the file cannot be read, is corrupt, or its index does not fit in the free heap
+     */
+    OfflineState open(Path database) throws IOException;
+
+    /**
+     * Makes the data directory of a member of a new cluster, as {@code etcdutl snapshot restore} does. After a crash,
+     * the directory has no log, or is complete.
+     *
+     * @param database a database file without a digest, on the file system of the data directory. It is moved there
+     * @param member its name, directories, peer URLs, initial cluster and token
+     * @param bumpRevision how much to add to the revision; if not 0, all history before is marked as compacted
+     * @throws IOException if the member has data already, or a file cannot be written
+     */
+    void restore(Path database, MemberSettings member, long bumpRevision) throws IOException;
+
+    /**
+     * Like {@link #restore}, but with a cluster ID that differs from the one that etcd computes, so that members of the
+     * old cluster are refused even if the flags are the same. Drops the alarms, whose members no longer exist.
+     *
+     * @param salt the same for all members of the new cluster
+     * @param timeline the content of {@link org.kvorum.api.backup.BackupRepository#TIMELINE_FILE}
+     * @return the alarms that were dropped, as in {@code NOSPACE of member 8e9e05c52164694d}
+     */
+    List<String> restoreAsNewHistory(
+            Path database, MemberSettings member, long bumpRevision, long salt, String timeline) throws IOException;
+}

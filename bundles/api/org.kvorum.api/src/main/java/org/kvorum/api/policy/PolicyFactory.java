@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.api.policy;
+
+import org.kvorum.api.auth.AuthStore;
+import org.kvorum.api.env.Environment;
+import org.kvorum.api.kv.KvStore;
+import org.kvorum.api.lease.Lessor;
+import org.kvorum.api.member.MemberSettings;
+import org.kvorum.api.member.StartException;
+import org.kvorum.api.telemetry.Metrics;
+import org.osgi.annotation.versioning.ProviderType;
+
+/** Opens the policies of members. Thread-safe. */
+@ProviderType
+public interface PolicyFactory {
+    /**
+     * Opens the policy of a member. It only reads the store, the leases and the users.
+     *
+     * @throws StartException if a file that the settings name cannot be used
+     */
+    RequestPolicy open(
+            KvStore store,
+            Lessor lessor,
+            AuthStore auth,
+            MemberSettings settings,
+            Environment environment,
+            Metrics metrics);
+}

@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.api.repair;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.kvorum.api.backup.BackupRepository;
+import org.kvorum.api.backup.Position;
+import org.kvorum.api.cluster.InitialCluster;
+import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.member.Corruption;
+import org.kvorum.api.member.MemberInfo;
+import org.kvorum.api.member.Replacement;
+import org.kvorum.api.transport.PeerCall;
+import org.kvorum.api.transport.PeerClient;
+import org.osgi.annotation.versioning.ProviderType;
+
+/**
+ * A member that cannot run, because it has no data or corrupt data. Only its peer port is open. It takes part in Raft
+ * only if its WAL is intact. Call its methods on its loop; stages may complete on any thread.
+ */
+@ProviderType
+public interface RecoveringMember {
+    /** Returns the loop for the repair. Its tasks may block. It is closed when the member ends. */
+    EventLoop loop();
+
+    /** Returns the client for the ports of the other members. */
+    PeerClient peers();
+
+    /** Returns the corruption; empty if the member has no data. */
+    Optional<Corruption> corruption();
+
+    /** Returns the member ID in the WAL; 0 if that is missing or corrupt. */
+    long memberId();
+
+    /** Returns the cluster ID in the WAL; 0 if that is missing or corrupt. */
+    long clusterId();
+
+    /** Returns the Raft term while the member votes without a store; otherwise 0. Any thread. */
+    long term();
+
+    /**
+     * Returns whether something else has changed the data directory since it was last read, for example by mounting a
+     * volume. All other facts are then out of date. Blocks.
+     */
+    boolean hasChanged() throws IOException;
+
+    /** Returns the members that have tried to connect to this one since the last call, or are connected. */
+    List<PeerCall> takeCalls();
+
+    /**
+     * Finds the initial members by the discovery mode; call it at most once. Fails with an explanation if they cannot
+     * be found, or if this member is not among them.
+     */
+    CompletionStage<InitialCluster> initialMembers();
+
+    /** Proposes, through another member, to remove an id that this member has had. It leaves a pending replacement. */
+    CompletionStage<Void> proposePendingReplacement(MemberInfo through, long clusterId, long oldId);
+
+    /** Proposes, through another member, to add a learner. */
+    CompletionStage<Void> proposeLearner(MemberInfo through, long clusterId, MemberInfo learner, Replacement mark);
+
+    /** Proposes, through another member, to record that this member has started under an id. */
+    CompletionStage<Void> proposeStart(MemberInfo through, long clusterId, long id);
+
+    /**
+     * Requests the database of a member of Kvorum. Completes when it has arrived, or after some seconds; the transfer
+     * then continues, and another call waits for it again. Fails if the transfer has failed.
+     */
+    CompletionStage<Void> fetchStore(MemberInfo source);
+
+    /** Returns whether a database has arrived: on request, or as the snapshot of a leader. */
+    boolean hasReceivedStore();
+
+    /**
+     * Quarantines the corrupt store, and lets the WAL continue from the received database. Blocks.
+     *
+     * @return the directory with the corrupt store
+     */
+    Path installStore() throws IOException;
+
+    /**
+     * Quarantines the store, or all data. Deletes the oldest quarantined data of which the cluster is known to have a
+     * copy. Blocks.
+     *
+     * @param part {@link Corruption.Part#STORE}, or any other for all data
+     * @param doubtful whether the data may have writes that the cluster lacks; only an operator deletes it then
+     * @return the directory
+     */
+    Path setAside(Corruption.Part part, boolean doubtful) throws IOException;
+
+    /**
+     * Returns whether the target of {@code --backup-to} has a timeline. Blocks.
+     *
+     * @throws IOException if that cannot be found out, or the member ends meanwhile
+     */
+    boolean hasBackup() throws IOException;
+
+    /**
+     * Takes the next step to give this empty member the last state in the backup. The first call only restores the
+     * database, which may take long. The caller must then check again that all other initial members are empty. The
+     * second call makes this member the only one of a cluster with a random ID, with pending replacements for the other
+     * initial members. After a failure or a crash, the member is empty or has all of this. Blocks.
+     *
+     * @return the position that was restored, after the last step; the revisions continue far above it
+     * @throws IOException if the backup cannot be read, has overlapping histories or belongs to another cluster, or if
+     *     the member stops meanwhile
+     */
+    Optional<Position> restoreBackup(InitialCluster initialMembers, BackupRepository.Progress progress)
+            throws IOException;
+}

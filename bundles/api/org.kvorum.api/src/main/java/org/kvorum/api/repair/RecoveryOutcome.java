@@ -1,0 +1,31 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.api.repair;
+
+import java.util.List;
+import org.kvorum.api.member.MemberInfo;
+import org.osgi.annotation.versioning.ProviderType;
+
+/** How a member starts after its recovery. */
+@ProviderType
+public sealed interface RecoveryOutcome {
+    /** From whatever its data directory has now. */
+    record Restart() implements RecoveryOutcome {}
+
+    /**
+     * As an initial member.
+     *
+     * @param term the highest term that another initial member has reached; the member does not vote in it
+     * @param clusterId the ID of the new history, on which the initial members have agreed
+     */
+    record Found(long term, long clusterId) implements RecoveryOutcome {}
+
+    /** Not at all: the cluster has confirmed that the member was removed, and expects none at its address. */
+    record Removed() implements RecoveryOutcome {}
+
+    /** With an empty log, under an id that the cluster lists and that has promised nothing. */
+    record Join(long memberId, long clusterId, List<MemberInfo> members) implements RecoveryOutcome {
+        public Join {
+            members = List.copyOf(members);
+        }
+    }
+}

@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.api.repair;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.kvorum.api.cluster.Membership;
+import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.member.Corruption;
+import org.kvorum.api.member.KvorumMember;
+import org.kvorum.api.member.RestartException;
+import org.kvorum.api.transport.PeerClient;
+import org.osgi.annotation.versioning.ProviderType;
+
+/**
+ * A running member, with the means that its repair needs and clients do not have. Thread-safe; nothing blocks unless it
+ * says so.
+ */
+@ProviderType
+public interface SupervisedMember {
+    /** Returns the member. */
+    KvorumMember member();
+
+    /** Returns the loop for the repair. Its tasks may block. It is closed with the member. */
+    EventLoop loop();
+
+    /** Returns the client for the ports of the other members. */
+    PeerClient peers();
+
+    /** Returns whether the connection to a member works. */
+    boolean isConnected(long id);
+
+    /** Returns the applied membership, to read it. */
+    Membership membership();
+
+    /** Returns the directories with quarantined data that only an operator deletes. Blocks. */
+    List<Path> quarantined() throws IOException;
+
+    /** Returns how fast the member writes and applies entries. */
+    WriteLatency pace();
+
+    /** Returns the corruption that the member has found. */
+    Optional<Corruption> corruption();
+
+    /**
+     * Declares the store corrupt, because it differs from that of a quorum. The member then serves no data, also after
+     * a restart. Blocks.
+     */
+    void differs(String finding);
+
+    /** Proposes to make this learner a voter; completes when that is applied here. */
+    CompletableFuture<?> promote();
+
+    /** Stops the member with a {@link RestartException}. */
+    void restart(Corruption corruption);
+}

@@ -1,0 +1,19 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.api.repair;
+
+import java.time.Duration;
+
+/**
+ * How long a member takes to write entries to its log, and to apply them.
+ *
+ * @param delay the time for the latest entries, in the slower of the two steps; zero if there were none for a while
+ * @param slowFor how long all entries have been slow in one step, that is, have taken a tenth of a second or more
+ * @param step the name of that step, for operators
+ */
+public record WriteLatency(Duration delay, Duration slowFor, String step) {
+    /** Returns the pace of a member with this step and another one. */
+    public WriteLatency and(WriteLatency other) {
+        var longer = slowFor.compareTo(other.slowFor) < 0 ? other : this;
+        return new WriteLatency(delay.compareTo(other.delay) < 0 ? other.delay : delay, longer.slowFor, longer.step);
+    }
+}

@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.api.snapshot;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.kvorum.api.env.Disk;
+import org.kvorum.api.storage.Bucket;
+import org.kvorum.api.storage.Store;
+import org.kvorum.api.storage.StoreView;
+import org.kvorum.bytes.Bytes;
+import org.osgi.annotation.versioning.ProviderType;
+
+/** A file format for buckets of records. Thread-safe and stateless; every call blocks. */
+@ProviderType
+public interface SnapshotFormat {
+    /**
+     * Prepares a snapshot of a view. Reads all records once to compute the size; {@link SnapshotContent#read} reads
+     * them again. Needs memory only for a few pages and the largest record.
+     *
+     * @param view the records to write; the caller must keep it open until the snapshot is closed, and close it
+     * @param buckets the buckets to write, in any order; one without records is written as an empty bucket
+     * @throws IllegalArgumentException if a bucket is listed twice, or if the format cannot hold a record
+     */
+    SnapshotContent snapshot(StoreView view, List<Bucket> buckets);
+
+    /**
+     * Checks a file like {@link #read}, but faster, and returns its outline.
+     *
+     * @throws SnapshotException if the file is corrupt or has another format
+     * @throws IOException if it cannot be read
+     */
+    Outline check(Disk disk, Path file) throws IOException;
+
+    /**
+     * The shape of a file.
+     *
+     * @param sizeBytes the size of the snapshot in it, without data after that
+     * @param buckets all its buckets, also the empty ones, in byte order of their names
+     * @param meta the records of {@link Bucket#META}
+     */
+    record Outline(long sizeBytes, List<Bucket> buckets, Map<Bytes, Bytes> meta) {
+        public Outline {
+            meta = Map.copyOf(meta);
+            buckets = List.copyOf(buckets);
+        }
+    }
+
+    /**
+     * Reads all records of a file in batches of puts: buckets in byte order of their names, records in byte order of
+     * their keys. Ignores data after the snapshot, such as a digest or zeros. Does not change the file.
+     *
+     * <p>Corruption may be found after some batches were delivered, so the consumer must discard its result if this
+     * fails.
+     *
+     * @return the number of records
+     * @throws SnapshotException if the file is corrupt or has another format
+     * @throws IOException if it cannot be read
+     */
+    long read(Disk disk, Path file, BatchConsumer consumer) throws IOException;
+
+    /**
+     * Checks a file, locks it, and opens it as a store that changes it in place. The store never syncs the file.
+     *
+     * @param cacheBytesMax the maximum memory for its cache
+     * @throws SnapshotException if the file is corrupt or has another format
+     * @throws IOException if it is missing or locked, or cannot be read
+     */
+    Store open(Disk disk, Path file, long cacheBytesMax) throws IOException;
+}

@@ -1,0 +1,18 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.api.storage;
+
+import java.io.Serial;
+
+/** A store cannot be opened, read or written. The message gives the problem, the place and what to do. */
+public sealed class StorageException extends RuntimeException permits CorruptStoreException {
+    @Serial
+    private static final long serialVersionUID = 1;
+
+    public StorageException(String message, Throwable cause) {
+        super(message, cause);
+    }
+
+    public StorageException(String message) {
+        super(message);
+    }
+}

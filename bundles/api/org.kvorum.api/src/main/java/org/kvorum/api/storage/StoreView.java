@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.api.storage;
+
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.bytes.Bytes;
+import org.osgi.annotation.versioning.ConsumerType;
+
+/**
+ * An immutable view of a store. Views are thread-safe; each cursor belongs to one thread at a time. Several views may
+ * be open at once. Any thread may close a view after its last use.
+ */
+@ConsumerType
+public interface StoreView extends AutoCloseable {
+    /** Returns the value of the key, {@code null} if there is none. */
+    @Nullable
+    Bytes get(Bucket bucket, Bytes key);
+
+    /**
+     * Reads the values of several keys. An engine may find many keys faster this way than one by one.
+     *
+     * @param keys in ascending order
+     * @param receiver called once for each key, in any order
+     */
+    default void getAll(Bucket bucket, List<Bytes> keys, ValueReceiver receiver) {
+        for (int i = 0; i < keys.size(); i++) {
+            receiver.accept(i, get(bucket, keys.get(i)));
+        }
+    }
+
+    /** Receives the values of several keys. */
+    @ConsumerType
+    interface ValueReceiver {
+        /**
+         * Receives the value of one key.
+         *
+         * @param index of the key in the list
+         * @param value {@code null} if the key does not exist. Only valid during this call, because the engine may use
+         *     the same memory for the next one.
+         */
+        void accept(int index, @Nullable Bytes value);
+    }
+
+    /**
+     * Returns a cursor before the first record of the interval, in key order.
+     *
+     * @param from the first key, inclusive
+     * @param to the end, exclusive; empty for no end
+     */
+    StoreCursor cursor(Bucket bucket, Bytes from, Bytes to);
+
+    @Override
+    void close();
+}

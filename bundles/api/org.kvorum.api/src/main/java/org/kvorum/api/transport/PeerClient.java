@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.api.transport;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.kvorum.api.kv.KvHash;
+import org.kvorum.api.member.MemberInfo;
+import org.kvorum.api.member.MemberStatus;
+import org.kvorum.api.member.RepairReport;
+import org.kvorum.raft.Message;
+import org.osgi.annotation.versioning.ProviderType;
+
+/**
+ * Sends requests to other members. Thread-safe; nothing blocks. The URLs belong to one member and are tried in order
+ * until one answers; the timeout applies to each URL. Stages complete on a loop of the transport. They fail with
+ * {@link PeerUnavailableException} if no URL answered or the response was invalid.
+ */
+@ProviderType
+public interface PeerClient extends AutoCloseable {
+    /** Requests the members ({@code GET /members}). */
+    CompletionStage<MemberList> members(List<String> urls, Duration timeout);
+
+    /** Requests the versions ({@code GET /version}). */
+    CompletionStage<PeerVersions> version(List<String> urls, Duration timeout);
+
+    /** Requests the state of a member of Kvorum ({@code GET /kvorum/status}). The alarms are missing. */
+    CompletionStage<MemberStatus> status(List<String> urls, Duration timeout);
+
+    /** Renews a lease ({@code POST /leases}). */
+    CompletionStage<PeerLeaseResponse> renewLease(List<String> urls, long leaseId, Duration timeout);
+
+    /** Requests the remaining time of a lease ({@code POST /leases/internal}). */
+    CompletionStage<PeerLeaseResponse> leaseTimeToLive(
+            List<String> urls, long leaseId, boolean withKeys, Duration timeout);
+
+    /** Promotes a learner ({@code POST /members/promote/<id>}), with the token of the requesting user. */
+    CompletionStage<PromoteReply> promote(List<String> urls, long memberId, String token, Duration timeout);
+
+    /** Requests the hash of the key-value data ({@code GET /members/hashkv}); a peer of another cluster refuses. */
+    CompletionStage<KvHash> hashKv(List<String> urls, long clusterId, long revision, Duration timeout);
+
+    /** Requests whether a downgrade is running ({@code GET /downgrade/enabled}). */
+    CompletionStage<Boolean> downgradeEnabled(List<String> urls, Duration timeout);
+
+    /**
+     * Requests the report of a member with {@code --auto-repair} ({@code GET /kvorum/repair}); empty if the member
+     * answers that it has none.
+     */
+    CompletionStage<Optional<RepairReport>> repairReport(List<String> urls, Duration timeout);
+
+    /**
+     * Asks a member with {@code --auto-repair} to send its database to another one ({@code POST /kvorum/database}).
+     * Completes when the transfer is over. The database goes to the address in the member list, not to the caller.
+     */
+    CompletionStage<Void> requestDatabase(List<String> urls, long to, Duration timeout);
+
+    /**
+     * Tells a member of Kvorum that it should fetch a question and answer it ({@code POST /kvorum/question}). Completes
+     * with the response; empty if the member takes no such questions.
+     */
+    CompletionStage<Optional<String>> answer(List<String> urls, PeerQuestion question, Duration timeout);
+
+    /** Fetches a question from the member that has named it ({@code POST /kvorum/ticket}); empty if it has none. */
+    CompletionStage<Optional<String>> question(List<String> urls, PeerQuestion question, Duration timeout);
+
+    /**
+     * Sends a proposal for a process that takes no part in the consensus ({@code POST /raft}). Completes when the
+     * member has taken it; it may still be lost.
+     */
+    CompletionStage<Void> propose(
+            List<String> urls, TransportOptions sender, Message.Propose proposal, Duration timeout);
+
+    /** Closes its connections. */
+    @Override
+    void close();
+
+    /** The members and the cluster they belong to. */
+    record MemberList(long clusterId, List<MemberInfo> members) {
+        public MemberList {
+            members = List.copyOf(members);
+        }
+    }
+}

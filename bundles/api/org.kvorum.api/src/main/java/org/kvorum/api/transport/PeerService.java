@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.api.transport;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import org.kvorum.api.kv.KvHash;
+import org.kvorum.api.member.MemberInfo;
+import org.kvorum.api.member.MemberStatus;
+import org.kvorum.api.member.RepairReport;
+import org.osgi.annotation.versioning.ConsumerType;
+
+/**
+ * Answers the requests of other members. Called on a loop of the transport; must not block. Stages may complete on any
+ * thread; a failed one is answered as an internal error.
+ */
+@ConsumerType
+public interface PeerService {
+    /** Returns the members, as this member has applied them. */
+    List<MemberInfo> members();
+
+    /** Returns the state of this member. Its revision is 0 if it has no usable store, and only votes. */
+    MemberStatus status();
+
+    /** Returns the versions this member knows. */
+    PeerVersions versions();
+
+    /** Renews a lease, on the primary lessor. */
+    CompletionStage<PeerLeaseResponse> renewLease(long leaseId);
+
+    /** Returns the remaining time of a lease, on the primary lessor. */
+    CompletionStage<PeerLeaseResponse> leaseTimeToLive(long leaseId, boolean withKeys);
+
+    /**
+     * Promotes a learner, on the leader.
+     *
+     * @param token the token of the requesting user, empty if there is none
+     */
+    CompletionStage<PromoteReply> promote(long memberId, String token);
+
+    /** Returns the hash of the key-value data up to the revision, 0 for the current one. */
+    CompletionStage<KvHash> hashKv(long revision);
+
+    /** Returns whether a downgrade is running, read linearizably. */
+    CompletionStage<Boolean> downgradeEnabled();
+
+    /** Returns the report of this member; empty without {@code --auto-repair}. */
+    CompletionStage<Optional<RepairReport>> repairReport();
+
+    /** Sends the database to a member that says that it needs it. Completes when the transfer is over. */
+    CompletionStage<Void> sendDatabase(long to);
+
+    /** Fetches a question from its sender, and answers it; empty if there is no such topic, member or question. */
+    CompletionStage<Optional<String>> answer(PeerQuestion question);
+
+    /** Returns a question that this member has for the sender, and forgets it; empty if there is none. */
+    Optional<String> question(PeerQuestion question);
+}

@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.api.member;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.kvorum.api.kv.PrefixSize;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.WireWriter;
+
+final class InspectionTest {
+    @Test
+    void everyFieldSurvivesTheWire() {
+        var inspection = new Inspection(
+                Instant.ofEpochMilli(1_234),
+                true,
+                Optional.of(new MemberFault(true, "a checksum differs")),
+                17,
+                List.of(new MemberInfo(-2, "m1", List.of("p1", "p2"), List.of("c1"), true)),
+                new Inspection.Repairs(
+                        true,
+                        2,
+                        List.of(new Inspection.Report(-2, RepairReport.State.HELD_BACK, "for 15s", true)),
+                        List.of(new MemberInfo(3, "m3", List.of("p3"), List.of(), false)),
+                        List.of(new RepairEvent(Instant.ofEpochMilli(99), "defragment", "it pays")),
+                        List.of("/d/quarantine/1")),
+                new SpaceStatus(
+                        List.of(new SpaceStatus.Forecast(SpaceStatus.Limit.DISK, 5, SpaceStatus.Forecast.NEVER)),
+                        List.of(new PrefixSize(Bytes.utf8("/a/"), 7, 3))),
+                new BackupStatus(
+                        "s3://bucket",
+                        "line",
+                        true,
+                        Duration.ofMillis(1_500),
+                        Optional.of(Instant.ofEpochMilli(1_000)),
+                        Optional.of(Instant.ofEpochMilli(500)),
+                        List.of("one", "two")));
+
+        assertThat(Inspection.decode(inspection.encode())).isEqualTo(inspection);
+    }
+
+    @Test
+    void anEarlierVersionHasNoBackup() {
+        assertThat(Inspection.decode(Bytes.EMPTY).backup()).isEqualTo(BackupStatus.OFF);
+    }
+
+    @Test
+    void aStateOfALaterVersionIsLeftOut() {
+        var response = new WireWriter(32)
+                .message(6, repairs -> repairs.bool(1, true).message(3, report -> report.string(2, "NEW")))
+                .toBytes();
+
+        assertThat(Inspection.decode(response).repairs())
+                .isEqualTo(new Inspection.Repairs(true, 0, List.of(), List.of(), List.of(), List.of()));
+    }
+}

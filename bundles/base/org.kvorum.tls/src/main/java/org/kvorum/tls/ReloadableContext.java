@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.tls;
+
+import io.netty.handler.ssl.ApplicationProtocolConfig;
+import io.netty.handler.ssl.ApplicationProtocolConfig.Protocol;
+import io.netty.handler.ssl.ApplicationProtocolConfig.SelectedListenerFailureBehavior;
+import io.netty.handler.ssl.ApplicationProtocolConfig.SelectorFailureBehavior;
+import io.netty.handler.ssl.ClientAuth;
+import io.netty.handler.ssl.OpenSsl;
+import io.netty.handler.ssl.SslContext;
+import io.netty.handler.ssl.SslContextBuilder;
+import io.netty.handler.ssl.SslProvider;
+import io.netty.handler.ssl.SupportedCipherSuiteFilter;
+import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
+import java.io.IOException;
+import java.security.GeneralSecurityException;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The certificate and the context for new connections. They are replaced after a change of the files. A context
+ * remembers sessions, so a session that was verified with old files cannot be resumed with new ones.
+ *
+ * @param context makes the handlers of connections
+ * @param second makes the handlers for clients that BoringSSL has failed on; {@code null} if the first context serves
+ *     all
+ * @param end when the certificate of a server ends
+ */
+record ReloadableContext(SslContext context, @Nullable SslContext second, Instant end) {
+    private static final long SESSION_SECONDS = 3600;
+
+    static ReloadableContext forServer(ServerTlsOptions options, FileContents contents, InstantSource clock)
+            throws IOException, GeneralSecurityException {
+        var identity = CertificateAndKey.of(options.files(), contents);
+        boolean verifies = options.requiresClientCertificates();
+        var builder = SslContextBuilder.forServer(new SingleKeyManager(identity))
+                .clientAuth(verifies ? ClientAuth.REQUIRE : ClientAuth.NONE)
+                .trustManager(
+                        verifies ? new PeerVerifier.OfClients(options, contents, clock) : new EmptyTrustManager());
+        finish(builder, options.protocols(), options.applicationProtocols());
+        boolean wanted =
+                options.provider() == TlsProvider.BORINGSSL || (options.provider() == TlsProvider.AUTO && !verifies);
+        boolean boringSsl = wanted && identity.suitsBoringSsl() && OpenSsl.isAvailable();
+        return new ReloadableContext(
+                builder.sslProvider(boringSsl ? SslProvider.OPENSSL : SslProvider.JDK)
+                        .build(),
+                boringSsl && verifies ? builder.sslProvider(SslProvider.JDK).build() : null,
+                identity.chain().get(0).getNotAfter().toInstant());
+    }
+
+    static ReloadableContext forClient(ClientTlsOptions options, FileContents contents, InstantSource clock)
+            throws IOException, GeneralSecurityException {
+        var builder = SslContextBuilder.forClient().sslProvider(SslProvider.JDK);
+        if (options.acceptsAll()) {
+            CertificateReading.install();
+            builder.trustManager(InsecureTrustManagerFactory.INSTANCE).endpointIdentificationAlgorithm(null);
+        } else {
+            builder.trustManager(new PeerVerifier(options.files(), contents, options.check(), clock));
+        }
+        if (!options.files().isAnonymous()) {
+            builder.keyManager(new SingleKeyManager(CertificateAndKey.of(options.files(), contents)));
+        }
+        finish(builder, options.protocols(), options.applicationProtocols());
+        return new ReloadableContext(builder.build(), null, Instant.MAX);
+    }
+
+    private static void finish(SslContextBuilder builder, TlsProtocols protocols, List<String> applicationProtocols) {
+        builder.protocols(protocols.versions()).sessionTimeout(SESSION_SECONDS);
+        builder.ciphers(protocols.suites(), SupportedCipherSuiteFilter.INSTANCE);
+        if (!applicationProtocols.isEmpty()) {
+            builder.applicationProtocolConfig(new ApplicationProtocolConfig(
+                    Protocol.ALPN,
+                    SelectorFailureBehavior.NO_ADVERTISE,
+                    SelectedListenerFailureBehavior.ACCEPT,
+                    applicationProtocols));
+        }
+    }
+}

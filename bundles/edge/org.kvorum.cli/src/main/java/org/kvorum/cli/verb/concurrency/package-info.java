@@ -1,6 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-/** {@code lock} and {@code elect}. */
-@NullMarked
-package org.kvorum.cli.verb.concurrency;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-/** {@code history}, {@code diff} and {@code undo}: the past of keys, from a member and from its backup. */
-@NullMarked
-package org.kvorum.cli.verb.history;
-
-import org.jspecify.annotations.NullMarked;

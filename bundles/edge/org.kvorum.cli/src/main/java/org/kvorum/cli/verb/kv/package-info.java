@@ -1,6 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-/** {@code get}, {@code put}, {@code del}, {@code txn} and {@code compaction}. */
-@NullMarked
-package org.kvorum.cli.verb.kv;
-
-import org.jspecify.annotations.NullMarked;

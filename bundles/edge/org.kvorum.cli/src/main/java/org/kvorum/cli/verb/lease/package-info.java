@@ -1,6 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-/** The family {@code lease}. */
-@NullMarked
-package org.kvorum.cli.verb.lease;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-/** {@code alarm}, {@code defrag}, {@code downgrade} and {@code snapshot}. */
-@NullMarked
-package org.kvorum.cli.verb.maintenance;
-
-import org.jspecify.annotations.NullMarked;

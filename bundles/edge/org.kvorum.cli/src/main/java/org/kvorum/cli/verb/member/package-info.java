@@ -1,6 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-/** The family {@code member}, and {@code move-leader}. */
-@NullMarked
-package org.kvorum.cli.verb.member;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,6 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-/** {@code make-mirror}. */
-@NullMarked
-package org.kvorum.cli.verb.mirror;
-
-import org.jspecify.annotations.NullMarked;

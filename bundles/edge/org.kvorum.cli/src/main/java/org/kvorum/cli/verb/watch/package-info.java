@@ -1,6 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-/** {@code watch}, also with {@code -i}. */
-@NullMarked
-package org.kvorum.cli.verb.watch;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.console.cluster;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.kvorum.api.member.MemberInfo;
+import org.kvorum.command.AlarmRequest;
+import org.kvorum.console.request.MemberNames;
+
+/**
+ * The part of the cluster's state whose changes are events.
+ *
+ * @param leader not 0
+ * @param compacted the revision up to which the history is compacted
+ */
+record ClusterState(long leader, long term, long compacted, List<AlarmRequest> alarms, List<MemberInfo> members) {
+    /** Returns what has happened since an earlier state, as events at a time. */
+    List<Event> since(ClusterState before, long time) {
+        var events = new ArrayList<Event>();
+        var known = Stream.concat(members.stream(), before.members.stream()).toList();
+        if (term > before.term) {
+            events.add(election(time));
+        }
+        if (compacted > before.compacted) {
+            events.add(new Event(
+                    time, Event.COMPACTION, "The history was compacted up to revision " + compacted + ".", false));
+        }
+        alarms.stream()
+                .filter(alarm -> !before.alarms.contains(alarm))
+                .forEach(alarm -> events.add(new Event(time, Event.ALARM, name(alarm, known) + " was raised.", true)));
+        before.alarms.stream()
+                .filter(alarm -> !alarms.contains(alarm))
+                .forEach(
+                        alarm -> events.add(new Event(time, Event.ALARM, name(alarm, known) + " was cleared.", false)));
+        Stream.concat(
+                        members.stream().flatMap(member -> change(before.find(member.id()), member).stream()),
+                        before.members.stream()
+                                .filter(member -> find(member.id()).isEmpty())
+                                .map(member -> "Member " + MemberNames.of(member) + " was removed."))
+                .forEach(text -> events.add(new Event(time, Event.MEMBER, text, false)));
+        return events;
+    }
+
+    /** Returns the beginning of this term as an event. */
+    Event election(long time) {
+        return new Event(
+                time,
+                Event.LEADER,
+                MemberNames.of(members, leader) + " became the leader, in term " + term + ".",
+                false);
+    }
+
+    private Optional<MemberInfo> find(long id) {
+        return members.stream().filter(member -> member.id() == id).findFirst();
+    }
+
+    private static Optional<String> change(Optional<MemberInfo> before, MemberInfo now) {
+        if (before.isEmpty()) {
+            // It has no name until it starts.
+            return Optional.of("A " + (now.learner() ? "learner" : "member") + " was added at "
+                    + String.join(", ", now.peerUrls()) + ".");
+        }
+        return before.get().learner() && !now.learner()
+                ? Optional.of("Member " + MemberNames.of(now) + " was promoted, and votes now.")
+                : Optional.empty();
+    }
+
+    private static String name(AlarmRequest alarm, List<MemberInfo> members) {
+        var kind =
+                switch (alarm.alarm()) {
+                    case AlarmRequest.NOSPACE -> "NOSPACE";
+                    case AlarmRequest.CORRUPT -> "CORRUPT";
+                    default -> Integer.toString(alarm.alarm());
+                };
+        return "The alarm " + kind + (alarm.memberId() == 0 ? "" : " of " + MemberNames.of(members, alarm.memberId()));
+    }
+}

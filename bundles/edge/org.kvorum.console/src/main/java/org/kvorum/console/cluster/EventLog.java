@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.console.cluster;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.env.Environment;
+import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.member.KvorumMember;
+import org.kvorum.console.request.MemberNames;
+
+/**
+ * The events that this member has seen while they happened. It looks at its state once a second. After its start, and
+ * after a time without a leader, it first catches up: it does not know when those changes were made.
+ */
+public final class EventLog {
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
+
+    /** A change is an event only if the state before it is at most so old. */
+    private static final long GAP_NANOS = Duration.ofSeconds(8).toNanos();
+
+    private final KvorumMember member;
+    private final EventLoop loop;
+    private final Environment environment;
+    private volatile List<Event> events = List.of();
+
+    // the following state is used on the loop only
+    /** The last state that was current; {@code null} until the member has caught up. */
+    private @Nullable ClusterState last;
+
+    private long lastNanos;
+    private boolean catchingUp;
+    /** The term in which the member has last had a leader; 0 before the first one. */
+    private long ledTerm;
+
+    private boolean leaderless;
+    private boolean hasLooked;
+
+    public EventLog(KvorumMember member, EventLoop loop, Environment environment) {
+        this.member = member;
+        this.loop = loop;
+        this.environment = environment;
+        loop.schedule(INTERVAL, this::look);
+    }
+
+    /** Returns the events, newest first. Thread-safe. */
+    List<Event> events() {
+        return events;
+    }
+
+    private void look() {
+        long time = environment.clock().millis();
+        var state = state();
+        if (state == null) {
+            noteLeaderless(time);
+        } else {
+            note(state, time);
+        }
+        hasLooked = true;
+        var backup = member.diagnostics().backup();
+        backup.lastSnapshot().ifPresent(made -> noteBackup(made, "The backup got a new snapshot."));
+        backup.lastVerification()
+                .ifPresent(made -> noteBackup(made, "The backup was restored on trial, and found whole."));
+        loop.schedule(INTERVAL, this::look);
+    }
+
+    /** Returns {@code null} without a leader. */
+    private @Nullable ClusterState state() {
+        var status = member.status();
+        return status.leader() == 0
+                ? null
+                : new ClusterState(
+                        status.leader(),
+                        status.term(),
+                        member.keys().store().compactRevision(),
+                        status.alarms(),
+                        member.cluster().members());
+    }
+
+    private void noteLeaderless(long time) {
+        if (!leaderless && ledTerm != 0 && member.election().isDone()) {
+            leaderless = true;
+            var name = MemberNames.of(member.cluster().members(), member.memberId());
+            add(List.of(new Event(time, Event.LEADER, name + " lost its leader, and found no new one.", true)));
+        }
+    }
+
+    private void note(ClusterState state, long time) {
+        var before = last;
+        long nanos = environment.ticker().nanos();
+        if (before != null && nanos - lastNanos <= GAP_NANOS) {
+            add(state.since(before, time));
+            last = state;
+            lastNanos = nanos;
+        } else {
+            // Another leader may have been elected long ago, while this member was cut off.
+            if (hasLooked && state.term() > ledTerm && state.leader() == member.memberId()) {
+                add(List.of(state.election(time)));
+            }
+            catchUp();
+        }
+        ledTerm = state.term();
+        leaderless = false;
+    }
+
+    private void catchUp() {
+        if (!catchingUp) {
+            catchingUp = true;
+            var unused = member.linearizableRead()
+                    .whenCompleteAsync(
+                            (done, failure) -> {
+                                catchingUp = false;
+                                // After a failure, the next look tries again.
+                                last = failure == null ? state() : null;
+                                lastNanos = environment.ticker().nanos();
+                            },
+                            loop);
+        }
+    }
+
+    private void noteBackup(Instant made, String text) {
+        var event = new Event(made.toEpochMilli(), Event.BACKUP, text, false);
+        if (!events.contains(event)) {
+            add(List.of(event));
+        }
+    }
+
+    private void add(List<Event> added) {
+        if (!added.isEmpty()) {
+            events = Event.newest(Stream.concat(added.stream(), events.stream()));
+        }
+    }
+}

@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.console.cluster;
+
+import com.google.gson.JsonElement;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.env.Environment;
+import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.member.KvorumMember;
+import org.kvorum.api.member.RequestException;
+import org.kvorum.cli.Doctor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Runs the examination of {@code doctor} while pages ask for it. All pages share one. Thread-safe. */
+public final class HealthMonitor implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(HealthMonitor.class);
+
+    /** A request for an older report starts the next examination. */
+    private static final long FRESH_NANOS = Duration.ofSeconds(2).toNanos();
+
+    /** A request for an older report waits for the next examination. */
+    private static final long USABLE_NANOS = Duration.ofSeconds(6).toNanos();
+
+    private final KvorumMember member;
+    private final Environment environment;
+    private final StatusSource own;
+
+    // the following state is guarded by this object
+    /** An examination blocks its thread. Created for the first one. */
+    private @Nullable EventLoop examiner;
+
+    private @Nullable CompletableFuture<HealthReport> running;
+    private @Nullable HealthReport last;
+    private long lastNanos;
+    private boolean closed;
+
+    public HealthMonitor(KvorumMember member, Environment environment, StatusSource own) {
+        this.member = member;
+        this.environment = environment;
+        this.own = own;
+    }
+
+    /**
+     * Returns the health of the cluster, as it was at most a few seconds ago.
+     *
+     * @param names whether the client may see the names of prefixes
+     */
+    public CompletionStage<JsonElement> current(boolean names) {
+        return report().thenApply(report -> {
+            var json = report.json(names);
+            json.addProperty("now", environment.clock().millis());
+            return json;
+        });
+    }
+
+    private synchronized CompletableFuture<HealthReport> report() {
+        if (closed) {
+            return RequestException.failed(ErrorCode.STOPPED);
+        }
+        long age = environment.ticker().nanos() - lastNanos;
+        if (last != null && age < FRESH_NANOS) {
+            return CompletableFuture.completedFuture(last);
+        }
+        if (examiner == null) {
+            examiner = environment.newEventLoop("console-doctor", failure -> LOG.error("the doctor failed", failure));
+        }
+        if (running == null || running.isDone()) {
+            running = CompletableFuture.supplyAsync(this::examine, examiner);
+        }
+        return last != null && age < USABLE_NANOS ? CompletableFuture.completedFuture(last) : running;
+    }
+
+    private HealthReport examine() {
+        var statusSources = new StatusSources(member, member.cluster().members(), own);
+        var events = statusSources.events();
+        var start = environment.clock().instant();
+        long startNanos = environment.ticker().nanos();
+        var facts = Doctor.examine(
+                statusSources,
+                statusSources.endpoints(),
+                StatusSource.TIMEOUT,
+                () -> start.plusNanos(environment.ticker().nanos() - startNanos));
+        var report = new HealthReport(
+                facts, events.stream().map(CompletableFuture::join).toList());
+        synchronized (this) {
+            last = report;
+            lastNanos = environment.ticker().nanos();
+        }
+        return report;
+    }
+
+    /** Waits for a running examination. */
+    @Override
+    public void close() {
+        EventLoop started;
+        synchronized (this) {
+            closed = true;
+            started = examiner;
+        }
+        if (started != null) {
+            started.close();
+        }
+    }
+}

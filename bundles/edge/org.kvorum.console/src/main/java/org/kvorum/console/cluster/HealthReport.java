@@ -1,0 +1,135 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.console.cluster;
+
+import com.google.gson.Gson;
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Stream;
+import org.kvorum.api.member.BackupStatus;
+import org.kvorum.api.member.Inspection;
+import org.kvorum.api.member.SpaceStatus;
+import org.kvorum.cli.reply.DiagnosisReply;
+import org.kvorum.client.diagnosis.ClusterObservations;
+import org.kvorum.client.diagnosis.Diagnosis;
+import org.kvorum.client.diagnosis.Observation;
+import org.kvorum.console.request.ConsoleException;
+
+/**
+ * The result of one examination.
+ *
+ * @param timelines the events that each member has seen
+ */
+record HealthReport(ClusterObservations facts, List<List<Event>> timelines) {
+    /** The automatic actions that are no sign of trouble. */
+    private static final Set<String> ROUTINE = Set.of("defragment", "promote", "clear-nospace");
+
+    /** The inspection of a member with this name. */
+    private record Told(String name, Inspection inspection) {}
+
+    /**
+     * Returns the response for a page.
+     *
+     * @param names whether it may see the names of prefixes
+     */
+    JsonObject json(boolean names) {
+        var diagnosis = Diagnosis.of(names ? facts : withoutPrefixes());
+        var told = diagnosis.members().stream()
+                .flatMap(member -> member.observation().flatMap(Observation::inspection).stream()
+                        .map(inspection -> new Told(member.name(), inspection)))
+                .toList();
+        var json =
+                new Gson().toJsonTree(new DiagnosisReply(diagnosis).json(true)).getAsJsonObject();
+        json.remove("actions");
+        json.remove("backup");
+        backup(told).ifPresent(backup -> json.add("backup", backup));
+        space(told).ifPresent(space -> json.add("space", space));
+        var repairs = told.stream().flatMap(HealthReport::repairs);
+        json.add("events", Event.json(Event.newest(Stream.concat(Event.merged(timelines).stream(), repairs))));
+        return json;
+    }
+
+    private ClusterObservations withoutPrefixes() {
+        var observations = facts.observations().stream()
+                .map(seen -> new Observation(
+                        seen.endpoint(),
+                        seen.status(),
+                        seen.version(),
+                        seen.members(),
+                        seen.fault(),
+                        seen.refusal(),
+                        seen.clock(),
+                        seen.measurements(),
+                        seen.inspection().map(Inspection::withoutPrefixes)))
+                .toList();
+        return new ClusterObservations(observations, facts.failures(), facts.earlierCommits(), facts.hashes());
+    }
+
+    private static Stream<Event> repairs(Told member) {
+        return member.inspection().repairs().history().stream()
+                .map(repair -> new Event(
+                        repair.time().toEpochMilli(),
+                        Event.REPAIR,
+                        member.name() + ": " + ConsoleException.sentence(repair.reason()),
+                        !ROUTINE.contains(repair.action())));
+    }
+
+    private static Optional<JsonObject> backup(List<Told> told) {
+        var all = told.stream()
+                .map(member -> member.inspection().backup())
+                .filter(status -> !status.target().isEmpty())
+                .toList();
+        // The writer knows its lag best.
+        return all.stream()
+                .max(Comparator.comparing(BackupStatus::writing).thenComparing(BackupStatus::lag))
+                .map(writer -> {
+                    var backup = new JsonObject();
+                    latest(all, BackupStatus::lastVerification)
+                            .ifPresent(time -> backup.addProperty("lastVerification", time));
+                    latest(all, BackupStatus::lastSnapshot).ifPresent(time -> backup.addProperty("lastSnapshot", time));
+                    backup.addProperty("lagMillis", writer.lag().toMillis());
+                    var problems = new JsonArray();
+                    all.stream()
+                            .flatMap(status -> status.problems().stream())
+                            .distinct()
+                            .forEach(problems::add);
+                    backup.add("problems", problems);
+                    return backup;
+                });
+    }
+
+    private static OptionalLong latest(List<BackupStatus> all, Function<BackupStatus, Optional<Instant>> time) {
+        return all.stream()
+                .flatMap(status -> time.apply(status).stream())
+                .mapToLong(Instant::toEpochMilli)
+                .max();
+    }
+
+    /** Returns the limit that is reached first, or without growth the one with the least room. */
+    private static Optional<JsonObject> space(List<Told> told) {
+        var order = Comparator.comparingLong(SpaceStatus.Forecast::secondsUntilFull)
+                .thenComparingLong(SpaceStatus.Forecast::freeBytes);
+        return told.stream()
+                .flatMap(member -> member.inspection().space().forecasts().stream()
+                        .map(forecast -> Map.entry(member.name(), forecast)))
+                .min(Map.Entry.comparingByValue(order))
+                .map(first -> {
+                    var forecast = first.getValue();
+                    var space = new JsonObject();
+                    space.addProperty("member", first.getKey());
+                    space.addProperty("limit", forecast.limit().label());
+                    space.addProperty("freeBytes", forecast.freeBytes());
+                    if (forecast.fills()) {
+                        space.addProperty("secondsUntilFull", forecast.secondsUntilFull());
+                    }
+                    return space;
+                });
+    }
+}

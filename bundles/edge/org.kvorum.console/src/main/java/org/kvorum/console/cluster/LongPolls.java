@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.console.cluster;
+
+import com.google.gson.JsonElement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.member.RequestException;
+
+/**
+ * Pages that wait for new data. All methods but {@link #close} must be called on the event loop.
+ *
+ * @param <S> describes the data that a page has already
+ */
+final class LongPolls<S> implements AutoCloseable {
+    /** A page gets a response after this time, also without new data. So a page that has left is forgotten, too. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(20);
+
+    private final EventLoop loop;
+    private final Function<S, ? extends JsonElement> data;
+    private final List<Page<S>> pages = new ArrayList<>();
+
+    private record Page<S>(S seen, CompletableFuture<JsonElement> answer) {}
+
+    /**
+     * Creates an object without pages.
+     *
+     * @param data returns the current data for a page
+     */
+    LongPolls(EventLoop loop, Function<S, ? extends JsonElement> data) {
+        this.loop = loop;
+        this.data = data;
+    }
+
+    boolean isEmpty() {
+        return pages.isEmpty();
+    }
+
+    void add(S seen, CompletableFuture<JsonElement> answer) {
+        var page = new Page<>(seen, answer);
+        pages.add(page);
+        loop.schedule(TIMEOUT, () -> {
+            if (pages.remove(page)) {
+                answer(page);
+            }
+        });
+    }
+
+    private void answer(Page<S> page) {
+        page.answer().complete(data.apply(page.seen()));
+    }
+
+    /** Answers the pages whose data are old. */
+    void answer(Predicate<S> isOld) {
+        pages.removeIf(page -> {
+            boolean old = isOld.test(page.seen());
+            if (old) {
+                answer(page);
+            }
+            return old;
+        });
+    }
+
+    /** Answers all pages that still wait. */
+    @Override
+    public void close() {
+        loop.execute(() -> {
+            pages.forEach(page -> page.answer().completeExceptionally(new RequestException(ErrorCode.STOPPED)));
+            pages.clear();
+        });
+    }
+}

@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.console.cluster;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.kvorum.api.env.Environment;
+import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.member.ApiMethod;
+import org.kvorum.api.member.RequestException;
+import org.kvorum.api.rpc.RpcChannel;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.client.rpc.CallOptions;
+import org.kvorum.client.rpc.ChannelSource;
+import org.kvorum.client.rpc.Credentials;
+import org.kvorum.client.rpc.RpcClient;
+import org.kvorum.client.rpc.Scheduler;
+import org.kvorum.console.request.Base64Text;
+import org.kvorum.console.request.ConsoleServices;
+
+/**
+ * Tells the examination of the cluster about this member, wherever that runs. It only reads, and only these fixed
+ * things. Thread-safe.
+ */
+public record StatusSource(ConsoleServices services, EventLog timeline, Environment environment, EventLoop loop) {
+    /** The topic of these questions between members. */
+    public static final String TOPIC = "console.examination";
+
+    /** The time for a response. */
+    static final Duration TIMEOUT = Duration.ofSeconds(4);
+
+    /** The question for the events, in JSON. */
+    static final String EVENTS = "events";
+
+    /** The question for the page of the metrics. */
+    static final String METRICS = "/metrics";
+
+    /** Answers one of the constants, or the path of a method with its response in base64. */
+    public CompletionStage<String> answer(String question) {
+        if (question.equals(EVENTS)) {
+            return CompletableFuture.completedFuture(
+                    Event.json(timeline.events()).toString());
+        }
+        if (question.equals(METRICS)) {
+            return CompletableFuture.supplyAsync(this::metrics, loop);
+        }
+        return method(question)
+                .flatMap(method -> services.channel().map(channel -> call(channel, method)))
+                .orElseGet(() -> RequestException.failed(ErrorCode.UNKNOWN_METHOD));
+    }
+
+    /** Returns the method with this path, if it is one of those that are answered. */
+    static Optional<ApiMethod> method(String path) {
+        return Stream.of(ApiMethod.STATUS, ApiMethod.INSPECT)
+                .filter(method -> method.path().equals(path))
+                .findFirst();
+    }
+
+    /** Most lines are those of gRPC, which the examination does not need. */
+    private String metrics() {
+        return services.metricsPage()
+                .lines()
+                .filter(line -> line.startsWith("etcd_") || line.startsWith("kvorum_"))
+                .collect(Collectors.joining("\n"));
+    }
+
+    private CompletableFuture<String> call(RpcChannel channel, ApiMethod method) {
+        return new RpcClient(ChannelSource.of(channel), Credentials.NONE, Scheduler.of(environment, loop))
+                .call(method, Bytes.EMPTY, CallOptions.within(TIMEOUT).once())
+                .thenApply(Base64Text::encode);
+    }
+}

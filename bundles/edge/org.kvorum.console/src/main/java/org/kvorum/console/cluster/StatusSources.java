@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.console.cluster;
+
+import java.io.IOException;
+import java.util.Comparator;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Future;
+import org.kvorum.api.env.Futures;
+import org.kvorum.api.member.ApiMethod;
+import org.kvorum.api.member.Inspection;
+import org.kvorum.api.member.KvorumMember;
+import org.kvorum.api.member.MemberInfo;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.cli.Doctor;
+import org.kvorum.client.net.HttpGetResponse;
+import org.kvorum.console.request.Base64Text;
+
+/**
+ * The way of one examination to the {@link StatusSource} of each member. It leads over the peer port, because the ports
+ * for clients may need credentials that a member does not have. Thread-safe.
+ *
+ * @param members the member list at the beginning of the examination
+ */
+record StatusSources(KvorumMember member, List<MemberInfo> members, StatusSource own) implements Doctor.Members {
+    /** Returns an endpoint for each member. */
+    List<String> endpoints() {
+        return members.stream().map(this::endpoint).toList();
+    }
+
+    /** The diagnosis looks for the failure of a member under its first client URL, but that need not be unique. */
+    private String endpoint(MemberInfo info) {
+        return info.clientUrls().stream()
+                .findFirst()
+                .filter(url -> members.stream()
+                                .filter(other -> other.clientUrls().contains(url))
+                                .count()
+                        == 1)
+                .orElse(Long.toHexString(info.id()));
+    }
+
+    /** Returns the events of each member, those of this one first. A member that does not answer has none. */
+    List<CompletableFuture<List<Event>>> events() {
+        return members.stream()
+                .sorted(Comparator.comparing(info -> info.id() != member.memberId()))
+                .map(info -> ask(endpoint(info), StatusSource.EVENTS)
+                        .handle((json, failure) -> failure == null ? Event.parse(json) : List.<Event>of()))
+                .toList();
+    }
+
+    /** Returns what a member tells about itself. */
+    CompletableFuture<Inspection> inspect(MemberInfo info) {
+        return ask(endpoint(info), ApiMethod.INSPECT.path())
+                .thenApply(text -> Inspection.decode(Base64Text.decode(text)));
+    }
+
+    @Override
+    public Future<Bytes> call(String endpoint, ApiMethod method, Bytes request) {
+        return StatusSource.method(method.path()).isPresent()
+                ? ask(endpoint, method.path()).thenApply(Base64Text::decode)
+                : failed("members do not ask each other for " + method.name());
+    }
+
+    @Override
+    public HttpGetResponse page(String endpoint, String path) throws IOException {
+        if (!path.equals(StatusSource.METRICS)) {
+            throw new IOException("it has not told its status");
+        }
+        try {
+            return HttpGetResponse.of(ask(endpoint, path).join());
+        } catch (CompletionException e) {
+            throw new IOException(Futures.unwrap(e).getMessage(), e);
+        }
+    }
+
+    private CompletableFuture<String> ask(String endpoint, String question) {
+        var asked = members.stream()
+                .filter(info ->
+                        endpoint(info).equals(endpoint) || info.clientUrls().contains(endpoint))
+                .findFirst();
+        if (asked.isEmpty()) {
+            return failed("this member does not know it yet");
+        }
+        if (asked.get().id() == member.memberId()) {
+            return own.answer(question).toCompletableFuture();
+        }
+        return member.cluster()
+                .ask(asked.get().id(), StatusSource.TOPIC, question, StatusSource.TIMEOUT)
+                .exceptionallyCompose(failure -> failed(
+                        "it was asked at " + String.join(", ", asked.get().peerUrls())))
+                .thenCompose(answer -> answer.map(CompletableFuture::completedFuture)
+                        .orElseGet(() -> CompletableFuture.failedFuture(
+                                new Doctor.NotAskedException("it is an etcd, or its console has not started"))));
+    }
+
+    private static <T> CompletableFuture<T> failed(String reason) {
+        return CompletableFuture.failedFuture(new IOException(reason));
+    }
+}

@@ -1,0 +1,54 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.console.keys;
+
+import com.google.gson.JsonObject;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import org.kvorum.api.auth.Caller;
+import org.kvorum.api.lease.Lessor;
+import org.kvorum.api.member.KvorumMember;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Adds the remaining times of leases to a response. Only the leader counts them. Not thread-safe. */
+final class LeaseTimes {
+    private static final Logger LOG = LoggerFactory.getLogger(LeaseTimes.class);
+
+    private final KvorumMember member;
+    private final JsonObject whole;
+    private final List<CompletableFuture<?>> questions = new ArrayList<>();
+
+    LeaseTimes(KvorumMember member, JsonObject whole) {
+        this.member = member;
+        this.whole = whole;
+    }
+
+    /**
+     * Gives an object the {@code ttl} of a lease, and asks for {@code remaining}, both in seconds. Do not use the
+     * object again before {@link #answer}.
+     */
+    void addTo(JsonObject shown, Lessor.LeaseInfo lease) {
+        shown.addProperty("ttl", lease.grantedTtlSeconds());
+        if (member.leader() == 0) {
+            return;
+        }
+        // The request was admitted as a whole, and must not count once more for each lease.
+        var question = member.leases().leaseTimeToLive(lease.id(), false, Caller.process());
+        questions.add(question.handle((answer, failure) -> {
+            if (failure != null) {
+                LOG.atDebug().setCause(failure).log("the leader has not told the remaining time of a lease");
+            } else {
+                // The leader may know already that it has ended.
+                shown.addProperty("remaining", Math.max(0, answer.remainingSeconds()));
+            }
+            return shown;
+        }));
+    }
+
+    /** Completes with the response when the leader has told all times, or has failed to. */
+    CompletableFuture<JsonObject> answer() {
+        return CompletableFuture.allOf(questions.toArray(CompletableFuture<?>[]::new))
+                .thenApply(all -> whole);
+    }
+}

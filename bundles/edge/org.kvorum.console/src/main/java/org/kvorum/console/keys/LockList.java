@@ -1,0 +1,122 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.console.keys;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.kvorum.api.kv.RangeResult;
+import org.kvorum.api.lease.Lessor;
+import org.kvorum.api.member.KvorumMember;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.command.KeyRange;
+import org.kvorum.command.KeyValue;
+import org.kvorum.command.RangeRequest;
+import org.kvorum.console.request.Base64Text;
+import org.kvorum.console.request.Query;
+
+/**
+ * Finds locks and elections. Their clients create a key with the name of the lock, a slash and the id of their lease;
+ * the oldest key is the holder, the others wait. A caller sees a lock if it may read all keys below its name, because
+ * it could otherwise take a waiting client for the holder.
+ */
+public record LockList(KvorumMember member) {
+    private static final int LOCKS_MAX = 500;
+
+    /** No further lock is listed after this number of keys. */
+    private static final int KEYS_MAX = 10_000;
+
+    private static final int VALUE_BYTES_MAX = 256;
+
+    private record Client(long lease, long revision, Optional<String> value) {}
+
+    /** Returns the first locks, by name. */
+    public CompletableFuture<JsonObject> list(Query query) {
+        var visible = VisibleKeys.of(member, query, Bytes.EMPTY);
+        return visible.read(member, query, () -> first(find(visible), visible.partly()))
+                .thenCompose(LeaseTimes::answer);
+    }
+
+    /** Returns the keys of each lock. Looks at all leases, since any of them may be that of a holder. */
+    private SortedMap<Bytes, List<Bytes>> find(VisibleKeys visible) {
+        var lessor = member.leases().lessor();
+        var locks = new TreeMap<Bytes, List<Bytes>>();
+        for (long lease : lessor.leases()) {
+            var end = Bytes.utf8("/" + Long.toHexString(lease));
+            for (var key : lessor.lookup(lease).map(Lessor.LeaseInfo::keys).orElse(List.of())) {
+                int length = key.length() - end.length();
+                if (0 <= length
+                        && key.slice(length, key.length()).equals(end)
+                        && visible.covers(KeyRange.prefix(key.slice(0, length + 1)))) {
+                    locks.computeIfAbsent(key.slice(0, length), name -> new ArrayList<>())
+                            .add(key);
+                }
+            }
+            // One more than is listed shows that the list is cut.
+            while (LOCKS_MAX + 1 < locks.size()) {
+                locks.remove(locks.lastKey());
+            }
+        }
+        return locks;
+    }
+
+    private LeaseTimes first(SortedMap<Bytes, List<Bytes>> locks, boolean partly) {
+        var answer = new JsonObject();
+        var times = new LeaseTimes(member, answer);
+        var list = new JsonArray();
+        var rest = locks.entrySet().iterator();
+        for (int count = 0, keys = 0; rest.hasNext() && count < LOCKS_MAX && keys < KEYS_MAX; count++) {
+            var lock = rest.next();
+            var queue = lock.getValue().stream()
+                    .flatMap(this::client)
+                    .sorted(Comparator.comparingLong(Client::revision))
+                    .toList();
+            keys += queue.size();
+            if (!queue.isEmpty()) {
+                var shown = lock(lock.getKey(), queue);
+                list.add(shown);
+                member.leases().lessor().lookup(queue.get(0).lease()).ifPresent(lease -> times.addTo(shown, lease));
+            }
+        }
+        answer.add("locks", list);
+        answer.addProperty("partly", partly);
+        answer.addProperty("more", rest.hasNext());
+        return times;
+    }
+
+    /** Returns the client of a key; none if it has left meanwhile. */
+    private Stream<Client> client(Bytes key) {
+        if (!(member.keys().store().range(RangeRequest.of(key, Bytes.EMPTY)) instanceof RangeResult.Rows rows)) {
+            return Stream.empty();
+        }
+        return rows.kvs().stream()
+                .map(KeyValue::decode)
+                .map(pair -> new Client(
+                        pair.lease(),
+                        pair.createRevision(),
+                        Optional.of(pair.value())
+                                .filter(value -> value.length() <= VALUE_BYTES_MAX)
+                                .map(Base64Text::encode)));
+    }
+
+    private static JsonObject lock(Bytes name, List<Client> queue) {
+        var keys = new JsonArray();
+        for (var client : queue) {
+            var key = new JsonObject();
+            key.addProperty("lease", Long.toHexString(client.lease()));
+            key.addProperty("revision", client.revision());
+            client.value().ifPresent(value -> key.addProperty("value", value));
+            keys.add(key);
+        }
+        var lock = new JsonObject();
+        lock.addProperty("name", Base64Text.encode(name));
+        lock.add("keys", keys);
+        return lock;
+    }
+}

@@ -1,0 +1,68 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.console.keys;
+
+import java.time.Duration;
+import java.util.HexFormat;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.random.RandomGenerator;
+import org.kvorum.api.env.Cancellable;
+import org.kvorum.api.env.EventLoop;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.cli.Undo;
+
+/** The plans that pages have shown, and may still confirm. The oldest ones give way to new ones. Thread-safe. */
+final class PendingUndos {
+    static final Duration KEPT = Duration.ofMinutes(15);
+    static final int PLANS_MAX = 32;
+
+    private final EventLoop loop;
+    private final RandomGenerator random;
+    private final long heapBytesMax;
+    private final Map<String, Kept> plans = new LinkedHashMap<>();
+
+    private record Kept(Bytes prefix, Undo undo, Cancellable expiry) {}
+
+    /**
+     * Creates an empty set.
+     *
+     * @param heapBytesMax for all plans together
+     */
+    PendingUndos(EventLoop loop, RandomGenerator random, long heapBytesMax) {
+        this.loop = loop;
+        this.random = random;
+        this.heapBytesMax = heapBytesMax;
+    }
+
+    /** Keeps a plan, and returns its token. */
+    synchronized String keep(Bytes prefix, Undo undo) {
+        while (!plans.isEmpty() && (PLANS_MAX <= plans.size() || heapBytesMax < heapBytes() + undo.heapBytes())) {
+            forget(plans.keySet().iterator().next());
+        }
+        var token = HexFormat.of().toHexDigits(random.nextLong());
+        plans.put(token, new Kept(prefix, undo, loop.schedule(KEPT, () -> forget(token))));
+        return token;
+    }
+
+    /** Removes and returns a plan, if it is still there and was made for this prefix. */
+    synchronized Optional<Undo> take(String token, Bytes prefix) {
+        var found = Optional.ofNullable(plans.get(token))
+                .filter(kept -> kept.prefix().equals(prefix));
+        found.ifPresent(kept -> forget(token));
+        return found.map(Kept::undo);
+    }
+
+    private synchronized void forget(String token) {
+        var kept = plans.remove(token);
+        if (kept != null) {
+            kept.expiry().cancel();
+        }
+    }
+
+    private long heapBytes() {
+        return plans.values().stream()
+                .mapToLong(kept -> kept.undo().heapBytes())
+                .sum();
+    }
+}

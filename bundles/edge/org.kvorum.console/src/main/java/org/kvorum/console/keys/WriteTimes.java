@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.console.keys;
+
+import com.google.gson.JsonObject;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.kvorum.api.auth.Caller;
+import org.kvorum.api.member.KvorumMember;
+import org.kvorum.api.member.RevisionTimes;
+import org.kvorum.console.request.Query;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Tells when this member has applied revisions. */
+public record WriteTimes(KvorumMember member) {
+    private static final Logger LOG = LoggerFactory.getLogger(WriteTimes.class);
+    private static final int REVISIONS_MAX = 500;
+
+    /** Returns the times of {@code revisions}, as far as they are known. */
+    public CompletableFuture<JsonObject> list(Query query) {
+        var revisions = query.parsed("revisions", WriteTimes::revisions);
+        return table().thenApply(table -> {
+            var times = new JsonObject();
+            for (long revision : revisions) {
+                table.of(revision).ifPresent(span -> times.add(Long.toString(revision), interval(span)));
+            }
+            var answer = new JsonObject();
+            answer.add("times", times);
+            return answer;
+        });
+    }
+
+    /** Returns the table for a request that was admitted; an empty one without a majority, which the table needs. */
+    public CompletableFuture<RevisionTimes> table() {
+        if (member.leader() == 0) {
+            return CompletableFuture.completedFuture(RevisionTimes.NONE);
+        }
+        return member.keys().revisionTimes(Caller.process()).exceptionally(failure -> {
+            LOG.atDebug().setCause(failure).log("the member has not told the times of its revisions");
+            return RevisionTimes.NONE;
+        });
+    }
+
+    private static List<Long> revisions(String text) {
+        var revisions = text.isEmpty()
+                ? List.<Long>of()
+                : Stream.of(text.split(",", -1)).map(Long::valueOf).toList();
+        if (REVISIONS_MAX < revisions.size() || revisions.stream().anyMatch(revision -> revision < 1)) {
+            throw new IllegalArgumentException("not up to " + REVISIONS_MAX + " revisions");
+        }
+        return revisions;
+    }
+
+    private static JsonObject interval(RevisionTimes.Span span) {
+        var interval = new JsonObject();
+        span.from().ifPresent(from -> interval.addProperty("from", from.toEpochMilli()));
+        interval.addProperty("to", span.to().toEpochMilli());
+        return interval;
+    }
+}

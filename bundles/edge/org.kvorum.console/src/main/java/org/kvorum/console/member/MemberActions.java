@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.console.member;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.kvorum.api.env.Futures;
+import org.kvorum.api.member.EngineSwitchException;
+import org.kvorum.api.member.MemberMaintenance;
+import org.kvorum.console.request.ConsoleException;
+import org.kvorum.console.request.Query;
+
+/** The actions on this member. Each answers when it has ended. */
+public record MemberActions(MemberMaintenance maintenance) {
+    public CompletionStage<JsonElement> lead(Query query) {
+        return done(maintenance.moveLeader(query.id("target"), query.caller()));
+    }
+
+    public CompletionStage<JsonElement> defragment(Query query) {
+        return done(maintenance.defragment(query.caller()));
+    }
+
+    public CompletionStage<JsonElement> switchEngine(Query query) {
+        return done(maintenance
+                .switchEngine(query.text("name"), query.caller())
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                        Futures.unwrap(failure) instanceof EngineSwitchException refused
+                                ? new ConsoleException(
+                                        ConsoleException.CONFLICT,
+                                        ConsoleException.sentence(String.valueOf(refused.getMessage())),
+                                        refused)
+                                : failure)));
+    }
+
+    private static CompletionStage<JsonElement> done(CompletableFuture<Void> action) {
+        return action.thenApply(ended -> new JsonObject());
+    }
+}

@@ -1,0 +1,82 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.console.request;
+
+import com.google.gson.JsonElement;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.kvorum.api.auth.MethodAccess;
+import org.kvorum.api.member.ApiMethod;
+import org.kvorum.api.member.KvorumMember;
+import org.kvorum.api.member.RequestException;
+
+/**
+ * A kind of request that the pages make.
+ *
+ * @param path below {@code /console/}: {@code data/NAME} reads, {@code action/NAME} changes
+ * @param access who may make it while authentication is on
+ * @param place the member that carries it out
+ * @param admitsItself whether the handler passes {@link KvorumMember#admit}, with the keys that it uses; otherwise the
+ *     request is admitted before the handler is called
+ */
+public record ConsoleRoute(String path, MethodAccess access, Place place, boolean admitsItself, Handler handler) {
+    private static final String ACTION = "action/";
+
+    /** The member that carries out a request. */
+    enum Place {
+        /** The one that has received it. */
+        HERE,
+        /**
+         * The one in the parameter {@code member}, if there is one. Its data must be an object, and gets the field
+         * {@code answers}.
+         */
+        NAMED,
+        /** The leader. */
+        LEADER
+    }
+
+    /** Answers a request. Called on event loops; must not block. */
+    @FunctionalInterface
+    public interface Handler {
+        /**
+         * Returns the response. It may throw, or fail with, a {@link ConsoleException} or a {@link RequestException}.
+         */
+        CompletionStage<? extends JsonElement> answer(Query query);
+    }
+
+    /** Returns a route that this member answers. */
+    public static ConsoleRoute of(String path, MethodAccess access, Handler handler) {
+        return new ConsoleRoute(path, access, Place.HERE, false, handler);
+    }
+
+    /** Returns a route that any member answers. */
+    public static ConsoleRoute ofMember(String path, MethodAccess access, Handler handler) {
+        return new ConsoleRoute(path, access, Place.NAMED, false, handler);
+    }
+
+    /** Returns a route that the leader answers. */
+    public static ConsoleRoute ofLeader(String path, MethodAccess access, Handler handler) {
+        return new ConsoleRoute(path, access, Place.LEADER, false, handler);
+    }
+
+    /** Returns a route whose handler passes the admission with the keys that it uses. */
+    public static ConsoleRoute ofKeys(String path, MethodAccess access, Handler handler) {
+        return new ConsoleRoute(path, access, Place.HERE, true, handler);
+    }
+
+    /** Returns a handler that answers at once. */
+    public static Handler atOnce(Function<Query, JsonElement> answer) {
+        return query -> CompletableFuture.completedFuture(answer.apply(query));
+    }
+
+    boolean writes() {
+        return path.startsWith(ACTION);
+    }
+
+    /** Returns the method for limits and the audit log, such as {@code kvorum.Console/Keys}. */
+    ApiMethod method() {
+        var name = path.substring(path.indexOf('/') + 1);
+        return new ApiMethod(
+                "kvorum.Console/" + Character.toUpperCase(name.charAt(0)) + name.substring(1), writes(), access);
+    }
+}

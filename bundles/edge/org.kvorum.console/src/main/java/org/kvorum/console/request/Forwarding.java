@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.console.request;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.auth.Caller;
+import org.kvorum.api.auth.ClientCall;
+import org.kvorum.api.env.Futures;
+import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.member.ApiMethod;
+import org.kvorum.api.member.KvorumMember;
+import org.kvorum.api.member.RequestException;
+
+/** Carries a request with its caller to the console of another member, and the response back. Thread-safe. */
+public record Forwarding(KvorumMember member) {
+    /** The topic of these questions between members. */
+    public static final String TOPIC = "console.request";
+
+    private static final Duration DATA_TIMEOUT = Duration.ofSeconds(5);
+    /** A switch of the engine copies all data. */
+    private static final Duration ACTION_TIMEOUT = Duration.ofHours(12);
+
+    /** Has another member carry out a request that was admitted here. */
+    CompletableFuture<JsonElement> send(long target, ConsoleRoute route, Query query) {
+        var question = request(route, query).toString();
+        return member.cluster()
+                .ask(target, TOPIC, question, route.writes() ? ACTION_TIMEOUT : DATA_TIMEOUT)
+                .handle((reply, failure) -> {
+                    if (failure == null && reply.isPresent()) {
+                        return answerIn(JsonParser.parseString(reply.get()).getAsJsonObject());
+                    }
+                    if (route.writes()) {
+                        var title = route.place() == ConsoleRoute.Place.LEADER ? "The leader " : "Member ";
+                        throw silence(title + MemberNames.of(member.cluster().members(), target), failure);
+                    }
+                    return answers(false, new JsonObject());
+                });
+    }
+
+    private static ConsoleException silence(String name, @Nullable Throwable failure) {
+        if (failure == null) {
+            return new ConsoleException(
+                    ConsoleException.CONFLICT,
+                    name + " is an etcd, or its console has not started. Use kvorumctl for it.");
+        }
+        var error = Futures.unwrap(failure) instanceof RequestException refused ? refused.error() : ErrorCode.OTHER;
+        return switch (error) {
+            case UNREACHABLE ->
+                new ConsoleException(
+                        ConsoleException.UNAVAILABLE,
+                        name + " does not answer, so nothing was done. Check that it runs.");
+            case TIMEOUT ->
+                new ConsoleException(
+                        ConsoleException.UNAVAILABLE,
+                        name + " has got the request, but has not answered. Its log tells the outcome.");
+            default -> ConsoleException.of(failure);
+        };
+    }
+
+    /** Adds to data whether their member has answered. */
+    static JsonElement answers(boolean answers, JsonObject data) {
+        data.addProperty("answers", answers);
+        return data;
+    }
+
+    /** The token stays here: a member that has restarted would not know it. */
+    private static JsonObject request(ConsoleRoute route, Query query) {
+        var call = Objects.requireNonNull(query.caller().call());
+        var parameters = new JsonObject();
+        query.parameters().forEach(parameters::addProperty);
+        var request = new JsonObject();
+        request.addProperty("path", route.path());
+        request.add("parameters", parameters);
+        request.addProperty("certificate", call.certificateName());
+        request.addProperty("address", call.remoteAddress());
+        if (query.caller().kind() == Caller.Kind.USER) {
+            request.addProperty("user", query.caller().username());
+        }
+        return request;
+    }
+
+    /** Returns the route of a request that has arrived. */
+    static String path(JsonObject request) {
+        return request.get("path").getAsString();
+    }
+
+    /** Reads a request that has arrived. Its caller has the permissions that its user has here. */
+    Query query(JsonObject request, ApiMethod method) {
+        var parameters = new TreeMap<String, String>();
+        request.getAsJsonObject("parameters")
+                .asMap()
+                .forEach((name, value) -> parameters.put(name, value.getAsString()));
+        var call = new ClientCall(
+                method.path(), false, request.get("certificate").getAsString(), request.get("address")::getAsString);
+        var caller = request.has("user")
+                ? Caller.user(
+                        request.get("user").getAsString(), member.users().auth().revision(), "")
+                : Caller.unknown();
+        return new Query(method, parameters, caller.in(call));
+    }
+
+    /** Returns the reply for a response in JSON, or for a failure. */
+    static String reply(@Nullable String json, @Nullable Throwable failure) {
+        if (failure == null) {
+            return "{\"answer\":" + json + "}";
+        }
+        var refusal = ConsoleException.of(failure);
+        var reply = new JsonObject();
+        reply.addProperty("status", refusal.status());
+        reply.addProperty("refusal", refusal.getMessage());
+        return reply.toString();
+    }
+
+    private static JsonElement answerIn(JsonObject reply) {
+        if (reply.has("refusal")) {
+            throw new ConsoleException(
+                    reply.get("status").getAsInt(), reply.get("refusal").getAsString());
+        }
+        return reply.get("answer");
+    }
+}

@@ -1,0 +1,130 @@
+// SPDX-License-Identifier: Apache-2.0
+// Requests to the member: etcd's methods, and the data and actions of the console.
+export * from './bytes.js';
+
+const TOKEN = 'kvorum-token';
+const UNAUTHORIZED = 401;
+
+/** The errors of etcd that people meet, each with what to do. */
+const ADVICE = [
+  [/authentication failed/, 'The user or the password is wrong.'],
+  [/permission denied/, 'Your user may not do this. An administrator can give it a role that allows it.'],
+  [/no leader/, 'The cluster has no leader. The overview says why.'],
+  [
+    /timed out|deadline exceeded/,
+    'The cluster has not answered in time. If this was a change, look whether it was made.',
+  ],
+  [/lease not found/, 'This lease has ended.'],
+  [/has been compacted/, 'This revision is compacted, so its values are gone.'],
+  [/future revision/, 'This revision does not exist yet.'],
+  [/space exceeded/, 'The database is full. Compact and defragment it, and then disarm the alarm.'],
+  [/request is too large|larger than max/, 'The value is larger than the cluster allows (--max-request-bytes).'],
+  [/in sync with leader/, 'The learner has not caught up yet. Try again in a moment.'],
+  [/unhealthy cluster|not enough started/, 'This change could cost the majority. Start the missing members first.'],
+  [/root user does not/, 'First add the user root, and give it the role root.'],
+  [/invalid auth management/, 'The user root and its role must stay while authentication is on.'],
+  [/not supported for learner/, 'This member is a learner, and cannot do this. Open the console of a voter.'],
+];
+
+/** Returns the text of an error as a sentence, without the names of the protocol. */
+export function sentence(error) {
+  const technical = /^(rpc error: code = \w+ desc = |etcdserver: |mvcc: |auth: )+/;
+  const advice = technical.test(error) && ADVICE.find(([pattern]) => pattern.test(error))?.[1];
+  const text = advice || error.replace(technical, '').trim() || 'The member has refused the request';
+  return text[0].toUpperCase() + text.slice(1) + (/[.?]$/.test(text) ? '' : '.');
+}
+
+/** A request has failed. The status is that of HTTP; 0 if there was no answer. */
+export class Failure extends Error {
+  constructor(message, status) {
+    super(sentence(message));
+    this.status = status;
+  }
+}
+
+/** The token of a login stays in this tab, and is sent in a header, so that no other site can use it. */
+export const login = {
+  get token() {
+    return sessionStorage.getItem(TOKEN) ?? '';
+  },
+  set token(value) {
+    sessionStorage.setItem(TOKEN, value);
+  },
+};
+
+/** Waits for a step of a request, and names a lost connection as such. */
+async function connected(step, signal) {
+  try {
+    return await step;
+  } catch (failure) {
+    const given = signal?.aborted && signal.reason.name !== 'TimeoutError';
+    throw given ? failure : new Failure('The member does not answer.', 0);
+  }
+}
+
+/** Returns the failure for a reason that the member has given. Asks for a login if that would help. */
+export function refusal(reason, status) {
+  if (/user name is empty|invalid auth token|revision of auth store is old/.test(reason) || status === UNAUTHORIZED) {
+    window.dispatchEvent(new Event('login-needed'));
+    return new Failure('Your login has ended. Log in again.', UNAUTHORIZED);
+  }
+  return new Failure(reason, status);
+}
+
+async function call(path, options) {
+  // Other sites cannot add a header without the consent of the member.
+  const headers = {'Kvorum-Console': '1', ...(login.token && {Authorization: login.token}), ...options.headers};
+  const response = await connected(fetch(`/console/${path}`, {...options, headers}), options.signal);
+  if (response.ok) {
+    return response;
+  }
+  const text = (await response.text()).trim();
+  const json = response.headers.get('Content-Type')?.includes('json') ? JSON.parse(text) : {};
+  throw refusal(json.message ?? json.error?.message ?? text, response.status);
+}
+
+const query = parameters => new URLSearchParams(Object.entries(parameters).filter(([, value]) => value !== undefined));
+
+/** Reads data of the console. A member that hangs keeps its connections, so this gives up after some milliseconds. */
+export async function data(name, parameters = {}, given = undefined, timeout = 60_000) {
+  const signal = AbortSignal.any([AbortSignal.timeout(timeout), given].filter(Boolean));
+  return connected((await call(`data/${name}?${query(parameters)}`, {signal})).json(), signal);
+}
+
+/** Carries out an action of the console. */
+export async function action(name, parameters = {}) {
+  return connected((await call(`action/${name}?${query(parameters)}`, {method: 'POST'})).json());
+}
+
+const post = (method, body, signal) =>
+  call(`v3/${method}`, {
+    method: 'POST',
+    headers: {'Content-Type': 'application/json'},
+    body: JSON.stringify(body),
+    signal,
+  });
+
+/** Calls a method of etcd, such as 'kv/range'. */
+export async function member(method, body = {}, signal = undefined) {
+  return connected((await post(method, body, signal)).json(), signal);
+}
+
+/** Calls a method of etcd with many answers, and yields each one. */
+export async function* stream(method, body, signal) {
+  const reader = (await post(method, body, signal)).body.pipeThrough(new TextDecoderStream()).getReader();
+  try {
+    for (let rest = '', part; !(part = await connected(reader.read(), signal)).done; ) {
+      const lines = (rest + part.value).split('\n');
+      rest = lines.pop();
+      for (const answer of lines.filter(line => line.trim()).map(line => JSON.parse(line))) {
+        if (answer.error) {
+          throw refusal(answer.error.message, answer.error.http_code);
+        }
+        yield answer.result;
+      }
+    }
+  } finally {
+    // This fails only if the stream has failed, which was reported above.
+    reader.cancel().catch(() => {});
+  }
+}

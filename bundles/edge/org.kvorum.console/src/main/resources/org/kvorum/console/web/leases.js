@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+import {html} from 'lit';
+import {address, go} from './address.js';
+import {data, decode, leaseId, member, nameOf} from './api.js';
+import {may} from './state.js';
+import {Part, ask, bar, count, empty, facts, fieldsOf, heading, keyLink, leaseLink, notice, number} from './ui.js';
+import {panel, searchField, table, tell} from './ui.js';
+
+const RENEWAL = 2000;
+
+const seconds = value => `${number(value)} s`;
+
+const remaining = ({id, ttl, remaining}) =>
+  remaining >= 0 ? html`${seconds(remaining)}${bar(`The time left of lease ${id}`, remaining / ttl)}` : '–';
+
+/** All leases in pages, or the one with the `id` in the address. */
+export default class Leases extends Part {
+  static properties = {answer: {state: true}};
+
+  willUpdate(changed) {
+    if (changed.has('query')) {
+      const {id, after} = this.query;
+      this.answer = undefined;
+      const renew = async signal => {
+        this.answer = await (id ? data('lease', {id}, signal) : data('leases', {after}, signal));
+      };
+      this.repeat(renew, RENEWAL, this.again());
+    }
+  }
+
+  revoke(lease) {
+    const content = html`<p>Deletes its ${count(lease.count, 'key')} at once. Its owner may still work as if it had
+      the lease.</p>`;
+    ask({title: `Revoke lease ${lease.id}`, content, action: 'Revoke', danger: true}, async () => {
+      await member('lease/revoke', {ID: leaseId(lease.id)});
+      tell('The lease is revoked');
+    });
+  }
+
+  one(lease) {
+    if (!lease.exists) {
+      return html`<div class="panel">${empty('timer', 'There is no such lease', 'It may have ended.')}</div>`;
+    }
+    const whole = !lease.partly && lease.keys.length === lease.count;
+    const revocable = may.administer || (whole && lease.keys.every(key => may.write(decode(key))));
+    const rows = lease.keys.map(key => html`<tr><td>${keyLink(nameOf(key))}</td></tr>`);
+    return html`${panel(
+        html`Lease <code>${lease.id}</code>`,
+        facts([
+          ['Granted for', seconds(lease.ttl)],
+          ['Ends in', remaining(lease)],
+          ['Keys', number(lease.count)],
+        ], 'across'),
+        revocable ? html`<button class="danger" @click=${() => this.revoke(lease)}>Revoke</button>` : '',
+      )}
+      ${lease.partly ? notice('info', 'The lease also has keys that you may not read.') : ''}
+      ${rows.length
+        ? panel(rows.length < lease.count ? `The first ${rows.length} keys` : 'Keys', table('Keys', ['Key'], rows))
+        : ''}`;
+  }
+
+  all({leases, total, next, partly}) {
+    const row = lease => html`<tr>
+      <td class="unbroken">${leaseLink(lease.id)}</td>
+      <td class="number">${seconds(lease.ttl)}</td>
+      <td class="unbroken">${remaining(lease)}</td>
+      <td class="number">${number(lease.keys)}</td>
+      <td class="wide">${lease.firstKey ? keyLink(nameOf(lease.firstKey)) : html`<span class="quiet">None</span>`}</td>
+    </tr>`;
+    const columns = ['Lease', '#Granted for', 'Ends in', '#Keys', 'First key'];
+    const page = (text, after) => html`<a class="button" href=${address('leases', {after})}>${text}</a>`;
+    return html`${partly ? notice('info', 'These are only the leases whose keys you may read.') : ''}
+      ${panel(
+        count(total, 'lease'),
+        leases.length
+          ? table('Leases', columns, leases.map(row))
+          : empty('timer', partly ? 'No lease that you may see' : 'No leases', 'A key with a lease ends with it.'),
+        [this.query.after ? page('First page') : '', next ? page('Next page', next) : ''],
+      )}`;
+  }
+
+  render() {
+    const {id} = this.query;
+    const find = event => go('leases', {id: fieldsOf(event).search.trim()});
+    const actions = id
+      ? html`<a class="button" href=${address('leases')}>All leases</a>`
+      : html`<form role="search" @submit=${find}>${searchField('Id of a lease')}</form>`;
+    return html`${heading('Leases', 'A lease deletes its keys unless its owner renews it in time.', actions)}
+      ${this.when(this.answer, answer => (id ? this.one(answer) : this.all(answer)))}`;
+  }
+}

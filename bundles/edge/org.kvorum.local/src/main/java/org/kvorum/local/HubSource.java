@@ -1,0 +1,98 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.local;
+
+import java.util.function.Supplier;
+import org.kvorum.api.auth.Caller;
+import org.kvorum.api.kv.StatusCode;
+import org.kvorum.api.member.KvorumMember;
+import org.kvorum.api.rpc.RequestStream;
+import org.kvorum.api.rpc.ResponseStream;
+import org.kvorum.api.rpc.RpcException;
+import org.kvorum.api.watch.WatchCreate;
+import org.kvorum.api.watch.WatchHub;
+import org.kvorum.api.watch.WatchMessage;
+import org.kvorum.api.watch.WatchSink;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.WireReader;
+import org.kvorum.bytes.WireWriter;
+import org.kvorum.client.rpc.WatchSource;
+
+/** The streams of a member's watch hub, for watches in the same process. Each stream has one watcher. */
+public final class HubSource implements WatchSource {
+    private final WatchHub hub;
+    private final Supplier<Caller> caller;
+
+    /**
+     * Creates the source.
+     *
+     * @param caller returns the client that watches; called for each stream
+     */
+    public HubSource(KvorumMember member, Supplier<Caller> caller) {
+        this.hub = member.keys().watches();
+        this.caller = caller;
+    }
+
+    @Override
+    public RequestStream open(ResponseStream responses) {
+        var stream = hub.open(new Sink(responses));
+        return new RequestStream() {
+            @Override
+            public void next(Bytes request) {
+                var create = WireReader.findMessage(1, request);
+                if (create == null) {
+                    stream.requestProgress();
+                } else {
+                    stream.create(WatchCreate.decode(create, caller.get()));
+                }
+            }
+
+            @Override
+            public void halfClosed() {
+                // The responses continue.
+            }
+
+            @Override
+            public void cancelled() {
+                stream.close();
+            }
+
+            @Override
+            public void ready() {
+                stream.ready();
+            }
+        };
+    }
+
+    /** A hub ends its streams only when it is replaced. */
+    @Override
+    public boolean retry(RequestStream ended, RpcException reason, int failures, Runnable reopen) {
+        if (reason.code() == StatusCode.UNAVAILABLE) {
+            hub.whenOpen(reopen);
+        }
+        return reason.code() == StatusCode.UNAVAILABLE;
+    }
+
+    private record Sink(ResponseStream responses) implements WatchSink {
+        @Override
+        public boolean isReady() {
+            return responses.isReady();
+        }
+
+        @Override
+        public void send(WatchMessage message) {
+            responses.send(new WireWriter(message.encodedEvents().length() + 32)
+                    .message(1, header -> header.varint(3, message.revision()))
+                    .bool(3, message.created())
+                    .bool(4, message.canceled())
+                    .varint(5, message.compactRevision())
+                    .string(6, message.cancelReason())
+                    .raw(message.encodedEvents())
+                    .toBytesInPlace());
+        }
+
+        @Override
+        public void ended() {
+            responses.complete();
+        }
+    }
+}

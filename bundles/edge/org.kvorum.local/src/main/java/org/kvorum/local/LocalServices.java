@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.local;
+
+import org.kvorum.api.auth.Caller;
+import org.kvorum.api.client.KvorumException;
+import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.member.KvorumMember;
+import org.kvorum.client.rpc.Scheduler;
+import org.kvorum.client.spi.AbstractClient;
+import org.kvorum.client.spi.Watches;
+
+/**
+ * The client of a member in the same process. It is trusted: it may do everything, also when authentication is enabled.
+ * An OSGi framework has it as a service, and an embedded server returns it. Thread-safe.
+ */
+public final class LocalServices extends AbstractClient {
+    private final Scheduler scheduler;
+
+    /** Creates the client of a member that is ready. Its threads start when they are needed. */
+    public LocalServices(KvorumMember member) {
+        this(member, Scheduler.system());
+    }
+
+    /** Creates the client with other time and threads. It closes the scheduler at its end. */
+    public LocalServices(KvorumMember member, Scheduler scheduler) {
+        super(
+                new LocalKeyValue(member, Caller::process),
+                new Watches(
+                        new HubSource(member, Caller::process),
+                        scheduler,
+                        () -> member.keys().store().revision() + 1),
+                new LocalLeases(member, scheduler),
+                scheduler);
+        this.scheduler = scheduler;
+    }
+
+    /** {@inheritDoc} The member continues to run. */
+    @Override
+    public void close() {
+        stop(new KvorumException(ErrorCode.STOPPED));
+        scheduler.close();
+    }
+}

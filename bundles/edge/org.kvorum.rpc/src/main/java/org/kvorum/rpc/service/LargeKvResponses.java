@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.rpc.service;
+
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.kv.RangeResult;
+import org.kvorum.api.kv.StoredPairs;
+import org.kvorum.api.kv.TxnOpResult;
+import org.kvorum.api.kv.WriteResult;
+import org.kvorum.api.rpc.LargeMessage;
+import org.kvorum.bytes.WireWriter;
+
+/**
+ * Encodes the responses of the KV service with pairs that are still in the store. {@link KvResponses} encodes all
+ * others.
+ */
+final class LargeKvResponses {
+    private static final int FIELDS = 64;
+
+    private final Headers headers;
+
+    LargeKvResponses(Headers headers) {
+        this.headers = headers;
+    }
+
+    /** Returns the response, {@code null} if everything in it is in memory. */
+    @Nullable
+    LargeMessage of(RangeResult.Rows rows) {
+        return isStored(rows) ? rows(new PairsMessage().fields(headers.begin(rows.revision(), 0)), rows) : null;
+    }
+
+    /** Returns the response, {@code null} if everything in it is in memory. */
+    @Nullable
+    LargeMessage of(WriteResult result) {
+        if (result instanceof WriteResult.Deleted deleted && isStored(deleted)) {
+            return deleted(new PairsMessage().fields(headers.begin(deleted.revision(), 0)), deleted);
+        }
+        if (result instanceof WriteResult.Txn txn && isStored(txn)) {
+            return txn(new PairsMessage().fields(headers.begin(txn.revision(), 0)), txn);
+        }
+        return null;
+    }
+
+    private static boolean isStored(TxnOpResult result) {
+        if (result instanceof RangeResult.Rows rows) {
+            return rows.kvs() instanceof StoredPairs;
+        }
+        if (result instanceof WriteResult.Deleted deleted) {
+            return deleted.prevKvs() instanceof StoredPairs;
+        }
+        return result instanceof WriteResult.Txn txn && txn.responses().stream().anyMatch(LargeKvResponses::isStored);
+    }
+
+    private static PairsMessage rows(PairsMessage out, RangeResult.Rows rows) {
+        return out.pairs(2, rows.kvs())
+                .fields(new WireWriter(FIELDS).bool(3, rows.more()).varint(4, rows.count()));
+    }
+
+    private static PairsMessage deleted(PairsMessage out, WriteResult.Deleted deleted) {
+        return out.fields(new WireWriter(FIELDS).varint(2, deleted.deleted())).pairs(3, deleted.prevKvs());
+    }
+
+    private static PairsMessage txn(PairsMessage out, WriteResult.Txn txn) {
+        out.fields(new WireWriter(FIELDS).bool(2, txn.succeeded()));
+        txn.responses().forEach(response -> out.message(3, operation(response)));
+        return out;
+    }
+
+    private static PairsMessage operation(TxnOpResult result) {
+        var out = new PairsMessage();
+        if (result instanceof RangeResult.Rows rows) {
+            return out.message(1, rows(header(rows.revision()), rows));
+        }
+        if (result instanceof WriteResult.Deleted deleted) {
+            return out.message(3, deleted(header(deleted.revision()), deleted));
+        }
+        if (result instanceof WriteResult.Txn txn) {
+            return out.message(4, txn(header(0), txn));
+        }
+        return out.fields(KvResponses.operation(result));
+    }
+
+    private static PairsMessage header(long revision) {
+        return new PairsMessage().fields(KvResponses.nestedHeader(new WireWriter(FIELDS), revision));
+    }
+}

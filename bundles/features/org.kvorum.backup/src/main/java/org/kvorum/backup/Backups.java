@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.backup;
+
+import java.util.List;
+import org.kvorum.api.assembly.PartSource;
+import org.kvorum.api.backup.Backup;
+import org.kvorum.api.backup.BackupException;
+import org.kvorum.api.backup.BackupFactory;
+import org.kvorum.api.backup.BackupRepository;
+import org.kvorum.api.env.Environment;
+import org.kvorum.api.member.MemberSettings;
+import org.kvorum.api.member.StartException;
+import org.kvorum.api.offline.OfflineTools;
+import org.kvorum.api.telemetry.Metrics;
+import org.kvorum.backup.format.Catalog;
+import org.kvorum.backup.format.EncryptionKeys;
+import org.kvorum.backup.read.Repository;
+import org.kvorum.backup.write.MemberBackup;
+import org.osgi.service.component.annotations.Component;
+
+/** Opens backups, for writing and for reading. */
+@Component
+public final class Backups implements BackupFactory {
+    /** Called by the framework and by the service loader. */
+    public Backups() {}
+
+    @Override
+    public Backup open(MemberSettings settings, PartSource parts, OfflineTools tools, Metrics metrics) {
+        try {
+            return new MemberBackup(settings, parts, tools, metrics);
+        } catch (BackupException e) {
+            throw new StartException("cannot use --backup-to: " + e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public BackupRepository read(String url, String identityFile, PartSource parts, OfflineTools tools)
+            throws BackupException {
+        var environment = parts.part(Environment.class);
+        var keys = new EncryptionKeys(List.of(), identityFile, environment.disk());
+        keys.check();
+        return new Repository(new Repository.Means(new Catalog(url, parts), keys, environment, tools, false));
+    }
+}

@@ -1,0 +1,56 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.backup.format;
+
+import java.nio.ByteBuffer;
+import java.time.Instant;
+import java.util.List;
+import org.kvorum.api.backup.Position;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.raft.Entry;
+import org.kvorum.raft.EntryType;
+
+/**
+ * A log entry in the backup. Its encoding is big-endian: the length of the data (4 bytes), the type (1), the term, the
+ * revision and the time (8 each), and the data. Its index follows from its place.
+ *
+ * @param revision the revision after the entry; 0 if it is not known
+ * @param millis when the entry was proposed, or else applied, since 1970
+ */
+public record BackupEntry(Entry entry, long revision, long millis) {
+    private static final int HEADER_BYTES = Integer.BYTES + 1 + 3 * Long.BYTES;
+    private static final List<EntryType> TYPES =
+            List.of(EntryType.NORMAL, EntryType.CONF_CHANGE, EntryType.CONF_CHANGE_V2);
+
+    /** Reads a record. Its data shares the array of the buffer. */
+    public static BackupEntry read(ByteBuffer in, long index) {
+        int length = in.getInt();
+        var type = TYPES.get(in.get());
+        long term = in.getLong();
+        long revision = in.getLong();
+        long millis = in.getLong();
+        int start = in.position();
+        in.position(start + length);
+        return new BackupEntry(
+                new Entry(term, index, type, Bytes.wrap(in.array(), in.arrayOffset() + start, length)),
+                revision,
+                millis);
+    }
+
+    public void writeTo(ByteBuffer out) {
+        var data = entry.data();
+        out.putInt(data.length())
+                .put((byte) TYPES.indexOf(entry.type()))
+                .putLong(entry.term())
+                .putLong(revision)
+                .putLong(millis)
+                .put(data.backingArray(), data.backingOffset(), data.length());
+    }
+
+    public int sizeBytes() {
+        return HEADER_BYTES + entry.data().length();
+    }
+
+    public Position position() {
+        return new Position(entry.index(), revision, Instant.ofEpochMilli(millis));
+    }
+}

@@ -1,0 +1,116 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.backup.format;
+
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+
+/**
+ * A piece of the committed log. Its plain form is {@code KVLOG001}, the anchor of the entry before it (index, term and
+ * request id, 8 bytes each), and the records.
+ *
+ * @param previous the entry before the first one; in the first chunk of a timeline, only its index is known
+ * @param records at least one
+ */
+public record Chunk(Anchor previous, List<BackupEntry> records) {
+    private static final long MAGIC = 0x4b56_4c4f_4730_3031L;
+    private static final int HEADER_BYTES = 4 * Long.BYTES;
+    private static final int DIGEST_BYTES = 16;
+
+    /** Writes the chunk to a target, and returns its name. */
+    public ChunkName write(Catalog catalog, TimelineName timeline, EncryptionKeys keys, long writer)
+            throws IOException {
+        int plainBytes =
+                HEADER_BYTES + records.stream().mapToInt(BackupEntry::sizeBytes).sum();
+        var plain = ByteBuffer.allocate(plainBytes)
+                .putLong(MAGIC)
+                .putLong(previous.index())
+                .putLong(previous.term())
+                .putLong(previous.requestId());
+        records.forEach(each -> each.writeTo(plain));
+        var packed = new ByteArrayOutputStream(plainBytes / 4);
+        ObjectCodec.pack(out -> out.write(plain.array()), keys, packed);
+        var stored = packed.toByteArray();
+        var last = records.get(records.size() - 1);
+        var name = new ChunkName(
+                previous.index() + 1,
+                Anchor.of(last.entry()),
+                last.position(),
+                writer,
+                plainBytes,
+                stored.length,
+                digest(stored),
+                keys.encrypts(),
+                keys.fingerprint());
+        catalog.put(name.in(timeline), out -> out.write(stored));
+        return name;
+    }
+
+    /**
+     * Reads the object of a chunk and checks its digest; that needs no key.
+     *
+     * @throws CorruptObjectException if it is missing or corrupt
+     */
+    public static byte[] fetch(Catalog catalog, TimelineName timeline, ChunkName name) throws IOException {
+        try (var in = catalog.get(name.in(timeline))) {
+            var stored = in.readNBytes(Math.toIntExact(name.sizeBytes() + 1));
+            if (!digest(stored).equals(name.digest())) {
+                throw new CorruptObjectException(name.in(timeline), "is corrupt: its SHA-256 differs", null);
+            }
+            return stored;
+        }
+    }
+
+    /**
+     * Reads a chunk.
+     *
+     * @throws CorruptObjectException if it is missing, corrupt, or not what its name says
+     */
+    public static Chunk read(Catalog catalog, TimelineName timeline, ChunkName name, EncryptionKeys keys)
+            throws IOException {
+        var object = name.in(timeline);
+        var stored = new ByteArrayInputStream(fetch(catalog, timeline, name));
+        try (var in = new ObjectCodec.Unpacker(object, stored, keys, count -> {})) {
+            var plain = new byte[name.plainBytes()];
+            in.read(plain, plain.length);
+            in.finish();
+            var chunk = decode(ByteBuffer.wrap(plain));
+            var last = chunk.records.get(chunk.records.size() - 1);
+            if (chunk.previous.index() + 1 != name.first()
+                    || !Anchor.of(last.entry()).equals(name.last())
+                    || !last.position().equals(name.end())) {
+                throw new CorruptObjectException(object, "has other entries than its name says", null);
+            }
+            return chunk;
+        } catch (RuntimeException e) {
+            throw new CorruptObjectException(object, "is not a chunk that this version can read (" + e + ")", e);
+        }
+    }
+
+    private static Chunk decode(ByteBuffer in) {
+        if (in.getLong() != MAGIC) {
+            throw new IllegalArgumentException("unknown format");
+        }
+        var previous = new Anchor(in.getLong(), in.getLong(), in.getLong());
+        var records = new ArrayList<BackupEntry>();
+        while (in.hasRemaining()) {
+            records.add(BackupEntry.read(in, previous.index() + 1 + records.size()));
+        }
+        return new Chunk(previous, records);
+    }
+
+    /** Returns whether this chunk continues a history whose last entry is the given one, directly or by an overlap. */
+    public boolean continues(Anchor last) {
+        int overlap = (int) (last.index() - previous.index());
+        return last.equals(
+                overlap == 0 ? previous : Anchor.of(records.get(overlap - 1).entry()));
+    }
+
+    private static String digest(byte[] stored) {
+        return HexFormat.of().formatHex(ObjectCodec.sha256().digest(stored), 0, DIGEST_BYTES);
+    }
+}

@@ -1,0 +1,72 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.backup.format;
+
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import org.kvorum.api.backup.Position;
+import org.kvorum.api.backup.Timeline;
+
+/**
+ * A snapshot in a target, with its marks. A mark is an object whose name begins with that of the snapshot.
+ *
+ * @param marks the endings of these objects
+ */
+public record StoredSnapshot(TimelineName timeline, SnapshotName name, long sizeBytes, List<String> marks) {
+    /** The mark "do not use". */
+    public static final String EXCLUDED = ".do-not-use";
+
+    private static final String SIZE = ".size_";
+    private static final String VERIFIED = ".verified_";
+
+    public StoredSnapshot {
+        marks = List.copyOf(marks);
+    }
+
+    /** Returns the mark for a verification. */
+    public static String verifiedAt(Instant time) {
+        return VERIFIED + ObjectNames.time(time);
+    }
+
+    /** Returns the mark with the size of the object, which is not known when its name is chosen. */
+    public static String sizeOf(long bytes) {
+        return SIZE + bytes;
+    }
+
+    /** Returns whether the object has another size than it was written with. */
+    public boolean isCut() {
+        return marks.stream().anyMatch(mark -> mark.startsWith(SIZE) && !mark.equals(sizeOf(sizeBytes)));
+    }
+
+    /** Returns the whole name of the object. */
+    public String object() {
+        return name.in(timeline);
+    }
+
+    public Position at() {
+        return name.at();
+    }
+
+    public boolean isUsable() {
+        return !marks.contains(EXCLUDED) && !isCut();
+    }
+
+    /** Returns the time of the last verification. */
+    public Optional<Instant> verified() {
+        return verifications().stream().max(Comparator.naturalOrder());
+    }
+
+    /** Returns the times of all verifications. */
+    public List<Instant> verifications() {
+        return marks.stream()
+                .filter(mark -> mark.startsWith(VERIFIED))
+                .flatMap(mark -> ObjectNames.parse(mark, "", 2, field -> ObjectNames.time(field.get(1))).stream())
+                .toList();
+    }
+
+    /** Returns the snapshot as the port describes it. */
+    public Timeline.Snapshot describe() {
+        return new Timeline.Snapshot(object(), at(), sizeBytes, verified(), isUsable());
+    }
+}

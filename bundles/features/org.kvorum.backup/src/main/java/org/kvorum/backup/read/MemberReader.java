@@ -1,0 +1,209 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.backup.read;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Queue;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.backup.Backup;
+import org.kvorum.api.backup.BackupException;
+import org.kvorum.api.backup.BackupRepository.Progress;
+import org.kvorum.api.backup.BackupRepository.Verification;
+import org.kvorum.api.backup.RecoveryTarget;
+import org.kvorum.api.backup.Timeline;
+import org.kvorum.api.env.Cancellable;
+import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.kv.RangeResult;
+import org.kvorum.api.kv.StoredPairs;
+import org.kvorum.backup.format.CorruptObjectException;
+import org.kvorum.backup.format.FailureMessages;
+import org.kvorum.backup.format.StoredSnapshot;
+import org.kvorum.backup.format.TimelineName;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.command.RangeRequest;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Reads the backup inside its member, for verifications and for keys of the past. It has one loop and one scratch
+ * directory, so there is never more than one copy of the database. While somebody reads that copy in pages, a request
+ * that would replace it waits, because otherwise each page would need a restore. Thread-safe.
+ */
+public final class MemberReader {
+    private static final Logger LOG = LoggerFactory.getLogger(MemberReader.class);
+    private static final Duration KEPT = Duration.ofMinutes(3);
+    private static final Duration NEXT_PAGE_WITHIN = Duration.ofSeconds(5);
+    private static final Duration RETRY = Duration.ofMillis(250);
+
+    /** Five minutes. Then a request replaces the copy, so that no reader keeps it forever. */
+    private static final int RETRIES_MAX = 1200;
+
+    private static final int WAITING_MAX = 16;
+    private static final long PAGE_BYTES_MAX = 2 << 20;
+
+    private final Repository repository;
+    private final Path directory;
+    private final EventLoop loop;
+    private final Queue<CompletableFuture<?>> waiting = new ConcurrentLinkedQueue<>();
+    private volatile boolean closed;
+
+    /** Loop only. */
+    private @Nullable Past past;
+
+    private @Nullable Cancellable expiry;
+
+    /** Ends the wait for the request of a next page; {@code null} if none is expected. */
+    private @Nullable Cancellable paging;
+
+    private record Past(RecoveryTarget moment, TemporaryDatabase scratch, RestoreReplay replay) {
+        boolean is(RecoveryTarget wanted) {
+            return wanted instanceof RecoveryTarget.Revision revision
+                    ? revision.revision() == replay.position().revision()
+                    : wanted instanceof RecoveryTarget.Time && wanted.equals(moment);
+        }
+    }
+
+    public MemberReader(Repository repository, Path directory, EventLoop loop) {
+        this.repository = repository;
+        this.directory = directory;
+        this.loop = loop;
+        loop.execute(this::forget);
+    }
+
+    /** Proves the newest part of a timeline. Fails with {@link CorruptObjectException} if an object is the reason. */
+    public CompletableFuture<Verification> verify(TimelineName timeline) {
+        return run(kept -> false, () -> {
+            forget();
+            var means = repository.means();
+            var snapshots = means.catalog().snapshots(timeline);
+            var usable = snapshots.stream().filter(StoredSnapshot::isUsable).toList();
+            long from =
+                    usable.size() < 2 ? 0 : usable.get(usable.size() - 2).at().index();
+            try (var scratch = new TemporaryDatabase(means.environment().disk(), directory)) {
+                return new BackupVerifier(
+                                means, means.catalog().contents(timeline, snapshots, from), scratch, Progress.NONE)
+                        .run();
+            }
+        });
+    }
+
+    /** Lists all objects; see {@link Backup#timelines}. */
+    public CompletableFuture<List<Timeline>> timelines() {
+        return run(kept -> true, repository::timelines);
+    }
+
+    /** Reads keys at a moment of a timeline or of its ancestors; see {@link Backup#range}. */
+    public CompletableFuture<RangeResult.Rows> range(
+            TimelineName timeline, RecoveryTarget moment, RangeRequest request) {
+        return run(kept -> kept.is(moment), () -> {
+            var state = restore(timeline, moment).replay.state();
+            if (expiry != null) {
+                expiry.cancel();
+            }
+            expiry = loop.schedule(KEPT, this::forget);
+            var rows = (RangeResult.Rows) state.store().range(request);
+            // Copy the pairs: the store is closed later.
+            var page = new ArrayList<Bytes>();
+            long bytes = 0;
+            for (var pairs = rows.kvs().iterator(); bytes < PAGE_BYTES_MAX && pairs.hasNext(); ) {
+                var pair = pairs.next();
+                page.add(Bytes.wrap(pair.toByteArray()));
+                bytes += pair.length();
+            }
+            if (rows.kvs() instanceof StoredPairs stored) {
+                stored.release();
+            }
+            boolean more = rows.more() || page.size() < rows.kvs().size();
+            expectNextPage(more);
+            return new RangeResult.Rows(rows.revision(), page, more, rows.count());
+        });
+    }
+
+    private void expectNextPage(boolean expected) {
+        if (paging != null) {
+            paging.cancel();
+        }
+        paging = expected ? loop.schedule(NEXT_PAGE_WITHIN, () -> expectNextPage(false)) : null;
+    }
+
+    private Past restore(TimelineName timeline, RecoveryTarget moment) throws IOException {
+        if (past != null && past.is(moment)) {
+            return past;
+        }
+        var lineage = timeline.lineage(repository.means().catalog().timelines(), any -> true);
+        forget();
+        var scratch = new TemporaryDatabase(repository.means().environment().disk(), directory);
+        try {
+            past = new Past(moment, scratch, repository.replay(lineage, moment, scratch, Progress.NONE));
+            return past;
+        } catch (IOException | RuntimeException e) {
+            try (scratch) {
+                throw e;
+            }
+        }
+    }
+
+    /** Deletes the copy, also one that a crash has left. */
+    private void forget() {
+        var old = past;
+        past = null;
+        var disk = repository.means().environment().disk();
+        try {
+            if (old != null) {
+                old.replay.close();
+            }
+            for (var name : disk.list(directory)) {
+                disk.delete(directory.resolve(name));
+            }
+            disk.delete(directory);
+        } catch (IOException e) {
+            LOG.atWarn().setCause(e).log("failed to delete the scratch copy of the backup");
+        }
+    }
+
+    private <T> CompletableFuture<T> run(Predicate<Past> usesCopy, Callable<T> job) {
+        var result = new CompletableFuture<T>();
+        waiting.removeIf(CompletableFuture::isDone);
+        waiting.add(result);
+        if (closed || WAITING_MAX < waiting.size()) {
+            result.completeExceptionally(new BackupException(
+                    closed ? "the member stops" : "too many requests wait for the backup; try again later"));
+        }
+        loop.execute(() -> attempt(usesCopy, job, result, RETRIES_MAX));
+        return result;
+    }
+
+    private <T> void attempt(Predicate<Past> usesCopy, Callable<T> job, CompletableFuture<T> result, int retries) {
+        if (result.isDone()) {
+            return;
+        }
+        if (0 < retries && paging != null && past != null && !usesCopy.test(past)) {
+            loop.schedule(RETRY, () -> attempt(usesCopy, job, result, retries - 1));
+            return;
+        }
+        try {
+            result.complete(job.call());
+        } catch (BackupException | CorruptObjectException e) {
+            result.completeExceptionally(e);
+        } catch (Exception | LinkageError e) {
+            repository.means().catalog().reset();
+            result.completeExceptionally(new BackupException("cannot read the backup: " + FailureMessages.text(e), e));
+        }
+    }
+
+    /** Stops the work; waits at most this long for a target that hangs. */
+    public void close(Duration timeout) {
+        closed = true;
+        repository.close();
+        waiting.forEach(result -> result.completeExceptionally(new BackupException("the member stops")));
+        loop.execute(this::forget);
+        loop.close(timeout);
+    }
+}

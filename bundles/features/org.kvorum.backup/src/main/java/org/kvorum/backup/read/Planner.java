@@ -1,0 +1,246 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.backup.read;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.kvorum.api.backup.BackupException;
+import org.kvorum.api.backup.Position;
+import org.kvorum.api.backup.RecoveryTarget;
+import org.kvorum.backup.format.Contents;
+import org.kvorum.backup.format.StoredSnapshot;
+
+/**
+ * Finds the route to a moment, or says which moments can be reached instead. It never gives another state than the one
+ * that was asked for. Pure.
+ *
+ * @param timelines those of one history, and perhaps of its ancestors, oldest first; at least one
+ * @param offersTimeline whether the command that gets the advice has {@code --timeline} and {@code --to-index}
+ */
+record Planner(List<Contents> timelines, boolean offersTimeline) {
+    private static final int CANDIDATES_MAX = 10;
+
+    /** Returns the index from which the chunks of a timeline matter for a moment. */
+    static long firstIndex(List<StoredSnapshot> snapshots, RecoveryTarget moment) {
+        if (moment instanceof RecoveryTarget.Time) {
+            // A clock may have shown that time anywhere.
+            return 0;
+        }
+        var usable = snapshots.stream()
+                .filter(StoredSnapshot::isUsable)
+                .map(StoredSnapshot::at)
+                .toList();
+        var earlier = moment instanceof RecoveryTarget.Revision wanted
+                ? new RecoveryTarget.Revision(wanted.revision() - 1)
+                : moment;
+        var before = usable.stream().filter(at -> !isAfter(at, earlier)).toList();
+        var candidates = before.isEmpty() ? usable : before;
+        // A first snapshot may have the wanted revision itself; then no chunk is needed.
+        return candidates.isEmpty() ? 0 : candidates.get(candidates.size() - 1).index();
+    }
+
+    RestorePlan route(RecoveryTarget moment) throws BackupException {
+        return find(moment).orElseThrow(() -> new BackupException(refusal(moment)));
+    }
+
+    Optional<RestorePlan> find(RecoveryTarget moment) {
+        if (moment instanceof RecoveryTarget.Time time) {
+            var crossings = crossings(time.time());
+            return crossings.size() == 1 ? between(crossings.get(0), moment) : Optional.empty();
+        }
+        if (moment instanceof RecoveryTarget.Revision revision) {
+            return toRevision(revision);
+        }
+        if (moment instanceof RecoveryTarget.Index wanted) {
+            return between(lastHistory(), wanted.index(), wanted.index(), moment);
+        }
+        return latest().flatMap(last -> last.newest(any -> true)
+                .map(snapshot -> RestorePlan.from(last, snapshot, moment, never -> false))
+                .filter(RestorePlan::isComplete));
+    }
+
+    /** Returns the timeline of the last history that reaches furthest. */
+    Optional<Contents> latest() {
+        return lastHistory().stream().reduce((older, newer) -> lastIndex(newer) < lastIndex(older) ? older : newer);
+    }
+
+    private static long lastIndex(Contents timeline) {
+        return timeline.end().map(Position::index).orElse(-1L);
+    }
+
+    /** Returns the timelines by their history, oldest first. */
+    private List<List<Contents>> histories() {
+        var names = timelines.stream().map(Contents::name).toList();
+        return List.copyOf(timelines.stream()
+                .collect(
+                        Collectors.groupingBy(each -> each.name().first(names).id(), TreeMap::new, Collectors.toList()))
+                .values());
+    }
+
+    private List<Contents> lastHistory() {
+        var histories = histories();
+        return histories.get(histories.size() - 1);
+    }
+
+    /** Two successive positions of a history, between which the clock has passed a time. */
+    private record Crossing(List<Contents> history, Position before, Position after) {}
+
+    /**
+     * Returns the places at which the clock has passed a time. There are several if it was set back. The end of a
+     * history is none by itself: that nothing is recorded does not mean that nothing has happened.
+     */
+    private List<Crossing> crossings(Instant time) {
+        var all = new ArrayList<Crossing>();
+        for (var history : histories()) {
+            var positions = new TreeMap<Long, Position>();
+            history.forEach(each -> each.positions().forEach(at -> positions.putIfAbsent(at.index(), at)));
+            int earlier = all.size();
+            Position before = null;
+            for (var position : positions.values()) {
+                boolean later = position.time().isAfter(time);
+                if (later && before != null) {
+                    all.add(new Crossing(history, before, position));
+                }
+                before = later ? null : position;
+            }
+            if (before != null && (earlier < all.size() || before.time().equals(time))) {
+                all.add(new Crossing(history, before, before));
+            }
+        }
+        return all;
+    }
+
+    private static Optional<RestorePlan> between(Crossing crossing, RecoveryTarget moment) {
+        return between(crossing.history, crossing.before.index(), crossing.after.index(), moment);
+    }
+
+    /** Returns a route that passes two log indexes, in the newest timeline that has one. */
+    private static Optional<RestorePlan> between(List<Contents> history, long first, long last, RecoveryTarget moment) {
+        return history.stream()
+                .flatMap(timeline -> timeline.newest(snapshot -> snapshot.at().index() <= first).stream()
+                        .map(snapshot -> RestorePlan.from(timeline, snapshot, moment, end -> last <= end.index())))
+                .filter(route -> last <= route.end().index())
+                .reduce((older, newer) -> newer);
+    }
+
+    private Optional<RestorePlan> toRevision(RecoveryTarget.Revision moment) {
+        long revision = moment.revision();
+        for (int i = timelines.size() - 1; i >= 0; i--) {
+            var timeline = timelines.get(i);
+            // A snapshot of that revision may have later users and leases, so it is the second choice.
+            var snapshots = Stream.of(
+                            timeline.newest(snapshot -> snapshot.at().revision() < revision),
+                            timeline.newest(snapshot -> snapshot.at().revision() == revision))
+                    .flatMap(Optional::stream)
+                    .toList();
+            if (!snapshots.isEmpty() && revision <= lastRevision(timeline)) {
+                return snapshots.stream()
+                        .map(snapshot ->
+                                RestorePlan.from(timeline, snapshot, moment, end -> revision <= end.revision()))
+                        .filter(route -> revision <= route.end().revision())
+                        .findFirst();
+            }
+        }
+        return Optional.empty();
+    }
+
+    static long lastRevision(Contents timeline) {
+        // The revision at the very end may be unknown.
+        return Stream.concat(timeline.positions(), timeline.end().stream())
+                .mapToLong(Position::revision)
+                .max()
+                .orElse(0);
+    }
+
+    private String refusal(RecoveryTarget moment) {
+        var crossings = moment instanceof RecoveryTarget.Time time ? crossings(time.time()) : List.<Crossing>of();
+        if (1 < crossings.size()) {
+            return ambiguity(
+                    moment,
+                    crossings.stream().map(each -> advice(each.history.get(each.history.size() - 1), each.before)));
+        }
+        var text = new StringBuilder("the backup cannot reach " + text(moment));
+        latest().flatMap(Contents::end)
+                .filter(end ->
+                        moment instanceof RecoveryTarget.Time time && end.time().isBefore(time.time()))
+                .ifPresent(end ->
+                        text.append(": it ends before that, because the cluster was idle or its backup had stopped"));
+
+        var concerned = moment instanceof RecoveryTarget.Latest ? latest().stream() : timelines.stream();
+        var problems = concerned
+                .flatMap(each -> each.describe().problems().stream())
+                .limit(3)
+                .toList();
+        if (!problems.isEmpty()) {
+            text.append(": ").append(String.join("; ", problems));
+        }
+        return text + ". " + nearest(moment);
+    }
+
+    /** Returns a sentence with the moments around the wanted one that can be reached. */
+    String nearest(RecoveryTarget moment) {
+        String before = "";
+        String after = "";
+        for (var timeline : timelines) {
+            for (var span : timeline.spans()) {
+                if (isAfter(span.from(), moment)) {
+                    after = after.isEmpty() ? advice(timeline, span.from()) : after;
+                } else {
+                    before = advice(timeline, span.to());
+                }
+            }
+        }
+        if (before.isEmpty()) {
+            return after.isEmpty() ? "No moment can be reached" : "The first moment that can be reached is " + after;
+        }
+        return "The last moment that can be reached is " + before + (after.isEmpty() ? "" : ". The next is " + after);
+    }
+
+    /** Returns the error for a time that belongs to several positions. */
+    static String ambiguity(RecoveryTarget moment, Stream<String> candidates) {
+        return text(moment) + " occurs more than once in the backup, because a clock was stepped or histories overlap."
+                + " Choose a position: " + candidates.limit(CANDIDATES_MAX).collect(Collectors.joining(", or "));
+    }
+
+    private static boolean isAfter(Position position, RecoveryTarget moment) {
+        if (moment instanceof RecoveryTarget.Time time) {
+            return position.time().isAfter(time.time());
+        }
+        if (moment instanceof RecoveryTarget.Index wanted) {
+            return position.index() > wanted.index();
+        }
+        return moment instanceof RecoveryTarget.Revision revision && position.revision() > revision.revision();
+    }
+
+    /** Returns a position with the flags that choose it. */
+    String advice(Contents timeline, Position position) {
+        return position.text()
+                + (offersTimeline
+                        ? " (--timeline " + timeline.name().id() + " --to-index " + position.index() + ")"
+                        : position.revision() == 0 ? "" : " (--to-revision " + position.revision() + ")");
+    }
+
+    private static String text(RecoveryTarget moment) {
+        if (moment instanceof RecoveryTarget.Time time) {
+            return time.time().toString();
+        }
+        if (moment instanceof RecoveryTarget.Index wanted) {
+            return "log index " + wanted.index();
+        }
+        return moment instanceof RecoveryTarget.Revision revision
+                ? "revision " + revision.revision()
+                : "its latest moment";
+    }
+
+    /** Returns the planner for the time after an object was found corrupt. */
+    Planner without(String object) {
+        var rest = timelines.stream()
+                .map(each -> object.startsWith(each.name().id()) ? each.without(object) : each)
+                .toList();
+        return new Planner(rest, offersTimeline);
+    }
+}

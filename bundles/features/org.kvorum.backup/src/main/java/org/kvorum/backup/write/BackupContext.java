@@ -1,0 +1,38 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.backup.write;
+
+import java.time.Instant;
+import org.kvorum.api.backup.BackupSource;
+import org.kvorum.api.env.Environment;
+import org.kvorum.api.member.KvorumMember;
+import org.kvorum.api.member.MemberSettings;
+import org.kvorum.api.telemetry.Metrics;
+import org.kvorum.backup.format.EncryptionKeys;
+
+/**
+ * All that the parts of one member's backup share.
+ *
+ * @param written counts the bytes that go to the target, by their kind
+ */
+record BackupContext(
+        MemberSettings settings,
+        BackupOptions options,
+        Environment environment,
+        SteadyClock clock,
+        EncryptionKeys keys,
+        Backlog backlog,
+        ProblemReporter problems,
+        Metrics.Counter written,
+        BackupSource source) {
+    KvorumMember member() {
+        return source.member();
+    }
+
+    Instant now() {
+        return clock.instant();
+    }
+
+    long nanos() {
+        return environment.ticker().nanos();
+    }
+}

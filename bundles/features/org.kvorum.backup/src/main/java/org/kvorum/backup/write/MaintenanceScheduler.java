@@ -1,0 +1,175 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.backup.write;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.env.Futures;
+import org.kvorum.backup.format.Contents;
+import org.kvorum.backup.format.CorruptObjectException;
+import org.kvorum.backup.format.FailureMessages;
+import org.kvorum.backup.format.StoredSnapshot;
+import org.kvorum.backup.format.TimelineName;
+import org.kvorum.backup.read.MemberReader;
+import org.kvorum.backup.write.ProblemReporter.Step;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Starts snapshots and verifications when they are due, one of each at a time. Log loop; the work runs on other loops.
+ */
+final class MaintenanceScheduler {
+    private static final Logger LOG = LoggerFactory.getLogger(MaintenanceScheduler.class);
+    private static final Duration RETRY_MAX = Duration.ofHours(1);
+
+    private final BackupContext context;
+    private final EventLoop loop;
+    private final SnapshotWriter snapshotWriter;
+    private final MemberReader reader;
+
+    /** Makes the shipper look at the target before it calls {@link #consider} again. */
+    private final Runnable changed;
+
+    private boolean snapshotting;
+    private boolean verifying;
+    private boolean verificationFailed;
+    private long snapshotPauseNanos;
+
+    MaintenanceScheduler(
+            BackupContext context,
+            EventLoop loop,
+            SnapshotWriter snapshotWriter,
+            MemberReader reader,
+            Runnable changed) {
+        this.context = context;
+        this.loop = loop;
+        this.snapshotWriter = snapshotWriter;
+        this.reader = reader;
+        this.changed = changed;
+    }
+
+    void consider(Contents recent, long headIndex) {
+        recent.cutSnapshots().forEach(context.problems()::gap);
+        if (SnapshotPolicy.hasGap(recent)) {
+            recent.gaps().forEach(context.problems()::gap);
+        }
+        if (SnapshotPolicy.lacksEnd(recent, headIndex)) {
+            context.problems().gap("the chunks up to the log entry " + headIndex + " have disappeared from the target");
+        }
+        var defect = SnapshotPolicy.defect(recent, headIndex, context.keys().fingerprint());
+        var reason = defect.or(() -> SnapshotPolicy.reason(recent, context.now(), context.options()))
+                .or(() -> Optional.of("the last verification has found corruption")
+                        .filter(any -> verificationFailed));
+        // An object may arrive although its call has failed, or come from another member.
+        if (reason.isEmpty()) {
+            context.problems().succeeded(Step.SNAPSHOT);
+        }
+        if (isVerified(recent)) {
+            context.problems().succeeded(Step.VERIFY);
+        }
+        if (reason.isPresent()
+                && !snapshotting
+                && context.source().isTrusted()
+                && !context.source().isDefragmenting()) {
+            takeSnapshot(recent.name(), reason.get());
+        } else if (!verifying && defect.isEmpty() && context.options().verifies() && !isVerified(recent)) {
+            verify(recent.name());
+        }
+    }
+
+    private void takeSnapshot(TimelineName timeline, String reason) {
+        snapshotting = true;
+        var unused = snapshotWriter
+                .take(timeline, reason)
+                .whenCompleteAsync(
+                        (done, failure) -> {
+                            if (failure == null) {
+                                snapshotPauseNanos = 0;
+                                verificationFailed = false;
+                                context.problems().succeeded(Step.SNAPSHOT);
+                            } else {
+                                // Each attempt reads the whole database.
+                                snapshotPauseNanos = Math.min(
+                                        2 * snapshotPauseNanos
+                                                + context.options()
+                                                        .logInterval()
+                                                        .toNanos(),
+                                        5 * context.options().checkNanos());
+                                context.problems().failed(Step.SNAPSHOT, "write a snapshot", Futures.unwrap(failure));
+                            }
+                            after(Duration.ofNanos(snapshotPauseNanos), () -> snapshotting = false);
+                        },
+                        loop);
+    }
+
+    private boolean isVerified(Contents recent) {
+        return lastVerification(recent, context.now())
+                .filter(last -> !SnapshotPolicy.hasPassed(context.options().verifyInterval(), last, context.now()))
+                .isPresent();
+    }
+
+    /** Returns the time of the last verification, except those by a clock that was ahead. */
+    static Optional<Instant> lastVerification(Contents recent, Instant now) {
+        return recent.usable().stream()
+                .flatMap(snapshot -> snapshot.verifications().stream())
+                .filter(time -> !SnapshotPolicy.isFuture(time, now))
+                .max(Comparator.naturalOrder());
+    }
+
+    private void verify(TimelineName timeline) {
+        verifying = true;
+        var unused = reader.verify(timeline)
+                .thenCompose(verification -> snapshotWriter
+                        .mark(
+                                verification.snapshot().name() + StoredSnapshot.verifiedAt(context.now()),
+                                "A member has restored this snapshot, and the log up to "
+                                        + verification.end().text() + ".")
+                        .thenApply(marked -> verification))
+                .whenCompleteAsync(
+                        (verification, failure) -> {
+                            if (failure == null) {
+                                context.problems().succeeded(Step.VERIFY);
+                                LOG.atInfo()
+                                        .addKeyValue(
+                                                "snapshot",
+                                                verification.snapshot().name())
+                                        .addKeyValue("log-entries", verification.entries())
+                                        .addKeyValue(
+                                                "revision", verification.end().revision())
+                                        .log("verified the backup");
+                                after(Duration.ZERO, () -> verifying = false);
+                            } else {
+                                notVerified(Futures.unwrap(failure));
+                            }
+                        },
+                        loop);
+    }
+
+    private void notVerified(Throwable failure) {
+        context.problems().failed(Step.VERIFY, "be verified", failure);
+        if (failure instanceof CorruptObjectException corruption) {
+            verificationFailed = true;
+            if (corruption.isSnapshot()) {
+                var unused = snapshotWriter
+                        .mark(corruption.object() + StoredSnapshot.EXCLUDED, FailureMessages.text(corruption))
+                        .exceptionally(refusal -> {
+                            context.problems().failed(Step.VERIFY, "mark a corrupt snapshot", Futures.unwrap(refusal));
+                            return null;
+                        });
+            }
+            changed.run();
+        }
+        after(Collections.min(List.of(RETRY_MAX, context.options().verifyInterval())), () -> verifying = false);
+    }
+
+    private void after(Duration pause, Runnable release) {
+        loop.schedule(pause, () -> {
+            release.run();
+            changed.run();
+        });
+    }
+}

@@ -1,0 +1,223 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.backup.write;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.DoubleSupplier;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.assembly.PartSource;
+import org.kvorum.api.backup.Backup;
+import org.kvorum.api.backup.BackupException;
+import org.kvorum.api.backup.BackupSource;
+import org.kvorum.api.backup.RecoveryTarget;
+import org.kvorum.api.backup.Timeline;
+import org.kvorum.api.env.Environment;
+import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.env.MemoryBudget;
+import org.kvorum.api.env.MemoryBudget.Share;
+import org.kvorum.api.kv.RangeResult;
+import org.kvorum.api.member.BackupStatus;
+import org.kvorum.api.member.MemberSettings;
+import org.kvorum.api.member.Setting;
+import org.kvorum.api.offline.OfflineTools;
+import org.kvorum.api.telemetry.Metrics;
+import org.kvorum.backup.format.Catalog;
+import org.kvorum.backup.format.EncryptionKeys;
+import org.kvorum.backup.read.MemberReader;
+import org.kvorum.backup.read.Repository;
+import org.kvorum.command.RangeRequest;
+import org.kvorum.raft.Entry;
+
+/** The backup of one running member. See {@link Backup}. */
+public final class MemberBackup implements Backup {
+    private static final long BACKLOG_BYTES_MIN = 1 << 20;
+    private static final long BACKLOG_BYTES_MAX = 512 << 20;
+    private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(2);
+
+    /** A call to a hard mount of NFS cannot be cancelled. */
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
+
+    private static final long LATE_NANOS = Duration.ofSeconds(30).toNanos();
+
+    private final MemberSettings settings;
+    private final BackupOptions options;
+    private final Environment environment;
+    private final Metrics metrics;
+    private final SteadyClock clock;
+    private final EncryptionKeys keys;
+    private final Backlog backlog;
+    private final ProblemReporter problems;
+
+    // One connection for each loop, so that a failure in one does not abort the others.
+    private final Catalog logs;
+    private final Catalog snapshots;
+    private final Repository repository;
+
+    private final List<String> gauges = new ArrayList<>();
+    private final AtomicReference<@Nullable Running> running = new AtomicReference<>();
+
+    private record Running(
+            Shipper shipper, SnapshotWriter snapshotWriter, MemberReader reader, EventLoop logLoop, EventLoop guard) {}
+
+    /**
+     * Checks the flags, but makes no call to the target.
+     *
+     * @throws BackupException if the URL or a key is wrong
+     */
+    public MemberBackup(MemberSettings settings, PartSource parts, OfflineTools tools, Metrics metrics)
+            throws BackupException {
+        var url = settings.get(Setting.BACKUP_TO);
+        this.settings = settings;
+        this.metrics = metrics;
+        options = BackupOptions.of(settings);
+        environment = parts.part(Environment.class);
+        keys = new EncryptionKeys(
+                settings.get(Setting.BACKUP_RECIPIENTS),
+                settings.get(Setting.BACKUP_IDENTITY_FILE),
+                environment.disk());
+        keys.check();
+        logs = new Catalog(url, parts);
+        snapshots = new Catalog(url, parts);
+        repository = new Repository(new Repository.Means(new Catalog(url, parts), keys, environment, tools, true));
+        var memory = environment.memory();
+        clock = new SteadyClock(environment.clock(), environment.ticker());
+        backlog = new Backlog(clock, environment.ticker(), () -> backlogBytesMax(memory));
+        problems = new ProblemReporter(url, environment.ticker(), metrics);
+    }
+
+    /** The backlog borrows what the data does not use, so that it never makes the member refuse a write. */
+    private static long backlogBytesMax(MemoryBudget memory) {
+        long free = (memory.bytes(Share.DATA) - memory.dataBytes()) / 2;
+        return Math.max(BACKLOG_BYTES_MIN, Math.min(Math.min(free, memory.part(Share.DATA) / 4), BACKLOG_BYTES_MAX));
+    }
+
+    @Override
+    public void start(BackupSource source) {
+        var written = metrics.counter("kvorum_backup_written_bytes_total", "The bytes written to the backup.", "kind");
+        var context =
+                new BackupContext(settings, options, environment, clock, keys, backlog, problems, written, source);
+        var logLoop = newLoop("kvorum-backup-log");
+        var guard = newLoop("kvorum-backup-guard");
+        var snapshotWriter = new SnapshotWriter(context, snapshots, newLoop("kvorum-backup-snapshot"), guard);
+        var reader =
+                new MemberReader(repository, settings.ownDirectory().resolve("scratch"), newLoop("kvorum-backup-read"));
+        var shipper = new Shipper(context, logs, logLoop, snapshotWriter, reader);
+        running.set(new Running(shipper, snapshotWriter, reader, logLoop, guard));
+        measure();
+        shipper.start();
+    }
+
+    private EventLoop newLoop(String name) {
+        return environment.newEventLoop(
+                name,
+                failure -> problems.failed(ProblemReporter.Step.LOOP, "go on until the member is restarted", failure));
+    }
+
+    private void measure() {
+        long started = clock.millis();
+        gauge("lag_seconds", "The age of the oldest write that the backup lacks.", () -> lagNanos() / 1e9);
+        gauge("writing", "1 if this member writes the backup, 0 if not.", () -> status().writing() ? 1 : 0);
+        gauge("problems", "The number of things that are wrong with the backup.", () -> status().problems()
+                .size());
+        gauge("backlog_bytes", "The memory of the log entries that are kept for the backup.", () ->
+                (double) backlog.bytes());
+        gauge(
+                "last_snapshot_timestamp_seconds",
+                "When the newest snapshot of the backup was made; 0 if there is none.",
+                () -> status().lastSnapshot().map(Instant::toEpochMilli).orElse(0L) / 1e3);
+        if (options.verifies()) {
+            gauge(
+                    "verification_age_seconds",
+                    "The time since the last trial restore of the backup; without one, since the start.",
+                    () -> (clock.millis()
+                                    - status().lastVerification()
+                                            .map(Instant::toEpochMilli)
+                                            .orElse(started))
+                            / 1e3);
+        }
+    }
+
+    private void gauge(String name, String help, DoubleSupplier value) {
+        gauges.add("kvorum_backup_" + name);
+        metrics.gauge("kvorum_backup_" + name, help, List.of(), value);
+    }
+
+    @Override
+    public void applied(Entry entry, long revision) {
+        backlog.add(entry, revision);
+    }
+
+    private Optional<Shipper> shipper() {
+        return Optional.ofNullable(running.get()).map(Running::shipper);
+    }
+
+    /** A member that stands by learns only at its next look that the target has an entry. */
+    private long lagNanos() {
+        boolean writing = shipper().filter(Shipper::isWriting).isPresent();
+        return Math.max(0, backlog.lagNanos() - (writing ? 0 : options.lookNanos()));
+    }
+
+    @Override
+    public BackupStatus status() {
+        var recent = shipper().flatMap(Shipper::recent);
+        var found = new ArrayList<>(problems.all());
+        long lag = lagNanos();
+        if (found.isEmpty()
+                && (options.logInterval().toNanos() + LATE_NANOS < lag
+                        || shipper().filter(Shipper::isStale).isPresent())) {
+            found.add("the target does not answer, or is too slow for the writes");
+        }
+        shipper().map(Shipper::findings).ifPresent(found::addAll);
+        return new BackupStatus(
+                logs.url(),
+                recent.map(contents -> contents.name().id()).orElse(""),
+                shipper().filter(Shipper::isWriting).isPresent(),
+                Duration.ofNanos(lag),
+                recent.flatMap(contents -> contents.newest(any -> true))
+                        .map(snapshot -> snapshot.name().made()),
+                recent.flatMap(contents -> MaintenanceScheduler.lastVerification(contents, clock.instant())),
+                found);
+    }
+
+    @Override
+    public CompletableFuture<List<Timeline>> timelines() {
+        var now = running.get();
+        return now == null
+                ? CompletableFuture.failedFuture(new BackupException("the backup of this member does not run"))
+                : now.reader.timelines();
+    }
+
+    @Override
+    public CompletableFuture<RangeResult.Rows> range(RecoveryTarget moment, RangeRequest request) {
+        var now = running.get();
+        var timeline = shipper().flatMap(Shipper::recent);
+        if (now == null || timeline.isEmpty()) {
+            return CompletableFuture.failedFuture(
+                    new BackupException("this member has not found its backup at " + logs.url() + " yet"));
+        }
+        return now.reader.range(timeline.get().name(), moment, request);
+    }
+
+    @Override
+    public void close() {
+        var ending = running.getAndSet(null);
+        if (ending != null) {
+            gauges.forEach(metrics::remove);
+            ending.snapshotWriter.abort();
+            ending.guard.schedule(FLUSH_TIMEOUT, logs::close);
+            ending.logLoop.execute(ending.shipper::flush);
+            ending.logLoop.close(STOP_TIMEOUT);
+            ending.snapshotWriter.close(STOP_TIMEOUT);
+            ending.reader.close(STOP_TIMEOUT);
+            ending.guard.close();
+        }
+        logs.close();
+        snapshots.close();
+        repository.close();
+    }
+}

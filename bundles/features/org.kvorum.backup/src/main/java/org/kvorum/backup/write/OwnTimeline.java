@@ -1,0 +1,339 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.backup.write;
+
+import java.io.IOException;
+import java.time.Instant;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.backup.Position;
+import org.kvorum.api.backup.Timeline.Origin;
+import org.kvorum.api.member.Setting;
+import org.kvorum.backup.format.Ancestry;
+import org.kvorum.backup.format.Anchor;
+import org.kvorum.backup.format.BackupEntry;
+import org.kvorum.backup.format.Catalog;
+import org.kvorum.backup.format.Chunk;
+import org.kvorum.backup.format.Contents;
+import org.kvorum.backup.format.TimelineName;
+import org.kvorum.backup.write.LogMatcher.Match;
+import org.kvorum.command.Envelope;
+import org.kvorum.raft.Entry;
+import org.kvorum.raft.EntryType;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Finds the timeline of this member's history in the target, follows its end, and begins a new one. Log loop. */
+final class OwnTimeline {
+    private static final Logger LOG = LoggerFactory.getLogger(OwnTimeline.class);
+    private static final long FIRST_ENTRIES_BYTES = 64 << 10;
+
+    /** An odd number, so that different entries give different products. */
+    private static final long SPREAD = 0x9e37_79b9_7f4a_7c15L;
+
+    private final BackupContext context;
+    private final Catalog catalog;
+    private final TimelineTracker survey;
+
+    private List<TimelineName> all = List.of();
+    private @Nullable Ancestry ancestry;
+
+    /** The snapshots, and the chunks since the newest usable one; {@code null} without a timeline. */
+    private volatile @Nullable Contents recent;
+
+    /** The last entry of the timeline. While it has none, only the index is known. */
+    private Anchor head = new Anchor(0, 0, 0);
+
+    /** The index of the head at the last look. */
+    private long lookedIndex;
+
+    private Match headMatch = Match.GONE;
+
+    /** See {@link Lineage#displaced}. */
+    private boolean displaced;
+
+    /**
+     * The result of a look.
+     *
+     * @param writers the other members whose chunks are new
+     * @param behind whether this member must apply more entries before it can tell which timeline is its own
+     * @param rivals see {@link Lineage#rivals}
+     * @param seemsReplaced see {@link Lineage#seemsReplaced}
+     */
+    record Look(
+            Set<Long> writers,
+            boolean behind,
+            Lineage.Verdict verdict,
+            List<Lineage.Other> rivals,
+            boolean seemsReplaced) {}
+
+    OwnTimeline(BackupContext context, Catalog catalog) {
+        this.context = context;
+        this.catalog = catalog;
+        this.survey = new TimelineTracker(context, catalog);
+    }
+
+    /** Returns what is known of the timeline; any thread. */
+    Optional<Contents> recent() {
+        return Optional.ofNullable(recent);
+    }
+
+    Anchor head() {
+        return head;
+    }
+
+    /** Returns whether the entries of this member continue the timeline. */
+    boolean canContinue() {
+        return recent != null && headMatch == Match.SAME && context.backlog().firstIndex() <= head.index() + 1;
+    }
+
+    /** Returns the durable state; the first call reads it. */
+    Ancestry ancestry() throws IOException {
+        if (ancestry == null) {
+            var read = Ancestry.read(context.environment().disk(), context.settings());
+            if (context.settings().get(Setting.FORCE_NEW_CLUSTER) && read.origin() != Origin.RESTORED) {
+                // The log may still match, but the lost members could come back and continue it in another way.
+                // That stays true after a restart without the flag.
+                read = new Ancestry(Origin.FORKED, read.parent(), read.target(), read.object(), read.overlaps());
+                save(read);
+            }
+            ancestry = read;
+        }
+        return ancestry;
+    }
+
+    /**
+     * Looks at the target.
+     *
+     * @param thorough whether to list all chunks since the last snapshot again, to find a gap
+     * @param wary whether to poll the timelines of other histories too
+     */
+    Look look(boolean thorough, boolean wary) throws IOException {
+        var from = ancestry();
+        all = catalog.timelines();
+        if (from.origin() == Origin.RESTORED) {
+            all.stream().filter(each -> each.id().equals(from.parent())).forEach(survey::markForeign);
+        }
+        var known = recent;
+        if (known != null && !all.contains(known.name())) {
+            context.problems().gap("the timeline " + known.name().id() + " has disappeared from the target");
+            leave();
+        }
+        var writers = new HashSet<Long>();
+        boolean adopted = pollOthers(thorough || wary, writers);
+        known = recent;
+        if (known != null) {
+            follow(known, thorough || adopted, writers);
+            if (recent == null) {
+                pollOthers(true, writers);
+            }
+        }
+        writers.remove(context.member().memberId());
+        var others = survey.others();
+        var lineage = new Lineage(
+                all, others, ancestry(), catalog.url(), context.member().clusterId(), displaced);
+        var own = recent().map(Contents::name);
+        long end = head.term() == 0 ? -1 : head.index();
+        var verdict = own.map(name -> lineage.judge(name, end)).orElseGet(lineage::judge);
+        if (own.isEmpty() && verdict instanceof Lineage.Blocked blocked && blocked.state() == ShipperState.PAUSED) {
+            // When the original fails later, a drill must not look like its recovery.
+            save(new Ancestry(from.origin(), from.parent(), from.target(), from.object(), true));
+        }
+        var rivals = own.map(name -> lineage.rivals(name, Map.of())).orElse(List.of());
+        return new Look(
+                Set.copyOf(writers),
+                (own.isPresent() && headMatch == Match.AHEAD)
+                        || others.stream().anyMatch(other -> other.match() == Match.AHEAD),
+                verdict,
+                rivals.isEmpty() ? rivals : lineage.rivals(own.orElseThrow(), catalog.merged()),
+                own.filter(name -> lineage.seemsReplaced(name, end)).isPresent());
+    }
+
+    /**
+     * Changes to the newest timeline of this history, so that two members that have begun one each come together again.
+     * Returns whether it has changed.
+     */
+    private boolean pollOthers(boolean everyOne, Set<Long> writers) throws IOException {
+        var own = recent().map(Contents::name);
+        var candidates = own.isPresent() ? outside(own.get()) : catalog.timelinesAndDirectories();
+        survey.retain(candidates);
+        var ahead = survey.others().stream()
+                .filter(other -> other.match() == Match.AHEAD)
+                .map(Lineage.Other::name)
+                .toList();
+        for (int i = candidates.size() - 1; i >= 0; i--) {
+            var candidate = candidates.get(i);
+            boolean newer = own.map(TimelineName::id).orElse("").compareTo(candidate.id()) < 0;
+            if (!everyOne
+                    && own.isPresent()
+                    && !ahead.contains(candidate)
+                    && (!newer || (survey.isForeign(candidate) && survey.hasSeen(candidate)))) {
+                continue;
+            }
+            var last = survey.poll(candidate, writers)
+                    .filter(seen -> seen.match() == Match.SAME)
+                    .flatMap(TimelineTracker.Seen::head)
+                    .filter(entry -> entry.requestId() != 0);
+            if (last.isPresent()
+                    && newer
+                    && all.contains(candidate)
+                    && ancestry().origin() != Origin.FORKED) {
+                enter(candidate, last.get(), "continuing the backup");
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns the timelines except one and those that it continues. */
+    private List<TimelineName> outside(TimelineName own) {
+        var history = own.lineage(all, each -> each.origin() == Origin.CONTINUED);
+        return all.stream().filter(each -> !history.contains(each)).toList();
+    }
+
+    private void follow(Contents known, boolean thorough, Set<Long> writers) throws IOException {
+        var timeline = known.name();
+        var snapshots = catalog.snapshots(timeline);
+        long snapshotIndex = new Contents(timeline, snapshots, List.of(), List.of())
+                .newest(any -> true)
+                .map(snapshot -> snapshot.at().index())
+                .orElse(head.index());
+        boolean whole = thorough || !snapshots.equals(known.snapshots());
+        long from = Math.min(whole ? snapshotIndex : Long.MAX_VALUE, lookedIndex);
+        var listed = catalog.contents(timeline, snapshots, from);
+        // The chunks of a second writer may end before the head.
+        for (var chunk : listed.chunks()) {
+            if (lookedIndex < chunk.last().index() && !known.chunks().contains(chunk)) {
+                writers.add(chunk.writer());
+                if (head.index() < chunk.last().index()) {
+                    head = chunk.last();
+                    headMatch = Match.GONE;
+                } else {
+                    survey.match(timeline, chunk.last());
+                }
+            }
+        }
+        if (headMatch != Match.SAME) {
+            headMatch = survey.match(timeline, head);
+        }
+        lookedIndex = head.index();
+        recent = whole ? listed : known.replacedFrom(from, listed);
+        if (survey.isForeign(timeline)) {
+            LOG.atWarn()
+                    .addKeyValue("timeline", timeline.id())
+                    .log("another history writes to this timeline, such as a copy of this cluster; leaving it");
+            writers.clear();
+            displaced = true;
+            leave();
+        } else {
+            context.backlog().saved(head.index());
+        }
+    }
+
+    private void leave() {
+        recent = null;
+        context.backlog().saved(0);
+    }
+
+    /**
+     * Returns the first request of a cluster that was just bootstrapped or restored. All its members derive the name of
+     * the timeline from it, and begin with it. So they begin the same timeline, however many of them try at once.
+     */
+    private Optional<Entry> firstRequest() throws IOException {
+        var origin = ancestry().origin();
+        long first = context.backlog().firstIndex();
+        // The log of a restored cluster begins after one entry for each member.
+        if ((origin != Origin.NEW && origin != Origin.RESTORED)
+                || context.member().cluster().members().size() + 1 < first) {
+            return Optional.empty();
+        }
+        return context.backlog().from(first, FIRST_ENTRIES_BYTES).stream()
+                .map(BackupEntry::entry)
+                .filter(entry ->
+                        entry.type() == EntryType.NORMAL && Anchor.of(entry).requestId() != 0)
+                .findFirst();
+    }
+
+    /**
+     * Begins a timeline, at the latest with an entry of the backlog that is not empty. Its first snapshot must have
+     * that.
+     */
+    void begin(Lineage.Admitted as, long latestIndex) throws IOException {
+        var request = firstRequest();
+        long random = request.map(
+                        entry -> Anchor.of(entry).requestId() * SPREAD + Envelope.proposedMillis(entry.data()))
+                .orElseGet(context.environment().random()::nextLong);
+        var time = request.map(entry -> Envelope.proposedMillis(entry.data()))
+                .filter(millis -> 0 < millis)
+                .map(Instant::ofEpochMilli)
+                .orElseGet(context::now);
+        long parentEnd = ancestry().overlaps() ? -1 : as.parentEnd();
+        var timeline = all.stream()
+                .filter(each -> each.random() == random)
+                .findFirst()
+                .orElseGet(() -> new TimelineName(
+                        afterAll(time),
+                        random,
+                        as.origin(),
+                        as.parent(),
+                        context.member().clusterId(),
+                        parentEnd));
+        catalog.note(timeline.object(), "A backup of Kvorum. To read it: kvorumutl backup list");
+        if (as.origin() == Origin.CONTINUED) {
+            context.problems()
+                    .gap("this member no longer has the entries after the end of the timeline " + as.parent());
+        }
+        long firstIndex = Math.min(latestIndex, request.map(Entry::index).orElse(latestIndex));
+        enter(timeline, new Anchor(firstIndex - 1, 0, 0), "beginning a new timeline of the backup");
+    }
+
+    /** The order of timelines must not depend on a clock that is behind. */
+    private Instant afterAll(Instant time) {
+        var ends = Stream.concat(
+                survey.others().stream().map(Lineage.Other::endTime),
+                recent().flatMap(Contents::end).map(Position::time).stream());
+        return Stream.concat(all.stream().map(TimelineName::begun), ends)
+                .map(earlier -> earlier.plusMillis(1))
+                .reduce(time, (one, other) -> Collections.max(List.of(one, other)));
+    }
+
+    private void enter(TimelineName timeline, Anchor last, String message) throws IOException {
+        // The member's verification must be durable before the timeline has its data.
+        save(new Ancestry(Origin.CONTINUED, timeline.id(), catalog.url(), timeline.object()));
+        LOG.atInfo()
+                .addKeyValue("target", catalog.url())
+                .addKeyValue("timeline", timeline.id())
+                .addKeyValue("origin", timeline.origin())
+                .addKeyValue("parent", timeline.parent())
+                .log(message);
+        recent = new Contents(timeline, List.of(), List.of(), List.of());
+        head = last;
+        lookedIndex = last.index();
+        headMatch = Match.SAME;
+        context.backlog().saved(last.index());
+        survey.retain(outside(timeline));
+    }
+
+    private void save(Ancestry next) throws IOException {
+        if (!next.equals(ancestry)) {
+            next.write(context.environment().disk(), context.settings());
+            ancestry = next;
+        }
+    }
+
+    /** Writes entries that follow the head. */
+    void append(List<BackupEntry> records) throws IOException {
+        var known = recent().orElseThrow();
+        var chunk = new Chunk(head, records)
+                .write(catalog, known.name(), context.keys(), context.member().memberId());
+        recent = known.with(chunk);
+        head = chunk.last();
+        context.backlog().saved(head.index());
+        context.written().add((double) chunk.sizeBytes(), "log");
+    }
+}

@@ -1,0 +1,96 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.repair;
+
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.cluster.MembershipFactory;
+import org.kvorum.api.member.MaintenanceStatus;
+import org.kvorum.api.member.MemberInfo;
+import org.kvorum.api.member.RepairReport;
+import org.kvorum.api.member.RepairStatus;
+import org.kvorum.api.repair.RecoveringMember;
+import org.kvorum.api.repair.RecoveryOutcome;
+import org.kvorum.api.repair.Repair;
+import org.kvorum.api.repair.SupervisedMember;
+
+/** The repair of one member, through its restarts. */
+final class AutoRepair implements Repair {
+    private final RepairContext context;
+    private final MembersFile membersFile;
+    private final Flags flags;
+    private volatile @Nullable Supervisor supervisor;
+    private volatile @Nullable HashCheck hashes;
+    private volatile Supplier<CompletableFuture<RepairReport>> reporter = CompletableFuture::new;
+
+    AutoRepair(RepairContext context, MembershipFactory memberships) {
+        this.context = context;
+        this.membersFile = new MembersFile(context, memberships);
+        this.flags = Flags.of(context.settings(), memberships);
+    }
+
+    @Override
+    public CompletableFuture<RecoveryOutcome> recover(RecoveringMember member) {
+        var before = supervisor;
+        var known = before == null ? List.<MemberInfo>of() : before.members();
+        reload();
+        var recovery = new RecoveryDriver(context, member, membersFile, flags, known);
+        supervisor = null;
+        reporter = () -> CompletableFuture.completedFuture(recovery.report());
+        return recovery.start();
+    }
+
+    private void reload() {
+        context.journal().reload();
+        context.state().reload();
+    }
+
+    @Override
+    public void supervise(SupervisedMember member) {
+        reload();
+        context.state()
+                .note(state -> state.running(
+                        member.member().clusterId(), member.member().memberId()));
+        var defragmentation = new DefragmentationTask(context, member);
+        var alarm = new SpaceAlarmTask(context, member);
+        var slowLeader = new SlowLeaderTask(context, member);
+        Supplier<MaintenanceStatus> maintenance = () -> new MaintenanceStatus(
+                defragmentation.step(), alarm.hasRoom(), member.pace().delay().toMillis(), slowLeader.isResting());
+        var check = new HashCheck(context, member);
+        hashes = check;
+        var tasks = List.of(
+                new RecoveryTask(context, member),
+                check,
+                new UnlistedMembers(context, member, membersFile),
+                defragmentation,
+                alarm,
+                slowLeader);
+        var next = new Supervisor(context, member, tasks, maintenance, check::isConfirmed, flags.token());
+        supervisor = next;
+        reporter = next::report;
+        next.start();
+    }
+
+    @Override
+    public CompletableFuture<RepairReport> report() {
+        return reporter.get();
+    }
+
+    @Override
+    public RepairStatus status() {
+        var now = supervisor;
+        return new RepairStatus(
+                true,
+                now == null ? Map.of() : now.reports(),
+                context.journal().history(),
+                now == null ? List.of() : now.quarantined());
+    }
+
+    @Override
+    public boolean isTrusted() {
+        var check = hashes;
+        return check != null && check.isTrusted();
+    }
+}

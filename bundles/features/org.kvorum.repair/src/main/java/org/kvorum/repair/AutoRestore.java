@@ -1,0 +1,113 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.repair;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import org.kvorum.api.backup.BackupRepository;
+import org.kvorum.api.cluster.InitialCluster;
+import org.kvorum.api.member.Setting;
+import org.kvorum.api.repair.RecoveringMember;
+import org.kvorum.text.FileFailure;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Takes the steps of {@code --restore-if-empty}, with growing pauses after failures. Loop of the recovery; the steps
+ * block.
+ */
+final class AutoRestore {
+    private static final Logger LOG = LoggerFactory.getLogger(AutoRestore.class);
+
+    /** A member may wait for long, and meanwhile the target may get a backup, or lose it. */
+    private static final Duration SIGHT_LASTS = Duration.ofSeconds(10);
+
+    private static final long PAUSE_SECONDS_MAX = 60;
+    private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(5);
+
+    private final RepairContext context;
+    private final RecoveringMember member;
+    private RecoveryInput.Backup seen = RecoveryInput.Backup.UNKNOWN;
+    private long seenNanos;
+    private String obstacle = "";
+    private long failedNanos;
+    private long pauseSeconds;
+
+    private interface Action {
+        void run() throws IOException;
+    }
+
+    AutoRestore(RepairContext context, RecoveringMember member) {
+        this.context = context;
+        this.member = member;
+    }
+
+    /** Returns what this member knows of the backup now. */
+    RecoveryInput.Backup backup() {
+        if (!context.settings().get(Setting.RESTORE_IF_EMPTY)) {
+            return RecoveryInput.Backup.NONE;
+        }
+        return context.nanos() - seenNanos < SIGHT_LASTS.toNanos() ? seen : RecoveryInput.Backup.UNKNOWN;
+    }
+
+    /** Looks into the target; returns the reason to wait, if that has failed. */
+    Optional<String> find() {
+        return attempt("cannot find out whether there is a backup to restore", () -> {
+            seen = member.hasBackup() ? RecoveryInput.Backup.FOUND : RecoveryInput.Backup.NONE;
+            seenNanos = context.nanos();
+        });
+    }
+
+    /**
+     * Takes the next step of the restore; returns the reason to wait, if that has failed.
+     *
+     * @param done called after the last step
+     */
+    Optional<String> restore(InitialCluster initialMembers, Runnable done) {
+        return attempt("cannot restore the backup", () -> member.restoreBackup(initialMembers, new LoggedProgress())
+                .ifPresent(position -> {
+                    context.journal()
+                            .record(
+                                    "restore-backup",
+                                    "restored " + position.text() + ", because all initial members were empty");
+                    done.run();
+                }));
+    }
+
+    private Optional<String> attempt(String failure, Action action) {
+        if (context.nanos() - failedNanos < TimeUnit.SECONDS.toNanos(pauseSeconds) && !obstacle.isEmpty()) {
+            return Optional.of(obstacle);
+        }
+        try {
+            action.run();
+            return Optional.empty();
+        } catch (IOException e) {
+            obstacle = failure + ": " + FileFailure.text(e);
+            failedNanos = context.nanos();
+            pauseSeconds = Math.min(2 * pauseSeconds + 1, PAUSE_SECONDS_MAX);
+            return Optional.of(obstacle);
+        }
+    }
+
+    private final class LoggedProgress implements BackupRepository.Progress {
+        private long loggedNanos = context.nanos();
+
+        @Override
+        public void report(String step, long doneBytes, long totalBytes) {
+            if (PROGRESS_INTERVAL.toNanos() <= context.nanos() - loggedNanos) {
+                loggedNanos = context.nanos();
+                LOG.atInfo()
+                        .addKeyValue("step", step)
+                        .addKeyValue("done-bytes", doneBytes)
+                        .addKeyValue("total-bytes", totalBytes)
+                        .log("restoring the backup");
+            }
+        }
+
+        @Override
+        public void skipped(String finding) {
+            LOG.atWarn().addKeyValue("reason", finding).log("restoring the same moment from other objects");
+        }
+    }
+}

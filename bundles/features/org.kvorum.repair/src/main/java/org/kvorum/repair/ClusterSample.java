@@ -1,0 +1,57 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.repair;
+
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.kvorum.api.member.MemberInfo;
+import org.kvorum.api.member.MemberStatus;
+import org.kvorum.api.member.RepairReport;
+import org.kvorum.api.member.RepairStatus;
+
+/**
+ * The cluster at one moment, as a running member knows it.
+ *
+ * @param nanos the monotonic time
+ * @param status its own state
+ * @param members the member list, as it has applied it
+ * @param reports the fresh reports by the id in that list, its own included; see {@link RepairStatus#reports}
+ * @param connected itself, and the members to which its connection works
+ */
+record ClusterSample(
+        long nanos,
+        MemberStatus status,
+        List<MemberInfo> members,
+        Map<Long, RepairReport> reports,
+        Set<Long> connected) {
+    long ownId() {
+        return status.memberId();
+    }
+
+    boolean isLeader() {
+        return status.leader() == ownId();
+    }
+
+    List<MemberInfo> voters() {
+        return members.stream().filter(member -> !member.learner()).toList();
+    }
+
+    /** Returns the number of voters that are a majority. */
+    int quorum() {
+        return voters().size() / 2 + 1;
+    }
+
+    /** Returns whether a member is connected and reports no fault. A member without a report counts as healthy. */
+    boolean isHealthy(long id) {
+        var report = reports.get(id);
+        return connected.contains(id) && (report == null || report.state() == RepairReport.State.HEALTHY);
+    }
+
+    /** Returns whether the healthy voters are a majority without this member. */
+    boolean othersHaveQuorum() {
+        return quorum()
+                <= voters().stream()
+                        .filter(voter -> voter.id() != ownId() && isHealthy(voter.id()))
+                        .count();
+    }
+}

@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.repair;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Collections;
+import java.util.List;
+import org.kvorum.api.cluster.MembershipFactory;
+import org.kvorum.api.env.SmallFiles;
+import org.kvorum.api.member.MemberInfo;
+import org.kvorum.api.member.Setting;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Reads {@code --members-file}. All methods block. Thread-safe. */
+final class MembersFile {
+    private static final Logger LOG = LoggerFactory.getLogger(MembersFile.class);
+
+    private final RepairContext context;
+    private final MembershipFactory memberships;
+    private volatile String lastError = "";
+
+    MembersFile(RepairContext context, MembershipFactory memberships) {
+        this.context = context;
+        this.memberships = memberships;
+    }
+
+    /** Returns the members in the file; none without the flag, and while the file is not valid. */
+    List<MemberInfo> read() {
+        var path = context.settings().get(Setting.MEMBERS_FILE);
+        if (path.isEmpty()) {
+            return List.of();
+        }
+        try {
+            var text = SmallFiles.read(context.environment().disk(), Path.of(path));
+            var members = memberships
+                    .initial(text.strip().replaceAll("[\\s,]+", ","), "")
+                    .members();
+            lastError = "";
+            return members;
+        } catch (IOException | IllegalArgumentException e) {
+            if (!lastError.equals(e.toString())) {
+                lastError = e.toString();
+                LOG.atWarn()
+                        .addKeyValue("path", path)
+                        .addKeyValue("error", lastError)
+                        .log("cannot read --members-file; until that is mended, it adds and removes no member");
+            }
+            return List.of();
+        }
+    }
+
+    /** Returns whether the list has the address of this member. */
+    boolean namesThisMember(List<MemberInfo> listed) {
+        return has(listed, context.settings().get(Setting.INITIAL_ADVERTISE_PEER_URLS));
+    }
+
+    static boolean has(List<MemberInfo> listed, List<String> urls) {
+        return listed.stream().anyMatch(member -> !Collections.disjoint(member.peerUrls(), urls));
+    }
+}

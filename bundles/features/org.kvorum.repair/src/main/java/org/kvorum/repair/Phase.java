@@ -1,0 +1,49 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.repair;
+
+/**
+ * The states of a {@link RecoveryDriver}. Only one member is repaired at a time: a member first claims the turn, and
+ * takes it after it has seen that no other one has.
+ *
+ * <pre>
+ * Bootstrapping ◄──► Waiting ──► Claiming ──► Repairing ──► Announced
+ *                       ▲───────────┴────────────┘
+ * </pre>
+ */
+sealed interface Phase {
+    /** It changes nothing. */
+    record Waiting() implements Phase {}
+
+    /** All initial members were seen without data. It waits until they have learned the cluster ID. */
+    record Bootstrapping(long term, long clusterId, long sinceNanos) implements Phase {}
+
+    /** It has told the others that it wants the turn. */
+    record Claiming() implements Phase {}
+
+    /** It has the turn. */
+    record Repairing() implements Phase {}
+
+    /** It has proposed to record its start under an unused ID. No other process can take that ID now. */
+    record Announced(long id) implements Phase {}
+
+    /** Returns the state after a step. Pure. */
+    default Phase after(RecoveryStep step, long nanos) {
+        if (step instanceof RecoveryStep.Convince convince) {
+            long since = this instanceof Bootstrapping before && before.clusterId() == convince.clusterId()
+                    ? before.sinceNanos()
+                    : nanos;
+            return new Bootstrapping(convince.term(), convince.clusterId(), since);
+        }
+        if (step instanceof RecoveryStep.Announce announce) {
+            return new Announced(announce.id());
+        }
+        if (step instanceof RecoveryStep.Claim) {
+            return new Claiming();
+        }
+        if (step instanceof RecoveryStep.Compare || step instanceof RecoveryStep.Change) {
+            return new Repairing();
+        }
+        // A member that waits gives up its turn: it may wait for one that waits for the turn.
+        return this instanceof Announced ? this : new Waiting();
+    }
+}

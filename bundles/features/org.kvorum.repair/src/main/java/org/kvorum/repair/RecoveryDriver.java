@@ -1,0 +1,324 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.repair;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiConsumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.cluster.InitialCluster;
+import org.kvorum.api.env.Futures;
+import org.kvorum.api.member.Corruption;
+import org.kvorum.api.member.MaintenanceStatus;
+import org.kvorum.api.member.MemberInfo;
+import org.kvorum.api.member.RepairReport;
+import org.kvorum.api.member.RepairReport.State;
+import org.kvorum.api.member.Setting;
+import org.kvorum.api.member.StartException;
+import org.kvorum.api.repair.RecoveringMember;
+import org.kvorum.api.repair.RecoveryOutcome;
+import org.kvorum.text.FileFailure;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Leads a recovering member to its start. Each round queries the other members, reads the data directory again, lets
+ * the {@link RecoveryPolicy} decide, and takes that step. Its states are the {@link Phase}s; what must survive a
+ * restart is in the {@link RepairState}.
+ */
+final class RecoveryDriver {
+    private static final Logger LOG = LoggerFactory.getLogger(RecoveryDriver.class);
+    private static final Duration ROUND = Duration.ofMillis(200);
+    private static final Duration REMINDER = Duration.ofSeconds(30);
+
+    private final RepairContext context;
+    private final RecoveringMember member;
+    private final MembersFile membersFile;
+    private final Flags flags;
+
+    /** The member list when this process last ran a member. */
+    private final List<MemberInfo> known;
+
+    private final PeerPoller survey;
+    private final PeerHashes hashes;
+    private final AutoRestore selfRestore;
+    private final CompletableFuture<RecoveryOutcome> recovered = new CompletableFuture<>();
+    private final @Nullable Corruption corruption;
+    private final String cause;
+    private final long salt;
+
+    private volatile Status status;
+
+    // These fields belong to the loop.
+    private Phase phase = new Phase.Waiting();
+    private RetryState attempts = RetryState.NONE;
+    private Line logged = new Line("", 0);
+
+    private record Status(State state, String detail, boolean blank, long announcedClusterId) {}
+
+    private record Line(String reason, long nanos) {}
+
+    RecoveryDriver(
+            RepairContext context,
+            RecoveringMember member,
+            MembersFile membersFile,
+            Flags flags,
+            List<MemberInfo> known) {
+        var state = context.state().get();
+        this.context = context;
+        this.member = member;
+        this.membersFile = membersFile;
+        this.flags = flags;
+        this.known = known;
+        this.survey = new PeerPoller(context, member, recovered::completeExceptionally);
+        this.hashes = new PeerHashes(context, member);
+        this.selfRestore = new AutoRestore(context, member);
+        // A directory that has been part of a cluster is never taken for a new one.
+        this.corruption = member.corruption()
+                .orElse(
+                        state.clusterId() == 0
+                                ? null
+                                : new Corruption(
+                                        Corruption.Part.LOG,
+                                        "the WAL and the store are missing, but "
+                                                + context.state().path()
+                                                + " shows that this directory belongs to the cluster "
+                                                + Long.toHexString(state.clusterId())));
+        this.cause = corruption == null ? "the data directory is empty" : corruption.finding();
+        this.salt = state.salt() != 0
+                ? state.salt()
+                : context.environment().random().nextLong() | 1;
+        this.status = new Status(corruption == null ? State.EMPTY : State.CORRUPT, cause, isBlank(), 0);
+    }
+
+    /** Begins the rounds. Any thread. */
+    CompletableFuture<RecoveryOutcome> start() {
+        if (corruption != null && corruption.part() != Corruption.Part.MEMBERSHIP) {
+            LOG.atError()
+                    .addKeyValue("error", cause)
+                    .log("this member cannot use its data; it serves no clients until it is repaired");
+        }
+        member.loop().execute(this::round);
+        return recovered;
+    }
+
+    /** Returns what this member tells the others. Any thread. */
+    RepairReport report() {
+        var now = status;
+        return new RepairReport(
+                0,
+                now.state(),
+                now.detail(),
+                member.term(),
+                now.blank(),
+                RepairReport.Data.NONE,
+                false,
+                false,
+                RepairReport.Cluster.of(now.announcedClusterId()),
+                MaintenanceStatus.NONE);
+    }
+
+    private void round() {
+        var listed = membersFile.read();
+        var initialMembers = survey.initialMembers();
+        var unused = survey.ask(Stream.concat(listed.stream(), known.stream()).toList())
+                .thenCompose(peers -> take(decide(facts(listed, initialMembers, peers))))
+                .whenComplete((done, failure) -> {
+                    if (failure != null) {
+                        recovered.completeExceptionally(Futures.unwrap(failure));
+                    } else if (!recovered.isDone()) {
+                        member.loop().schedule(ROUND, this::round);
+                    }
+                });
+    }
+
+    /** The data directory is read after the other members have responded, so immediately before the step. */
+    private RecoveryStep decide(RecoveryInput facts) {
+        try {
+            if (member.hasChanged()) {
+                LOG.info("the data directory has changed; reading it again");
+                return new RecoveryStep.Start(new RecoveryOutcome.Restart());
+            }
+        } catch (IOException e) {
+            return new RecoveryStep.Wait(State.BLOCKED, "cannot read the data directory: " + FileFailure.text(e));
+        }
+        if (attempts.isBackingOff(context.nanos())) {
+            return new RecoveryStep.Wait(
+                    State.BLOCKED,
+                    "a step of the repair keeps failing, and is retried after "
+                            + attempts.backoff().toSeconds() + " s: " + attempts.error());
+        }
+        return member.hasReceivedStore() ? new RecoveryStep.Install() : RecoveryPolicy.decide(facts);
+    }
+
+    private RecoveryInput facts(
+            List<MemberInfo> listed, @Nullable InitialCluster initialMembers, List<PeerObservation> peers) {
+        var settings = context.settings();
+        var state = context.state().get();
+        boolean hasWal = member.memberId() != 0;
+        var data = new RecoveryInput.Data(
+                hasWal ? member.clusterId() : state.clusterId(),
+                hasWal ? member.memberId() : member.corruption().isPresent() ? state.memberId() : 0,
+                hasWal && corruption != null && corruption.part() == Corruption.Part.STORE,
+                context.environment().disk().freeBytes(settings.dataDirectory()).orElse(Long.MAX_VALUE),
+                state);
+        var self = new RecoveryInput.Self(
+                settings.get(Setting.NAME),
+                settings.get(Setting.INITIAL_ADVERTISE_PEER_URLS),
+                flags,
+                known.size() <= 1,
+                listed,
+                settings.get(Setting.MAX_LEARNERS),
+                corruption,
+                data);
+        var progress =
+                new RecoveryInput.Progress(phase, context.nanos(), salt, hashes.agreeing(), selfRestore.backup());
+        return new RecoveryInput(self, progress, initialMembers, survey.calls(), peers, context.now(), survey.waited());
+    }
+
+    private CompletionStage<?> take(RecoveryStep step) {
+        if (step instanceof RecoveryStep.Convince) {
+            // After a crash, this member must not announce a second cluster ID.
+            context.state().note(state -> state.bootstrapping(salt));
+        }
+        phase = phase.after(step, context.nanos());
+        if (step instanceof RecoveryStep.Wait wait) {
+            hashes.expireSoon();
+            waitFor(wait.state(), wait.reason());
+        } else if (step instanceof RecoveryStep.Refuse refuse) {
+            recovered.completeExceptionally(new StartException(refuse.reason()));
+        } else if (step instanceof RecoveryStep.Convince) {
+            tell(State.BOOTSTRAP, "all initial members have said that they have no data");
+        } else if (step instanceof RecoveryStep.FindBackup) {
+            selfRestore.find().ifPresent(reason -> waitFor(State.EMPTY, reason));
+        } else if (step instanceof RecoveryStep.Restore restore) {
+            tell(State.EMPTY, "restoring the backup");
+            selfRestore
+                    .restore(restore.initialMembers(), () -> recovered.complete(new RecoveryOutcome.Restart()))
+                    .ifPresent(reason -> waitFor(State.EMPTY, reason));
+        } else if (step instanceof RecoveryStep.Claim) {
+            tell(State.REPAIRING, "beginning the repair");
+        } else if (step instanceof RecoveryStep.Compare compare) {
+            tell(State.REPAIRING, "comparing the hashes of the other members");
+            hashes.compare(compare.majority());
+        } else if (step instanceof RecoveryStep.Start start) {
+            recovered.complete(start.how());
+        } else if (attempts.isDue(step, context.nanos())) {
+            return attempt((RecoveryStep.Change) step);
+        }
+        return CompletableFuture.completedFuture(null);
+    }
+
+    /** After a failure, the next round decides again. */
+    private CompletionStage<?> attempt(RecoveryStep.Change step) {
+        boolean retry = attempts.isRetry(step);
+        attempts = attempts.begun(step, context.nanos());
+        CompletionStage<?> change;
+        try {
+            change = change(step, retry ? (kind, what) -> tell(State.REPAIRING, what) : this::record);
+        } catch (IOException e) {
+            change = CompletableFuture.failedFuture(e);
+        }
+        return change.handleAsync(
+                (done, failure) -> {
+                    if (failure == null) {
+                        attempts = attempts.succeeded();
+                    } else {
+                        attempts = attempts.failed(Futures.unwrap(failure).toString(), context.nanos());
+                        remind(State.REPAIRING, "a step has failed, and is retried: " + attempts.error());
+                    }
+                    return true;
+                },
+                member.loop());
+    }
+
+    private CompletionStage<?> change(RecoveryStep.Change step, BiConsumer<String, String> journal) throws IOException {
+        if (step instanceof RecoveryStep.Fetch fetch) {
+            tell(State.REPAIRING, "getting the database of " + RecoveryPolicy.names(Stream.of(fetch.source())));
+            return member.fetchStore(fetch.source());
+        }
+        if (step instanceof RecoveryStep.Install) {
+            return rebuilt("the database of another member", member.installStore());
+        }
+        if (step instanceof RecoveryStep.Replay) {
+            return rebuilt("the log", member.setAside(Corruption.Part.STORE, false));
+        }
+        if (member.corruption().isPresent()) {
+            // Without a cluster ID, nothing shows that the cluster has what these files have.
+            boolean doubtful = member.clusterId() == 0 && context.state().get().clusterId() == 0;
+            record("set-aside", "moved the data of this member to " + member.setAside(Corruption.Part.LOG, doubtful));
+        }
+        if (step instanceof RecoveryStep.Leave leave) {
+            long clusterId = leave.majority().clusterId();
+            context.state().update(state -> state.replacing(clusterId, leave.mark()));
+            journal.accept(
+                    "remove-old-id",
+                    "removing member " + Long.toHexString(leave.old().id()) + ", which has forgotten its votes");
+            return member.proposePendingReplacement(
+                    through(leave.majority()), clusterId, leave.old().id());
+        }
+        if (step instanceof RecoveryStep.Add add) {
+            long clusterId = add.majority().clusterId();
+            context.state().update(state -> state.replacing(clusterId, add.mark()));
+            journal.accept("add-learner", "adding a learner at " + String.join(",", add.urls()));
+            // If an earlier attempt succeeds after all, this one is refused for its URLs.
+            var learner =
+                    new MemberInfo(context.environment().random().nextLong() | 1, "", add.urls(), List.of(), true);
+            return member.proposeLearner(through(add.majority()), clusterId, learner, add.mark());
+        }
+        var announce = (RecoveryStep.Announce) step;
+        long clusterId = announce.majority().clusterId();
+        context.state().update(state -> state.joining(clusterId));
+        return member.proposeStart(through(announce.majority()), clusterId, announce.id());
+    }
+
+    /** Each attempt goes through another member. */
+    private MemberInfo through(RecoveryStep.Majority majority) {
+        return majority.healthy().get(attempts.count() % majority.healthy().size());
+    }
+
+    private CompletionStage<?> rebuilt(String source, Path quarantine) {
+        context.state().note(state -> state.rebuilt(context.now()));
+        record("rebuild-store", "rebuilding the store from " + source + "; the old one is in " + quarantine);
+        recovered.complete(new RecoveryOutcome.Restart());
+        return recovered;
+    }
+
+    private void record(String action, String what) {
+        tell(State.REPAIRING, what);
+        context.journal().record(action, what + "; the cause: " + cause);
+    }
+
+    private void waitFor(State state, String reason) {
+        tell(state, reason);
+        remind(state, reason);
+    }
+
+    private void tell(State state, String detail) {
+        long announced = phase instanceof Phase.Bootstrapping agreed ? agreed.clusterId() : 0;
+        status = new Status(state, detail + " (" + cause + ")", isBlank(), announced);
+    }
+
+    /** Returns whether this member has nothing against an empty cluster. */
+    private boolean isBlank() {
+        return corruption == null
+                && context.state().get().clusterId() == 0
+                && (phase instanceof Phase.Bootstrapping || selfRestore.backup() == RecoveryInput.Backup.NONE);
+    }
+
+    /** Logs what the member waits for, when that changes and periodically. Each recovery begins with a short wait. */
+    private void remind(State state, String reason) {
+        boolean due = !reason.equals(logged.reason()) || REMINDER.toNanos() < context.nanos() - logged.nanos();
+        if (due && 2 <= survey.waited().toSeconds()) {
+            logged = new Line(reason, context.nanos());
+            (state == State.HELD_BACK || state == State.BLOCKED ? LOG.atError() : LOG.atWarn())
+                    .addKeyValue("reason", reason)
+                    .addKeyValue("cause", cause)
+                    .log("this member waits before it starts");
+        }
+    }
+}

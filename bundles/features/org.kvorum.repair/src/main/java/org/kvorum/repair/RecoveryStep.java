@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.repair;
+
+import java.util.List;
+import org.kvorum.api.cluster.InitialCluster;
+import org.kvorum.api.member.MemberInfo;
+import org.kvorum.api.member.RepairReport.State;
+import org.kvorum.api.member.Replacement;
+import org.kvorum.api.repair.RecoveryOutcome;
+
+/** The next thing that a recovering member does. */
+sealed interface RecoveryStep {
+    /** Nothing, for this reason. */
+    record Wait(State state, String reason) implements RecoveryStep {}
+
+    /** Ends the start, because no repair will ever be possible. */
+    record Refuse(String reason) implements RecoveryStep {}
+
+    /** Tells the other initial members that it is about to bootstrap the cluster with this ID. */
+    record Convince(long term, long clusterId) implements RecoveryStep {}
+
+    /** Finds out whether the target has a backup. */
+    record FindBackup() implements RecoveryStep {}
+
+    /** Restores the backup, and starts as the only member, with pending replacements for the other initial members. */
+    record Restore(InitialCluster initialMembers) implements RecoveryStep {}
+
+    /** Tells the others that it wants the turn. */
+    record Claim() implements RecoveryStep {}
+
+    /** Takes the turn, and compares the hashes of the healthy members. */
+    record Compare(Majority majority) implements RecoveryStep {}
+
+    /** A step that changes files or members. */
+    sealed interface Change extends RecoveryStep {}
+
+    /** Requests the database of another member. */
+    record Fetch(MemberInfo source) implements Change {}
+
+    /** Replaces its store by the database that has arrived. */
+    record Install() implements Change {}
+
+    /** Quarantines its store, so that the start builds a new one from the log. */
+    record Replay() implements Change {}
+
+    /** Quarantines all its data, and proposes to remove its old id. */
+    record Leave(Majority majority, MemberInfo old, Replacement mark) implements Change {}
+
+    /** Quarantines all its data, and proposes to add a learner at these URLs. */
+    record Add(Majority majority, List<String> urls, Replacement mark) implements Change {}
+
+    /** Quarantines all its data, and proposes to record that it has started under an id. */
+    record Announce(Majority majority, long id) implements Change {}
+
+    /** Ends the recovery. */
+    record Start(RecoveryOutcome how) implements RecoveryStep {}
+
+    /**
+     * The other voters that are healthy.
+     *
+     * @param quorum how many voters are a majority of all
+     * @param revision one that all of them have; 0 if that is unknown
+     */
+    record Majority(long clusterId, List<MemberInfo> healthy, int quorum, long revision) {}
+}

@@ -1,0 +1,88 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.repair;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import org.kvorum.api.env.Futures;
+import org.kvorum.api.member.MemberInfo;
+import org.kvorum.api.repair.SupervisedMember;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Stops a corrupt member for its repair, and promotes a learner that a repair has added. */
+final class RecoveryTask implements MaintenanceTask {
+    private static final Logger LOG = LoggerFactory.getLogger(RecoveryTask.class);
+
+    /** A corrupt leader hands over by itself; it gets this many rounds for that. */
+    private static final int HAND_OVER_ROUNDS = 6;
+
+    /** A learner has caught up if it has all committed entries within this time. */
+    private static final Duration CAUGHT_UP = Duration.ofSeconds(1);
+
+    private final RepairContext context;
+    private final SupervisedMember supervised;
+    private int roundsAsLeader;
+    private boolean promoting;
+
+    RecoveryTask(RepairContext context, SupervisedMember supervised) {
+        this.context = context;
+        this.supervised = supervised;
+    }
+
+    @Override
+    public void round(ClusterSample now) {
+        // While the others are no majority, they need the vote of this member, and could not repair it.
+        if (!now.othersHaveQuorum()) {
+            return;
+        }
+        var corruption = supervised.corruption();
+        if (corruption.isEmpty()) {
+            promoteIfDue(now);
+        } else if (!now.isLeader() || HAND_OVER_ROUNDS < ++roundsAsLeader) {
+            supervised.restart(corruption.get());
+        }
+    }
+
+    /** Returns whether a member is a learner that is to promote itself. */
+    static boolean isCatchingUp(RepairContext context, SupervisedMember supervised) {
+        long id = supervised.member().memberId();
+        var membership = supervised.membership();
+        var mark =
+                membership.replacements().getOrDefault(id, context.state().get().replacement());
+        return mark != null
+                && mark.voter()
+                && membership.member(id).map(MemberInfo::learner).orElse(true);
+    }
+
+    private void promoteIfDue(ClusterSample now) {
+        var member = supervised.member();
+        if (promoting
+                || !isCatchingUp(context, supervised)
+                || now.members().stream().noneMatch(each -> each.id() == now.ownId())) {
+            return;
+        }
+        promoting = true;
+        var unused = member.linearizableRead()
+                .thenComposeAsync(
+                        read -> CAUGHT_UP.toNanos() < context.nanos() - now.nanos()
+                                ? CompletableFuture.completedFuture(null)
+                                : supervised.promote().thenRunAsync(this::promoted, supervised.loop()),
+                        supervised.loop())
+                .whenCompleteAsync(
+                        (done, failure) -> {
+                            promoting = false;
+                            if (failure != null) {
+                                LOG.atWarn()
+                                        .addKeyValue(
+                                                "error", Futures.unwrap(failure).getMessage())
+                                        .log("could not promote this learner; trying again");
+                            }
+                        },
+                        supervised.loop());
+    }
+
+    private void promoted() {
+        var id = Long.toHexString(supervised.member().memberId());
+        context.journal().record("promote", "member " + id + " has caught up as a learner, and votes now");
+    }
+}

@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.repair;
+
+import java.time.Duration;
+import java.time.Instant;
+
+/**
+ * The repairs of one member that have followed each other closely. From the fourth on, each waits twice as long as the
+ * one before, so that a bad disk causes an alert and not a loop.
+ *
+ * @param last the time of the last one
+ */
+record RepairBackoff(int repairs, Instant last) {
+    static final RepairBackoff NONE = new RepairBackoff(0, Instant.EPOCH);
+
+    /** After this time without a repair, the count begins again. */
+    private static final Duration CALM = Duration.ofHours(6);
+
+    private static final int AT_ONCE = 3;
+    private static final Duration FIRST_PAUSE = Duration.ofSeconds(15);
+    private static final Duration LONGEST_PAUSE = Duration.ofHours(1);
+    private static final int DOUBLINGS_MAX = 8;
+
+    /** Returns the streak with one more repair. */
+    RepairBackoff plus(Instant now) {
+        return new RepairBackoff(isOver(now) ? 1 : repairs + 1, now);
+    }
+
+    private boolean isOver(Instant now) {
+        return CALM.toSeconds() < Math.abs(now.getEpochSecond() - last.getEpochSecond());
+    }
+
+    /** Returns the time from the last repair to the next. */
+    Duration pause() {
+        if (repairs < AT_ONCE) {
+            return Duration.ZERO;
+        }
+        var pause = Duration.ofSeconds(FIRST_PAUSE.toSeconds() << Math.min(repairs - AT_ONCE, DOUBLINGS_MAX));
+        return pause.compareTo(LONGEST_PAUSE) < 0 ? pause : LONGEST_PAUSE;
+    }
+
+    /** Returns whether the next repair must wait. {@code waited} ends the pause also if the clock was set back. */
+    boolean holdsBack(Instant now, Duration waited) {
+        return !isOver(now) && now.isBefore(last.plus(pause())) && waited.compareTo(pause()) < 0;
+    }
+}

@@ -1,0 +1,48 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.repair;
+
+import java.time.Duration;
+
+/**
+ * The attempts at one kind of step. A proposal or a transfer may be lost, so a step is retried; after failures, with
+ * exponential backoff.
+ *
+ * @param nanos the monotonic time at which the last one began, or failed
+ * @param failures the number of consecutive failures
+ * @param error the cause of the last one
+ */
+record RetryState(Class<?> kind, int count, long nanos, int failures, String error) {
+    static final RetryState NONE = new RetryState(Void.class, 0, 0, 0, "");
+
+    private static final int TRANSIENT_FAILURES_MAX = 2;
+    private static final int DOUBLINGS_MAX = 5;
+
+    Duration backoff() {
+        return Duration.ofSeconds(1L << Math.min(Math.max(0, failures - TRANSIENT_FAILURES_MAX), DOUBLINGS_MAX));
+    }
+
+    boolean isDue(RecoveryStep step, long now) {
+        return !isRetry(step) || backoff().toNanos() <= now - nanos;
+    }
+
+    boolean isRetry(RecoveryStep step) {
+        return kind.isInstance(step);
+    }
+
+    /** Returns whether the step keeps failing, and it is too early for the next attempt. */
+    boolean isBackingOff(long now) {
+        return TRANSIENT_FAILURES_MAX < failures && now - nanos < backoff().toNanos();
+    }
+
+    RetryState begun(RecoveryStep step, long now) {
+        return new RetryState(step.getClass(), count + 1, now, failures, error);
+    }
+
+    RetryState succeeded() {
+        return new RetryState(kind, count, nanos, 0, "");
+    }
+
+    RetryState failed(String cause, long now) {
+        return new RetryState(kind, count, now, failures + 1, cause);
+    }
+}

@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.repair;
+
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.member.MemberInfo;
+import org.kvorum.api.member.RepairReport;
+import org.kvorum.api.repair.WriteLatency;
+
+/** Decides whether a slow leader hands over, and to whom. */
+final class SlowLeaderPolicy {
+    /** The number of rounds in which a successor must have been faster. */
+    static final int ROUNDS = 4;
+
+    private static final Duration SLOW_FOR = Duration.ofSeconds(2);
+    private static final int TIMES_FASTER = 4;
+    private static final Duration FIRST_REST = Duration.ofSeconds(30);
+    private static final Duration LONGEST_REST = Duration.ofMinutes(32);
+
+    private SlowLeaderPolicy() {}
+
+    /**
+     * Returns the fastest voter that was much faster in each round, and has kept up with the log; empty if the leader
+     * stays. Members without a report do not say how fast they are.
+     *
+     * @param pace that of this member
+     * @param rounds the latest rounds, the oldest first
+     */
+    static Optional<Long> successor(WriteLatency pace, List<ClusterSample> rounds) {
+        if (pace.slowFor().compareTo(SLOW_FOR) < 0
+                || rounds.size() < ROUNDS
+                || !rounds.stream().allMatch(ClusterSample::isLeader)) {
+            return Optional.empty();
+        }
+        var now = rounds.get(rounds.size() - 1);
+        long committed = rounds.get(0).status().committedIndex();
+        return now.voters().stream()
+                .map(MemberInfo::id)
+                .filter(id -> id != now.ownId() && isAvailable(now.reports().get(id), committed))
+                .filter(id -> worstDelayMillis(id, rounds) <= pace.delay().toMillis() / TIMES_FASTER)
+                .min(Comparator.comparingLong(id -> worstDelayMillis(id, rounds)));
+    }
+
+    private static boolean isAvailable(@Nullable RepairReport report, long committed) {
+        return report != null
+                && committed <= report.data().appliedIndex()
+                && !report.maintenance().resting();
+    }
+
+    private static long worstDelayMillis(long id, List<ClusterSample> rounds) {
+        return rounds.stream()
+                .mapToLong(round -> {
+                    var report = round.reports().get(id);
+                    return report != null && round.isHealthy(id)
+                            ? report.maintenance().delayMillis()
+                            : Long.MAX_VALUE;
+                })
+                .max()
+                .orElseThrow();
+    }
+
+    /**
+     * Returns how long a member that hands over is no successor. The time doubles while it keeps handing over, so that
+     * a load that slows down every leader does not pass the leadership round and round.
+     *
+     * @param last its last rest; zero if it has had none
+     * @param sinceLast the time since that one began
+     */
+    static Duration rest(Duration last, Duration sinceLast) {
+        if (4 * last.toNanos() <= sinceLast.toNanos()) {
+            return FIRST_REST;
+        }
+        return last.compareTo(LONGEST_REST) < 0 ? last.plus(last) : LONGEST_REST;
+    }
+}

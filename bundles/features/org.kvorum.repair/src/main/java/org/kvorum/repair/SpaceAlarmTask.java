@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.repair;
+
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.auth.Caller;
+import org.kvorum.api.env.MemoryBudget.Share;
+import org.kvorum.api.member.Setting;
+import org.kvorum.api.repair.SupervisedMember;
+import org.kvorum.command.AlarmRequest;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Clears the alarm {@code NOSPACE} of a member that has room again, or that was removed. It never compacts. */
+final class SpaceAlarmTask implements MaintenanceTask {
+    private static final Logger LOG = LoggerFactory.getLogger(SpaceAlarmTask.class);
+
+    private final RepairContext context;
+    private final SupervisedMember supervised;
+    private volatile boolean hasRoom;
+
+    // These fields belong to the loop.
+    private SpaceAlarmPolicy policy;
+    private boolean clearing;
+
+    SpaceAlarmTask(RepairContext context, SupervisedMember supervised) {
+        this.context = context;
+        this.supervised = supervised;
+        this.policy = SpaceAlarmPolicy.at(context.nanos(), context.settings().get(Setting.MAX_REQUEST_BYTES));
+    }
+
+    /** Any thread. */
+    boolean hasRoom() {
+        return hasRoom;
+    }
+
+    @Override
+    public void round(ClusterSample now) {
+        var memory = context.environment().memory();
+        var room = SpaceUsage.of(now.status(), supervised.member().diagnostics().space());
+        policy = policy.seeing(room, (double) memory.dataBytes() / memory.bytes(Share.DATA), now.nanos());
+        hasRoom = policy.hasRoom(now.nanos());
+        if (!clearing && now.status().leader() != 0) {
+            SpaceAlarmPolicy.toClear(now).stream()
+                    .findFirst()
+                    .ifPresent(id -> clear(id, SpaceAlarmPolicy.isRemoved(id, now) ? "was removed" : "has room again"));
+        }
+    }
+
+    private void clear(long id, String why) {
+        clearing = true;
+        var unused = supervised
+                .member()
+                .propose(new AlarmRequest(AlarmRequest.DEACTIVATE, id, AlarmRequest.NOSPACE), Caller.process())
+                .whenComplete((done, failure) -> supervised.loop().execute(() -> ended(id, why, failure)));
+    }
+
+    private void ended(long id, String why, @Nullable Throwable failure) {
+        clearing = false;
+        if (failure != null) {
+            LOG.atDebug().addKeyValue("reason", failure).log("cannot clear the alarm yet");
+            return;
+        }
+        if (id == supervised.member().memberId()) {
+            // The alarm may be back before the next round.
+            policy = policy.withoutAlarm(context.nanos());
+            hasRoom = false;
+        }
+        var reason = "cleared the alarm NOSPACE, because member " + Long.toHexString(id) + " " + why;
+        context.journal().record("clear-nospace", reason);
+    }
+}

@@ -1,0 +1,199 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.repair;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
+import org.kvorum.api.member.KvorumMember;
+import org.kvorum.api.member.MaintenanceStatus;
+import org.kvorum.api.member.MemberFault;
+import org.kvorum.api.member.MemberInfo;
+import org.kvorum.api.member.MemberStatus;
+import org.kvorum.api.member.RepairReport;
+import org.kvorum.api.member.RepairReport.State;
+import org.kvorum.api.repair.SupervisedMember;
+import org.kvorum.api.telemetry.Metrics;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Collects the reports of the other members, and gives each task of a running member its turn. */
+final class Supervisor {
+    private static final Logger LOG = LoggerFactory.getLogger(Supervisor.class);
+    private static final Duration QUARANTINE_INTERVAL = Duration.ofSeconds(2);
+    private static final Duration ROUND = Duration.ofMillis(500);
+
+    /** The time for a response. A report is forgotten when the next request for it has failed. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+    private final RepairContext context;
+    private final SupervisedMember supervised;
+    private final KvorumMember member;
+    private final List<MaintenanceTask> tasks;
+    private final Supplier<MaintenanceStatus> maintenance;
+    private final BooleanSupplier confirmed;
+    private final long token;
+    private final Metrics.Gauge states;
+
+    // These fields belong to the loop.
+    private final Map<Long, RepairReport> others = new TreeMap<>();
+    private final Set<Long> asked = new HashSet<>();
+
+    private volatile Map<Long, RepairReport> reports = Map.of();
+    private volatile List<String> quarantined = List.of();
+
+    Supervisor(
+            RepairContext context,
+            SupervisedMember supervised,
+            List<MaintenanceTask> tasks,
+            Supplier<MaintenanceStatus> maintenance,
+            BooleanSupplier confirmed,
+            long token) {
+        this.token = token;
+        this.confirmed = confirmed;
+        this.context = context;
+        this.supervised = supervised;
+        this.member = supervised.member();
+        this.tasks = tasks;
+        this.maintenance = maintenance;
+        this.states = context.metrics()
+                .gauge(
+                        "kvorum_repair_member_state",
+                        "1 for the state that a member reports, as this member has last heard it.",
+                        "member",
+                        "state");
+    }
+
+    void start() {
+        supervised.loop().execute(this::listQuarantine);
+        supervised.loop().schedule(ROUND, this::round);
+    }
+
+    /** Nothing is quarantined while the member runs, so this only waits for an operator to delete what there is. */
+    private void listQuarantine() {
+        try {
+            quarantined = supervised.quarantined().stream().map(Path::toString).toList();
+            if (quarantined.isEmpty()) {
+                return;
+            }
+        } catch (IOException e) {
+            LOG.atWarn().addKeyValue("error", e.toString()).log("cannot list the quarantined data");
+        }
+        supervised.loop().schedule(QUARANTINE_INTERVAL, this::listQuarantine);
+    }
+
+    /** See {@link RepairStatus#quarantined}. Any thread. */
+    List<String> quarantined() {
+        return quarantined;
+    }
+
+    /** Returns the reports of the last round. Any thread. */
+    Map<Long, RepairReport> reports() {
+        return reports;
+    }
+
+    /** Returns the member list, also after the member has stopped. Any thread. */
+    List<MemberInfo> members() {
+        return member.cluster().members();
+    }
+
+    /** Returns the report of this member. Any thread. */
+    CompletableFuture<RepairReport> report() {
+        var status = member.status();
+        int initialMembers = member.cluster().members().size();
+        // A member that was restored from a backup has keys without any entry of a leader.
+        if (initialMembers == 0 || initialMembers < status.committedIndex() || 1 < status.revision()) {
+            return CompletableFuture.completedFuture(report(status, false));
+        }
+        // The log of an initial member begins with one entry for each initial member.
+        return member.diagnostics()
+                .raft()
+                .thenApply(raft -> report(member.status(), raft.lastIndex() <= initialMembers));
+    }
+
+    private RepairReport report(MemberStatus status, boolean blank) {
+        // The revision was read after the index. If nothing later is committed even now, it belongs to that index.
+        boolean exact = member.status().committedIndex() == status.appliedIndex();
+        var membership = supervised.membership();
+        var fault = member.fault();
+        var state = RecoveryTask.isCatchingUp(context, supervised) ? State.REPAIRING : State.HEALTHY;
+        return new RepairReport(
+                status.memberId(),
+                fault.map(found -> found.corrupt() ? State.CORRUPT : State.STALLED)
+                        .orElse(state),
+                fault.map(MemberFault::reason).orElse(state == State.REPAIRING ? "catching up as a learner" : ""),
+                status.term(),
+                blank,
+                new RepairReport.Data(status.appliedIndex(), status.revision(), exact, status.dbSizeInUseBytes()),
+                status.leader() == status.memberId(),
+                confirmed.getAsBoolean(),
+                new RepairReport.Cluster(
+                        status.clusterId(),
+                        token,
+                        membership.pendingReplacements(),
+                        membership.replacements(),
+                        membership.forcedOut()),
+                maintenance.get());
+    }
+
+    private void round() {
+        supervised.loop().schedule(ROUND, this::round);
+        var status = member.status();
+        var members = member.cluster().members();
+        var known = new TreeMap<Long, RepairReport>(Map.of(status.memberId(), report(status, false)));
+        var connected = new HashSet<>(Set.of(status.memberId()));
+        for (var other : members) {
+            if (other.id() != status.memberId()) {
+                ask(other);
+                Optional.ofNullable(others.get(other.id())).ifPresent(report -> known.put(other.id(), report));
+                if (supervised.isConnected(other.id())) {
+                    connected.add(other.id());
+                }
+            }
+        }
+        // Nobody else calls a vacant address, and the member there may know of no other: it would found a cluster.
+        supervised.membership().pendingReplacements().forEach(this::ask);
+        others.keySet().retainAll(known.keySet());
+        show(reports, 0, known);
+        show(known, 1, reports);
+        reports = known;
+        var now = new ClusterSample(context.nanos(), status, members, known, connected);
+        // A new member first applies old lists, which say nothing about the cluster as it is.
+        if (members.stream().anyMatch(each -> each.id() == status.memberId())) {
+            tasks.forEach(task -> task.round(now));
+        }
+    }
+
+    /** Does not hold up the round: a member that does not answer must not delay the tasks. */
+    private void ask(MemberInfo other) {
+        if (asked.add(other.id())) {
+            var unused = PeerQueries.of(
+                            List.of(other), one -> supervised.peers().repairReport(one.peerUrls(), TIMEOUT))
+                    .thenAcceptAsync(
+                            answers -> {
+                                asked.remove(other.id());
+                                others.compute(other.id(), (id, old) -> answers.get(other));
+                            },
+                            supervised.loop());
+        }
+    }
+
+    /** Sets the series of the states that are not in the other map. */
+    private void show(Map<Long, RepairReport> these, int value, Map<Long, RepairReport> unless) {
+        these.forEach((id, report) -> {
+            var same = unless.get(id);
+            if (same == null || same.state() != report.state()) {
+                states.set(value, Long.toHexString(id), report.state().name().toLowerCase(Locale.ROOT));
+            }
+        });
+    }
+}

@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.repair;
+
+import java.time.Duration;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.stream.Stream;
+import org.kvorum.api.auth.Caller;
+import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.env.Futures;
+import org.kvorum.api.member.KvorumMember;
+import org.kvorum.api.member.MemberInfo;
+import org.kvorum.api.repair.SupervisedMember;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Removes the members that {@code --members-file} no longer names, after they have stopped. One at a time. */
+final class UnlistedMembers implements MaintenanceTask {
+    private static final Logger LOG = LoggerFactory.getLogger(UnlistedMembers.class);
+    private static final Duration SILENCE = Duration.ofSeconds(10);
+
+    private final RepairContext context;
+    private final KvorumMember member;
+    private final EventLoop loop;
+    private final MembersFile file;
+    private final Map<Long, Long> silentSince = new HashMap<>();
+    private boolean removing;
+
+    UnlistedMembers(RepairContext context, SupervisedMember supervised, MembersFile file) {
+        this.context = context;
+        this.member = supervised.member();
+        this.loop = supervised.loop();
+        this.file = file;
+    }
+
+    @Override
+    public void round(ClusterSample now) {
+        var silent = now.members().stream()
+                .filter(each ->
+                        !now.connected().contains(each.id()) && !now.reports().containsKey(each.id()))
+                .toList();
+        silentSince.keySet().retainAll(silent.stream().map(MemberInfo::id).toList());
+        silent.forEach(each -> silentSince.putIfAbsent(each.id(), now.nanos()));
+        if (removing || silent.isEmpty() || !isInCharge(now)) {
+            return;
+        }
+        var listed = file.read();
+        silent.stream()
+                .filter(each -> file.namesThisMember(listed) && !MembersFile.has(listed, each.peerUrls()))
+                .filter(each -> SILENCE.toNanos() < now.nanos() - silentSince.getOrDefault(each.id(), now.nanos()))
+                .findFirst()
+                .ifPresent(this::remove);
+    }
+
+    /** Returns whether this member leads; or if the leader has no {@code --auto-repair}, has the lowest id. */
+    private static boolean isInCharge(ClusterSample now) {
+        long leader = now.status().leader();
+        return now.isLeader()
+                || (leader != 0
+                        && !now.reports().containsKey(leader)
+                        && now.isHealthy(leader)
+                        && Collections.min(now.reports().keySet()) == now.ownId());
+    }
+
+    private void remove(MemberInfo gone) {
+        removing = true;
+        var name = RecoveryPolicy.names(Stream.of(gone));
+        var unused = member.cluster()
+                .removeMember(gone.id(), Caller.process())
+                .whenCompleteAsync(
+                        (change, failure) -> {
+                            removing = false;
+                            if (failure == null) {
+                                context.journal()
+                                        .record(
+                                                "remove-unlisted",
+                                                "removed " + name + ", which has stopped and is not in --members-file");
+                            } else {
+                                silentSince.remove(gone.id());
+                                LOG.atWarn()
+                                        .addKeyValue("member", name)
+                                        .addKeyValue(
+                                                "error", Futures.unwrap(failure).getMessage())
+                                        .log("could not remove a member that is not in --members-file");
+                            }
+                        },
+                        loop);
+    }
+}

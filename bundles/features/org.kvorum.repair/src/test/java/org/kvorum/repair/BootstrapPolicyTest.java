@@ -1,0 +1,126 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.repair;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.IntStream;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.kvorum.api.cluster.InitialCluster;
+import org.kvorum.api.member.MaintenanceStatus;
+import org.kvorum.api.member.MemberInfo;
+import org.kvorum.api.member.RepairReport;
+import org.kvorum.api.member.RepairReport.State;
+import org.kvorum.api.transport.PeerClient;
+
+/**
+ * The decisions about a bootstrap and {@code --restore-if-empty}, of an empty one of the initial members m1, m2 and m3.
+ */
+final class BootstrapPolicyTest {
+    private static final InitialCluster INITIAL_MEMBERS =
+            new InitialCluster(77, List.of(initialMember(2), initialMember(1), initialMember(3)));
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+                    FOUND   | self      | expecting | expecting | Restore
+                    FOUND   | self      | blank     | blank     | Restore
+                    FOUND   | expecting | self      | expecting | waiting until m1 has restored it
+                    FOUND   | blank     | self      | expecting | waiting until m1 has restored it
+                    FOUND   | self      | expecting | silent    | waiting for m3
+                    FOUND   | self      | expecting | data      | left to the repair
+                    FOUND   | self      | expecting | corrupt   | left to the repair
+                    FOUND   | self      | bootstrap  | blank     | is being bootstrapped by http://m2;
+                    FOUND   | self      | blank     | etcd      | is being bootstrapped by http://m3;
+                    UNKNOWN | self      | blank     | blank     | FindBackup
+                    UNKNOWN | self      | blank     | silent    | waiting for m3
+                    UNKNOWN | self      | data      | data      | left to the repair
+                    NONE    | self      | blank     | blank     | Convince[term=1, clusterId=79]
+                    NONE    | blank     | self      | blank     | waiting until m1 chooses the cluster ID
+                    NONE    | announces | self      | blank     | Convince[term=1, clusterId=99]
+                    NONE    | self      | announces | blank     | Convince[term=1, clusterId=99]
+                    NONE    | self      | blank     | etcd      | Convince[term=1, clusterId=77]
+                    NONE    | self      | announces | etcd      | members of the clusters 4d and 63
+                    NONE    | self      | blank     | expecting | see the log of http://m3
+                    NONE    | expecting | self      | blank     | see the log of http://m1
+                    """)
+    void decides(RecoveryInput.Backup backup, String first, String second, String third, String expected) {
+        var kinds = List.of(first, second, third);
+        var own = initialMember(kinds.indexOf("self") + 1);
+        var peers = IntStream.rangeClosed(1, 3)
+                .mapToObj(number -> peer(initialMember(number).peerUrls(), kinds.get(number - 1)))
+                .flatMap(Optional::stream)
+                .toList();
+
+        var step = BootstrapPolicy.decide(new RecoveryInput(
+                new RecoveryInput.Self(
+                        own.name(),
+                        own.peerUrls(),
+                        new Flags(INITIAL_MEMBERS, 1, false, false, false),
+                        true,
+                        List.of(),
+                        1,
+                        null,
+                        new RecoveryInput.Data(0, 0, false, Long.MAX_VALUE, RepairState.NONE)),
+                new RecoveryInput.Progress(new Phase.Waiting(), 0, 1, null, backup),
+                INITIAL_MEMBERS,
+                List.of(),
+                peers,
+                Instant.EPOCH,
+                Duration.ZERO));
+
+        assertThat(step.map(RecoveryStep::toString).orElse("left to the repair"))
+                .contains(expected);
+    }
+
+    private static Optional<PeerObservation> peer(List<String> urls, String kind) {
+        var list = new PeerClient.MemberList(INITIAL_MEMBERS.clusterId(), INITIAL_MEMBERS.members());
+        var running = new RepairReport(
+                9,
+                State.HEALTHY,
+                "",
+                2,
+                false,
+                RepairReport.Data.NONE,
+                false,
+                false,
+                RepairReport.Cluster.of(77),
+                MaintenanceStatus.NONE);
+        return switch (kind) {
+            case "blank" -> idle(urls, State.EMPTY, true);
+            case "expecting" -> idle(urls, State.EMPTY, false);
+            case "bootstrap" -> idle(urls, State.BOOTSTRAP, true);
+            case "announces" ->
+                Optional.of(new PeerObservation(
+                        urls,
+                        new RepairReport(
+                                0,
+                                State.BOOTSTRAP,
+                                "",
+                                0,
+                                true,
+                                RepairReport.Data.NONE,
+                                false,
+                                false,
+                                RepairReport.Cluster.of(99),
+                                MaintenanceStatus.NONE),
+                        null,
+                        false));
+            case "corrupt" -> idle(urls, State.CORRUPT, false);
+            case "data" -> Optional.of(new PeerObservation(urls, running, list, false));
+            case "etcd" -> Optional.of(new PeerObservation(urls, null, list, false));
+            default -> Optional.empty();
+        };
+    }
+
+    private static Optional<PeerObservation> idle(List<String> urls, State state, boolean blank) {
+        return Optional.of(new PeerObservation(urls, RepairReport.idle(state, "", blank), null, false));
+    }
+
+    private static MemberInfo initialMember(int number) {
+        return new MemberInfo(number, "m" + number, List.of("http://m" + number), List.of(), false);
+    }
+}

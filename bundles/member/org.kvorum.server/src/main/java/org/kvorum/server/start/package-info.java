@@ -1,6 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-/** Opens the data directory of a member: restarts from its log, or founds or joins a cluster. */
-@NullMarked
-package org.kvorum.server.start;
-
-import org.jspecify.annotations.NullMarked;

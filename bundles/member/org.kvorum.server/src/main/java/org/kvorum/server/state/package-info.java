@@ -1,6 +1,0 @@
-// SPDX-License-Identifier: Apache-2.0
-/** The data of the state machine on disk: stores of an engine, snapshots, images, and the switch to another engine. */
-@NullMarked
-package org.kvorum.server.state;
-
-import org.jspecify.annotations.NullMarked;

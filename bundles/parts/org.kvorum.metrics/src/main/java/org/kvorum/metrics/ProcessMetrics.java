@@ -1,0 +1,230 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.metrics;
+
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.lang.management.MemoryMXBean;
+import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.DoubleSupplier;
+import org.kvorum.api.env.Disk;
+
+/**
+ * The resources that the process uses, under the names of Prometheus' clients. The values come from {@code /proc} and
+ * from the management beans of the JVM. Loading these beans takes long, so nothing is read before the first request for
+ * the page.
+ */
+final class ProcessMetrics {
+    private static final Path PROC = Path.of("/proc/self");
+
+    /** Linux shows times in hundredths of a second, whatever its clock does. */
+    private static final double TICKS_PER_SECOND = 100;
+
+    /**
+     * Fields of {@code /proc/self/stat} after the name of the program, which is the second and may contain anything.
+     */
+    private static final int USER_TICKS = 11, SYSTEM_TICKS = 12, VIRTUAL_BYTES = 20;
+
+    /** All bits of an unsigned number of 64. */
+    private static final double UNLIMITED = 0x1p64;
+
+    private final Disk disk;
+    private final SeriesRegistry metrics;
+    private final AtomicBoolean shown = new AtomicBoolean();
+
+    ProcessMetrics(Disk disk, SeriesRegistry metrics) {
+        this.disk = disk;
+        this.metrics = metrics;
+    }
+
+    void show() {
+        if (!shown.compareAndSet(false, true)) {
+            return;
+        }
+        gauge("os_fd_limit", "The file descriptor limit.", this::fdLimit);
+        gauge("os_fd_used", "The number of used file descriptors.", this::fdUsed);
+        gauge("process_max_fds", "Maximum number of open file descriptors.", this::fdLimit);
+        gauge("process_open_fds", "Number of open file descriptors.", this::fdUsed);
+        counter(
+                "process_cpu_seconds_total",
+                "Total user and system CPU time spent in seconds.",
+                () -> (stat(USER_TICKS) + stat(SYSTEM_TICKS)) / TICKS_PER_SECOND);
+        gauge("process_virtual_memory_bytes", "Virtual memory size in bytes.", () -> stat(VIRTUAL_BYTES));
+        gauge(
+                "process_virtual_memory_max_bytes",
+                "Maximum amount of virtual memory available in bytes.",
+                () -> limit("Max address space"));
+        counter(
+                "process_network_receive_bytes_total",
+                "Number of bytes received by the process over the network.",
+                () -> network("InOctets"));
+        counter(
+                "process_network_transmit_bytes_total",
+                "Number of bytes sent by the process over the network.",
+                () -> network("OutOctets"));
+        gauge("process_resident_memory_bytes", "Resident memory size in bytes.", this::residentBytes);
+        gauge(
+                "process_start_time_seconds",
+                "Start time of the process since unix epoch in seconds.",
+                () -> ManagementFactory.getRuntimeMXBean().getStartTime() / 1000.0);
+        var memory = ManagementFactory.getMemoryMXBean();
+        var help = "Used bytes of a given JVM memory area.";
+        metrics.gauge("jvm_memory_used_bytes", help, List.of("area", "heap"), () -> memory.getHeapMemoryUsage()
+                .getUsed());
+        metrics.gauge("jvm_memory_used_bytes", help, List.of("area", "nonheap"), () -> memory.getNonHeapMemoryUsage()
+                .getUsed());
+        gauge("jvm_threads_current", "Current thread count of a JVM.", () -> ManagementFactory.getThreadMXBean()
+                .getThreadCount());
+        gauge(
+                "jvm_classes_currently_loaded",
+                "The number of classes that are currently loaded in the JVM.",
+                () -> ManagementFactory.getClassLoadingMXBean().getLoadedClassCount());
+        counter(
+                "jvm_threads_allocated_bytes_total",
+                "Bytes of heap that the running threads have allocated, including those that were collected again.",
+                ProcessMetrics::allocatedBytes);
+        showAsGo(memory);
+        for (var collector : ManagementFactory.getGarbageCollectorMXBeans()) {
+            metrics.gauge(
+                    "jvm_gc_collection_seconds_sum",
+                    "Time spent in a given JVM garbage collector in seconds.",
+                    List.of("gc", collector.getName()),
+                    () -> collector.getCollectionTime() / 1000.0);
+            metrics.gauge(
+                    "jvm_gc_collection_seconds_count",
+                    "Collections of a given JVM garbage collector.",
+                    List.of("gc", collector.getName()),
+                    collector::getCollectionCount);
+        }
+    }
+
+    /** Shows what dashboards for etcd expect from Go, where a Java virtual machine has the same. */
+    private void showAsGo(MemoryMXBean memory) {
+        var threads = ManagementFactory.getThreadMXBean();
+        gauge("go_goroutines", "Threads of the JVM, which has no goroutines.", threads::getThreadCount);
+        gauge("go_threads", "Threads of the JVM.", threads::getThreadCount);
+        gauge(
+                "go_sched_gomaxprocs_threads",
+                "Processors that the JVM uses.",
+                Runtime.getRuntime()::availableProcessors);
+        for (var name :
+                List.of("go_memstats_alloc_bytes", "go_memstats_heap_alloc_bytes", "go_memstats_heap_inuse_bytes")) {
+            gauge(name, "Used heap of the JVM, with garbage.", () -> memory.getHeapMemoryUsage()
+                    .getUsed());
+        }
+        counter(
+                "go_memstats_alloc_bytes_total",
+                "Bytes of heap that the running threads of the JVM have allocated.",
+                ProcessMetrics::allocatedBytes);
+        gauge("go_memstats_heap_sys_bytes", "Heap that the JVM has from the system.", () -> memory.getHeapMemoryUsage()
+                .getCommitted());
+        gauge(
+                "go_memstats_sys_bytes",
+                "Heap and other memory that the JVM has from the system.",
+                () -> memory.getHeapMemoryUsage().getCommitted()
+                        + memory.getNonHeapMemoryUsage().getCommitted());
+    }
+
+    private void gauge(String name, String help, DoubleSupplier value) {
+        metrics.gauge(name, help, List.of(), value);
+    }
+
+    private void counter(String name, String help, DoubleSupplier value) {
+        metrics.reading(name, help, "counter", List.of(), value);
+    }
+
+    private static double allocatedBytes() {
+        try {
+            if (ManagementFactory.getThreadMXBean() instanceof com.sun.management.ThreadMXBean threads) {
+                return Arrays.stream(threads.getThreadAllocatedBytes(threads.getAllThreadIds()))
+                        .filter(bytes -> bytes > 0)
+                        .sum();
+            }
+        } catch (NoClassDefFoundError e) {
+            // The framework does not export the package.
+            return Double.NaN;
+        }
+        // Only the virtual machines of OpenJDK count this.
+        return Double.NaN;
+    }
+
+    private double fdUsed() {
+        try {
+            return disk.list(PROC.resolve("fd")).size();
+        } catch (IOException e) {
+            return Double.NaN;
+        }
+    }
+
+    private double fdLimit() {
+        return limit("Max open files");
+    }
+
+    /** Returns a limit of the process, or {@link #UNLIMITED}. */
+    private double limit(String name) {
+        var limit = rest("limits", name);
+        return limit.startsWith("unlimited") ? UNLIMITED : number(limit);
+    }
+
+    /** Returns what follows a name in the line of a file that begins with it; empty if there is no such line. */
+    private String rest(String file, String name) {
+        return read(file)
+                .lines()
+                .filter(line -> line.startsWith(name))
+                .findFirst()
+                .map(line -> line.substring(name.length()).trim())
+                .orElse("");
+    }
+
+    /** Returns a value of the network statistics. The file has the names in one line and the values in the next. */
+    private double network(String name) {
+        var lines = read("net/netstat")
+                .lines()
+                .filter(line -> line.startsWith("IpExt:"))
+                .toList();
+        if (lines.size() < 2) {
+            return 0;
+        }
+        int column = List.of(lines.get(0).split(" ", -1)).indexOf(name);
+        var figures = lines.get(1).split(" ", -1);
+        return column < 0 || column >= figures.length ? 0 : number(figures[column]);
+    }
+
+    private double residentBytes() {
+        return 1024 * number(rest("status", "VmRSS:"));
+    }
+
+    private double stat(int field) {
+        var stat = read("stat");
+        var fields = stat.substring(stat.lastIndexOf(')') + 1).trim().split(" ", -1);
+        return field < fields.length ? number(fields[field]) : Double.NaN;
+    }
+
+    private static double number(String text) {
+        int end = 0;
+        while (end < text.length() && Character.isDigit(text.charAt(end))) {
+            end++;
+        }
+        return end == 0 ? Double.NaN : Double.parseDouble(text.substring(0, end));
+    }
+
+    /** Returns the contents of a small kernel file, or an empty text if it does not exist. */
+    private String read(String name) {
+        try (var file = disk.openForReading(PROC.resolve(name))) {
+            var buffer = ByteBuffer.allocate(1 << 13);
+            long position = 0;
+            int read = 0;
+            while (read >= 0 && buffer.hasRemaining()) {
+                read = file.read(buffer, position);
+                position += Math.max(read, 0);
+            }
+            return new String(buffer.array(), 0, buffer.position(), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            return "";
+        }
+    }
+}

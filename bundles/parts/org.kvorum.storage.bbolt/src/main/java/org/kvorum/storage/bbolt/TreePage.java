@@ -1,0 +1,299 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.storage.bbolt;
+
+import java.lang.invoke.MethodHandles;
+import java.lang.invoke.VarHandle;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.util.Arrays;
+import java.util.Objects;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.Castagnoli;
+
+/**
+ * A leaf or branch page whose table is valid: the elements fill it without gaps, and the keys are in ascending order.
+ */
+final class TreePage {
+    private static final VarHandle INT = MethodHandles.byteArrayViewVarHandle(int[].class, ByteOrder.LITTLE_ENDIAN);
+    private static final VarHandle BIG_LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
+    private static final VarHandle LONG = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.LITTLE_ENDIAN);
+
+    // There are thousands of pages in memory, so all that a search reads is in this object and its array.
+    private final byte[] array;
+    private final int offset;
+    private final long id;
+    private final boolean leaf;
+    private final int count;
+    private final int pages;
+
+    /**
+     * The header of a page.
+     *
+     * @param overflow the number of pages that it uses after the first
+     */
+    record Header(long id, int flags, int count, long overflow) {
+        static Header of(Bytes page) {
+            // the count is the upper half of the same four bytes
+            long flagsAndCount = unsigned(page, Layout.FLAGS_AT);
+            return new Header(
+                    (long) LONG.get(page.backingArray(), page.backingOffset()),
+                    (int) flagsAndCount & 0xffff,
+                    (int) (flagsAndCount >>> Short.SIZE),
+                    unsigned(page, Layout.OVERFLOW_AT));
+        }
+
+        /** Checks that this is the requested page, and a leaf or a branch. */
+        void check(long expectedId) throws CorruptPageException {
+            if (id != expectedId) {
+                throw new CorruptPageException(0, "has the page id " + Long.toUnsignedString(id));
+            }
+            if (flags != Layout.LEAF && flags != Layout.BRANCH) {
+                throw new CorruptPageException(
+                        Layout.FLAGS_AT, "is neither leaf nor branch: flags " + Integer.toHexString(flags));
+            }
+            if (count == 0 && flags == Layout.BRANCH) {
+                throw new CorruptPageException(Layout.COUNT_AT, "is a branch without children");
+            }
+        }
+
+        /** Returns the end of the table, where the first key starts. */
+        int tableEnd() {
+            return Layout.PAGE_HEADER_BYTES + count * Layout.ELEMENT_BYTES;
+        }
+    }
+
+    private TreePage(Bytes bytes, Header header) {
+        this.array = bytes.backingArray();
+        this.offset = bytes.backingOffset();
+        this.id = header.id();
+        this.leaf = header.flags() == Layout.LEAF;
+        this.count = header.count();
+        this.pages = (int) header.overflow() + 1;
+    }
+
+    /** Returns a little-endian view of a page for reading its numbers. */
+    static ByteBuffer numbers(Bytes bytes) {
+        return bytes.asByteBuffer().order(ByteOrder.LITTLE_ENDIAN);
+    }
+
+    /** Reads a number of four bytes. A view from {@link #numbers} would cost more than all checks of a page. */
+    private static long unsigned(Bytes page, int at) {
+        Objects.checkIndex(at + Integer.BYTES - 1, page.length());
+        return Integer.toUnsignedLong((int) INT.get(page.backingArray(), page.backingOffset() + at));
+    }
+
+    /**
+     * Checks the table and returns the end of the last element.
+     *
+     * @param page at least up to the end of its table
+     * @param room the size of the page with all its overflow pages
+     */
+    static long end(Bytes page, Header header, long room) throws CorruptPageException {
+        boolean leaf = header.flags() == Layout.LEAF;
+        long end = header.tableEnd();
+        for (int i = 0; i < header.count(); i++) {
+            int at = Layout.PAGE_HEADER_BYTES + i * Layout.ELEMENT_BYTES;
+            int fields = leaf ? at + Integer.BYTES : at;
+            long position = unsigned(page, fields);
+            long keySize = unsigned(page, fields + 4);
+            long valueSize = leaf ? unsigned(page, fields + 8) : 0;
+            if (leaf && (unsigned(page, at) & ~Layout.BUCKET) != 0) {
+                throw new CorruptPageException(
+                        at, "element " + i + " has the unknown flags " + Long.toHexString(unsigned(page, at)));
+            }
+            if (at + position != end) {
+                throw new CorruptPageException(
+                        fields, "element " + i + " lies at " + (at + position) + ", expected " + end);
+            }
+            if (keySize == 0 || keySize > Layout.KEY_BYTES_MAX) {
+                throw new CorruptPageException(fields + 4, "key " + i + " has " + keySize + " bytes");
+            }
+            end += keySize + valueSize;
+            if (end > room) {
+                throw new CorruptPageException(
+                        fields + 4, "element " + i + " ends at " + end + ", beyond the page's " + room);
+            }
+        }
+        return end;
+    }
+
+    /** Returns the page after checking the order of its keys. */
+    static TreePage of(Bytes bytes, Header header) throws CorruptPageException {
+        var page = new TreePage(bytes, header);
+        for (int i = 1; i < page.count(); i++) {
+            if (compare(
+                            page.array,
+                            page.keyStart(i - 1),
+                            page.keySize(i - 1),
+                            page.array,
+                            page.keyStart(i),
+                            page.keySize(i))
+                    >= 0) {
+                throw new CorruptPageException(page.keyAt(i), "key " + i + " is not greater than the previous key");
+            }
+        }
+        return page;
+    }
+
+    /** Returns the leaf page inside the value of a bucket. */
+    static TreePage inline(Bytes bytes) throws CorruptPageException {
+        if (bytes.length() < Layout.PAGE_HEADER_BYTES) {
+            throw new CorruptPageException(0, "it has only " + bytes.length() + " bytes");
+        }
+        var header = Header.of(bytes);
+        header.check(0);
+        if (header.flags() != Layout.LEAF) {
+            throw new CorruptPageException(Layout.FLAGS_AT, "it is not a leaf");
+        }
+        if (header.overflow() != 0) {
+            throw new CorruptPageException(Layout.OVERFLOW_AT, "it has overflow pages");
+        }
+        if (header.tableEnd() > bytes.length()) {
+            throw new CorruptPageException(Layout.COUNT_AT, header.count() + " elements do not fit into it");
+        }
+        long end = end(bytes, header, bytes.length());
+        if (end != bytes.length()) {
+            throw new CorruptPageException(end, "it has " + (bytes.length() - end) + " bytes too many");
+        }
+        return of(bytes, header);
+    }
+
+    /**
+     * Returns a page without checking the order of its keys: this program has just encoded it, or compares its
+     * checksum.
+     */
+    static TreePage written(Bytes bytes) {
+        return new TreePage(bytes, Header.of(bytes));
+    }
+
+    /** Returns an equal page with an array of its own. */
+    TreePage copy() {
+        return written(Bytes.wrap(Arrays.copyOfRange(array, offset, offset + usedBytes())));
+    }
+
+    boolean leaf() {
+        return leaf;
+    }
+
+    long id() {
+        return id;
+    }
+
+    /** Returns the number of pages of the file that it uses. */
+    int pages() {
+        return pages;
+    }
+
+    /** Returns the size of the header, the table, the keys and the values. */
+    int usedBytes() {
+        int last = count() - 1;
+        return last < 0 ? Layout.PAGE_HEADER_BYTES : valueAt(last) + valueSize(last);
+    }
+
+    /** Returns the CRC-32C of the used bytes. */
+    int checksum() {
+        return Castagnoli.update(0, array, offset, usedBytes());
+    }
+
+    /** Returns the index of the first element whose key is not less than the given one. */
+    int firstFrom(Bytes key) {
+        int low = 0;
+        int high = count();
+        while (low < high) {
+            int middle = (low + high) >>> 1;
+            if (compareKey(middle, key) < 0) {
+                low = middle + 1;
+            } else {
+                high = middle;
+            }
+        }
+        return low;
+    }
+
+    /** Returns the index of the child page in whose interval the key lies. */
+    int childFor(Bytes key) {
+        int next = firstFrom(key);
+        return next < count() && compareKey(next, key) == 0 ? next : Math.max(0, next - 1);
+    }
+
+    /** Compares a key of the page with another one. */
+    int compareKey(int index, Bytes key) {
+        return compare(array, keyStart(index), keySize(index), key.backingArray(), key.backingOffset(), key.length());
+    }
+
+    private int keyStart(int index) {
+        return offset + keyAt(index);
+    }
+
+    private static int compare(byte[] one, int start, int length, byte[] other, int otherStart, int otherLength) {
+        // Most keys are revisions, which are too short for Arrays.compareUnsigned to be fast.
+        int common = Math.min(length, otherLength);
+        if (common < Long.BYTES) {
+            return Arrays.compareUnsigned(one, start, start + length, other, otherStart, otherStart + otherLength);
+        }
+        int last = common - Long.BYTES;
+        // the last eight bytes may overlap those before
+        for (int at = 0; ; at = Math.min(at + Long.BYTES, last)) {
+            long mine = (long) BIG_LONG.get(one, start + at);
+            long its = (long) BIG_LONG.get(other, otherStart + at);
+            if (mine != its) {
+                return Long.compareUnsigned(mine, its);
+            }
+            if (at == last) {
+                return length - otherLength;
+            }
+        }
+    }
+
+    /** Returns an element of a leaf. */
+    Item item(int index) {
+        return new Item(key(index), value(index), number(elementAt(index)));
+    }
+
+    int count() {
+        return count;
+    }
+
+    Bytes key(int index) {
+        return Bytes.wrap(array, offset + keyAt(index), keySize(index));
+    }
+
+    Bytes value(int index) {
+        return Bytes.wrap(array, offset + valueAt(index), valueSize(index));
+    }
+
+    /** Returns the position of the key in the page. */
+    int keyAt(int index) {
+        return elementAt(index) + number(leaf ? elementAt(index) + 4 : elementAt(index));
+    }
+
+    /** Returns the position of the value in the page. */
+    int valueAt(int index) {
+        return keyAt(index) + keySize(index);
+    }
+
+    boolean bucket(int index) {
+        return (number(elementAt(index)) & Layout.BUCKET) != 0;
+    }
+
+    long child(int index) {
+        return (long) LONG.get(array, offset + elementAt(index) + 8);
+    }
+
+    int elementAt(int index) {
+        return Layout.PAGE_HEADER_BYTES + index * Layout.ELEMENT_BYTES;
+    }
+
+    private int keySize(int index) {
+        return number(elementAt(index) + (leaf ? 8 : 4));
+    }
+
+    /** Returns the size of a value; a branch has none. */
+    private int valueSize(int index) {
+        return leaf ? number(elementAt(index) + 12) : 0;
+    }
+
+    private int number(int at) {
+        return (int) INT.get(array, offset + at);
+    }
+}

@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.watch;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.kvorum.api.kv.KvEvent;
+import org.kvorum.api.kv.KvStore;
+import org.kvorum.bytes.Bytes;
+
+/**
+ * Matches the events of one round with the watchers. Reused for every round; the results are stored in the watchers.
+ */
+final class EventMatcher {
+    /**
+     * The most selections of a round beyond one for each event. Watchers of different intervals share none, so they
+     * could need one for each watcher and event. Above the limit, the events of a watcher are only selected when they
+     * are sent.
+     */
+    private static final int SELECTIONS_MAX = 100_000;
+
+    private final KvStore store;
+    private final List<Watcher> matched = new ArrayList<>();
+    private Selection none;
+    private KvEvent event;
+    private int index;
+    private List<KvEvent> events = List.of();
+    private long selectionsLeft;
+
+    EventMatcher(KvStore store) {
+        this.store = store;
+        this.none = Selection.none(new EventSet(store, List.of()));
+        this.event = KvEvent.delete(Bytes.EMPTY, 0);
+    }
+
+    /** Returns the watchers that receive any of the events, each with its selection. Valid until the next round. */
+    List<Watcher> match(WatcherIndex watchers, List<KvEvent> events) {
+        matched.clear();
+        this.events = events;
+        selectionsLeft = (long) SELECTIONS_MAX + events.size();
+        none = Selection.none(new EventSet(store, events));
+        for (int i = 0; i < events.size(); i++) {
+            index = i;
+            event = events.get(i);
+            watchers.visit(event.key(), this);
+        }
+        return matched;
+    }
+
+    /** Called by the index for every watcher of the event's key. */
+    void add(Watcher watcher) {
+        if (!watcher.wants(event)) {
+            return;
+        }
+        var selected = watcher.selection;
+        if (selected == null) {
+            matched.add(watcher);
+            selected = none;
+        }
+        if (selectionsLeft < 0) {
+            watcher.selection = none;
+            return;
+        }
+        selectionsLeft -= selected.isFollowedBy(index) ? 0 : 1;
+        watcher.selection = selected.plus(index);
+    }
+
+    /** Returns the events for the watcher in this round, and clears its selection. */
+    Delivery take(Watcher watcher) {
+        var selected = watcher.selection;
+        if (selected == null) {
+            throw new AssertionError("nothing was selected for watcher " + watcher.id);
+        }
+        watcher.selection = null;
+        if (selectionsLeft < 0) {
+            selected = none.unshared();
+            for (int i = 0; i < events.size(); i++) {
+                if (watcher.wants(events.get(i))
+                        && watcher.range.contains(events.get(i).key())) {
+                    selected = selected.plus(i);
+                }
+            }
+        }
+        return selected.delivery(watcher.prevKv);
+    }
+}

@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.server;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import org.kvorum.api.member.Corruption;
+import org.kvorum.api.member.StartException;
+import org.kvorum.api.wal.WalFactory;
+import org.kvorum.server.runtime.MemberRuntime;
+import org.kvorum.server.runtime.Watchdog;
+import org.kvorum.server.state.StateFiles;
+
+/**
+ * Touches the disk of the database, and looks whether the log and the store are still there. A deleted file that is
+ * open goes on working, but nothing in it is durable. One thread.
+ */
+final class FilesProbe implements Watchdog.Probe {
+    private final MemberRuntime runtime;
+    private final WalFactory wals;
+    private final StateFiles files;
+
+    /** A store may be missing for a moment, while the engine is switched. */
+    private boolean storeWasMissing;
+
+    FilesProbe(MemberRuntime runtime, WalFactory wals, StateFiles files) {
+        this.runtime = runtime;
+        this.wals = wals;
+        this.files = files;
+    }
+
+    @Override
+    public void run() throws IOException {
+        var disk = runtime.environment().disk();
+        var options = runtime.options();
+        if (!wals.exists(disk, options.wal())) {
+            lost(Corruption.Part.LOG, options.wal().walDirectory());
+            return;
+        }
+        var stores = files.stores();
+        boolean missing = files.engine().durable() && stores.paths().isEmpty();
+        if (missing && storeWasMissing) {
+            lost(Corruption.Part.STORE, stores.place());
+        }
+        storeWasMissing = missing;
+        disk.syncDirectory(options.memberDirectory());
+    }
+
+    private void lost(Corruption.Part part, Path path) {
+        runtime.watchdog()
+                .corrupt(new StartException(
+                        part, path + " was deleted or moved", "put it back, or replace this member"));
+    }
+}

@@ -1,0 +1,475 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.server;
+
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.backup.Backup;
+import org.kvorum.api.backup.BackupFactory;
+import org.kvorum.api.backup.BackupSource;
+import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.env.MemoryBudget;
+import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.member.KvorumMember;
+import org.kvorum.api.member.MemberCluster;
+import org.kvorum.api.member.MemberDiagnostics;
+import org.kvorum.api.member.MemberKeys;
+import org.kvorum.api.member.MemberLeases;
+import org.kvorum.api.member.MemberMaintenance;
+import org.kvorum.api.member.MemberUsers;
+import org.kvorum.api.member.Setting;
+import org.kvorum.api.repair.Repair;
+import org.kvorum.api.snapshot.SnapshotContent;
+import org.kvorum.api.wal.WalFactory;
+import org.kvorum.command.AlarmRequest;
+import org.kvorum.command.Command;
+import org.kvorum.raft.Message;
+import org.kvorum.server.admission.Admission;
+import org.kvorum.server.apply.Applier;
+import org.kvorum.server.auth.Logins;
+import org.kvorum.server.cluster.LiveMemberGuard;
+import org.kvorum.server.cluster.Questions;
+import org.kvorum.server.cluster.RaftPeerHandler;
+import org.kvorum.server.lease.LeaderLeases;
+import org.kvorum.server.lease.LeaseExpiry;
+import org.kvorum.server.offline.Offline;
+import org.kvorum.server.repair.Supervised;
+import org.kvorum.server.request.ClusterRequests;
+import org.kvorum.server.request.DiagnosticRequests;
+import org.kvorum.server.request.Dispatcher;
+import org.kvorum.server.request.HistoricalReads;
+import org.kvorum.server.request.KeyRequests;
+import org.kvorum.server.request.LeaseRequests;
+import org.kvorum.server.request.MaintenanceRequests;
+import org.kvorum.server.request.PeerRequests;
+import org.kvorum.server.request.Proposer;
+import org.kvorum.server.request.ReadBarrier;
+import org.kvorum.server.request.Reads;
+import org.kvorum.server.request.RepairRequests;
+import org.kvorum.server.request.StatusReporter;
+import org.kvorum.server.request.UserRequests;
+import org.kvorum.server.request.Writes;
+import org.kvorum.server.runtime.FairExecutor;
+import org.kvorum.server.runtime.Lifecycle;
+import org.kvorum.server.runtime.Loops;
+import org.kvorum.server.runtime.MemberRuntime;
+import org.kvorum.server.runtime.Watchdog;
+import org.kvorum.server.settings.ServerSettings;
+import org.kvorum.server.start.Bootstrap;
+import org.kvorum.server.start.MemberData;
+import org.kvorum.server.start.MemberParts;
+import org.kvorum.server.start.Repairing;
+import org.kvorum.server.start.TrackingEnvironment;
+import org.kvorum.server.state.DatabaseSnapshots;
+import org.kvorum.server.state.Defragmentation;
+import org.kvorum.server.times.RevisionClock;
+import org.kvorum.server.times.TimesFile;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Creates the objects of one member, starts them and closes them. Each gets what it needs as arguments, so only earlier
+ * ones. Two circles remain, and are closed at the end of the constructor: the consensus gets its output, and the peers
+ * get their transport.
+ */
+final class MemberAssembly {
+    private static final Logger LOG = LoggerFactory.getLogger(MemberAssembly.class);
+
+    private final MemoryBudget.Tenant tenant;
+    private final StorageAssembly storage;
+    private final WalFactory wals;
+    private final Logins logins;
+    private final LeaseExpiry leaseExpiry;
+    private final RevisionClock revisionClock;
+    private final @Nullable Repair repair;
+    private final @Nullable Backup backup;
+    private @Nullable EventLoop repairLoop;
+
+    final MemberRuntime runtime;
+    final MemberData data;
+    final StateAssembly state;
+    final RaftAssembly raft;
+    final ClusterAssembly cluster;
+    final Proposer proposer;
+    final Dispatcher dispatcher;
+    final StatusReporter reporter;
+    final Roles roles;
+
+    /** The roles that the member hands out. */
+    record Roles(
+            MemberKeys keys,
+            MemberLeases leases,
+            MemberCluster cluster,
+            MemberMaintenance maintenance,
+            MemberUsers users,
+            MemberDiagnostics diagnostics) {}
+
+    /**
+     * Opens the data directory and creates the objects, but does not start them.
+     *
+     * @param resources the environment of the parts; the caller closes its resources if this or the start fails
+     */
+    MemberAssembly(
+            MemberParts parts,
+            TrackingEnvironment resources,
+            ServerSettings options,
+            Lifecycle lifecycle,
+            @Nullable Repairing repairing) {
+        repair = repairing == null ? null : repairing.repair();
+        wals = parts.wals();
+        tenant = resources.track(resources.memory().join());
+        var watchdog = new Watchdog(resources.newEventLoop("kvorum-watchdog", lifecycle::fail), options.stallTimeout());
+        resources.wrapNewLoops(watchdog::watch);
+        // Listen before anything else, like etcd. So another process at the same address is noticed early, and peers
+        // get a response at once.
+        var listener = resources.track(parts.listen(options));
+        var loops = Loops.of(resources, listener, lifecycle::fail);
+        runtime = new MemberRuntime(options, resources, parts.metrics(), parts.tracer(), loops, watchdog, lifecycle);
+        backup = options.get(Setting.BACKUP_TO).isEmpty() ? null : resources.track(openBackup(parts, options));
+        data = new Bootstrap(parts, resources, runtime).open(repairing == null ? null : repairing.recovered());
+
+        state = new StateAssembly(runtime, parts, data, resources);
+        tenant.measureData(state::dataBytesInHeap);
+        var machine = state.machine;
+        raft = new RaftAssembly(runtime, data);
+        storage = new StorageAssembly(runtime, parts, data, machine, raft);
+        proposer = new Proposer(
+                runtime, machine.auth(), raft.ids, raft.consensus, raft.proposals, state.times, backup != null);
+        cluster = new ClusterAssembly(runtime, parts, data, machine.store(), raft, proposer);
+
+        var admission = new Admission(state.permissions, state.policy, raft.barrier::linearizable);
+        var writes = new Writes(runtime, data.memberId(), machine, state.quota, proposer, raft.applied::get);
+        dispatcher = new Dispatcher(admission, writes, lifecycle);
+        logins = new Logins(
+                machine.auth(),
+                raft.barrier::linearizable,
+                proposer::propose,
+                () -> resources.newEventLoop("kvorum-login", lifecycle::fail));
+        reporter = new StatusReporter(
+                data.memberId(),
+                data.clusterId(),
+                options,
+                machine,
+                raft.consensus,
+                raft.applied::get,
+                storage.persistence.storageVersion());
+        leaseExpiry = newLeaseExpiry();
+        revisionClock = newRevisionClock();
+        var leases = newLeaderLeases();
+        var questions = new Questions(
+                data.memberId(), data.membership()::member, raft.peers::client, loops.raft(), resources.random());
+        roles = newRoles(leases, questions);
+
+        var repairs = new RepairRequests(
+                repair, runtime, data.memberId(), data.membership(), raft.peers, raft.barrier, storage.snapshotSender);
+        raft.consensus.attach(newOutput(newApplier(writes)));
+        raft.peers.attach(listener.open(
+                options.transport(data.memberId(), data.clusterId()),
+                new RaftPeerHandler(
+                        raft.consensus,
+                        data.membership(),
+                        data.files().received()::check,
+                        raft.consensus::receive,
+                        new LiveMemberGuard(data.memberId(), parts.memberships(), raft.peers),
+                        lifecycle::fail,
+                        runtime.failPoints()),
+                new PeerRequests(
+                        runtime,
+                        machine,
+                        reporter,
+                        admission,
+                        raft.barrier,
+                        leases,
+                        cluster.promotion,
+                        repairs,
+                        questions)));
+    }
+
+    private static Backup openBackup(MemberParts parts, ServerSettings options) {
+        return parts.source()
+                .part(BackupFactory.class)
+                .open(options.config(), parts.source(), new Offline(parts), parts.metrics());
+    }
+
+    private RevisionClock newRevisionClock() {
+        var options = runtime.options();
+        return new RevisionClock(
+                runtime.environment().clock(),
+                runtime.ticker(),
+                runtime.loops().apply(),
+                runtime.loops().background(),
+                new TimesFile(runtime.environment().disk(), options.ownDirectory(), data.clusterId(), options.fsync()),
+                new RevisionClock.Cluster(
+                        state.machine.store()::revision,
+                        () -> raft.consensus.view().leader() != 0,
+                        raft.barrier::linearizable));
+    }
+
+    private LeaseExpiry newLeaseExpiry() {
+        var expired = runtime.metrics()
+                .counter("etcd_debugging_server_lease_expired_total", "The total number of expired leases.");
+        return new LeaseExpiry(
+                runtime.loops().apply(),
+                runtime.ticker(),
+                state.leaseClock,
+                state.machine.lessor(),
+                new LeaseLog(proposer, raft.barrier),
+                runtime.options().requestTimeout(),
+                expired::add);
+    }
+
+    private record LeaseLog(Proposer proposer, ReadBarrier barrier) implements LeaseExpiry.Log {
+        @Override
+        public long term() {
+            return proposer.consensus().view().term();
+        }
+
+        @Override
+        public void propose(long term, Command command) {
+            proposer.proposeAsLeader(term, command);
+        }
+
+        @Override
+        public CompletableFuture<Void> linearizable() {
+            return barrier.linearizable();
+        }
+    }
+
+    private LeaderLeases newLeaderLeases() {
+        return new LeaderLeases(
+                new LeaderLeases.Cluster(
+                        data.memberId(), raft.leadership::leader, data.membership(), raft.peers::client),
+                runtime.loops().raft(),
+                runtime.ticker(),
+                state.machine.lessor(),
+                leaseExpiry,
+                new LeaderLeases.Barriers(raft.barrier::linearizable, raft.barrier::leasesCurrent),
+                runtime.options().requestTimeout(),
+                runtime.failPoints());
+    }
+
+    private Roles newRoles(LeaderLeases leases, Questions questions) {
+        var machine = state.machine;
+        var largeReads = new FairExecutor(runtime.loops().reads());
+        var reads = new Reads(runtime, machine.store(), state.permissions, raft.barrier, state.times, largeReads);
+        var past = new HistoricalReads(
+                runtime.lifecycle(), state.permissions, raft.barrier, largeReads, revisionClock, backup);
+        return new Roles(
+                new KeyRequests(
+                        dispatcher,
+                        reads,
+                        past,
+                        machine.store(),
+                        dispatcher.admission().guard(state.hub)),
+                new LeaseRequests(dispatcher, leases, machine.lessor(), state.permissions),
+                new ClusterRequests(
+                        dispatcher, data.membership(), cluster.reconfiguration, cluster.promotion, questions),
+                new MaintenanceRequests(
+                        dispatcher,
+                        runtime,
+                        machine,
+                        storage.defragmentation,
+                        storage.databaseSnapshots,
+                        storage.persistence.engineSwitch(),
+                        cluster.leaderTransfer,
+                        cluster.downgrades,
+                        cluster.versions),
+                new UserRequests(dispatcher, machine.auth(), logins),
+                new DiagnosticRequests(
+                        dispatcher,
+                        runtime,
+                        reporter,
+                        data.membership(),
+                        raft.peers,
+                        raft.consensus,
+                        state.policy,
+                        state.space,
+                        repair,
+                        backup));
+    }
+
+    private Applier newApplier(Writes writes) {
+        var effects = new ApplyEffects(
+                runtime,
+                data.memberId(),
+                state.machine,
+                storage.persistence,
+                raft.consensus,
+                raft.proposals,
+                raft.readIndexes,
+                raft.peers,
+                state.hub,
+                cluster.versions,
+                revisionClock,
+                backup);
+        return new Applier(
+                runtime.loops().apply(),
+                data.backend(),
+                state.machine.store(),
+                data.membership(),
+                state.commandChain(storage.persistence, writes::raiseSpaceAlarm),
+                runtime.options().skippedEntries(),
+                raft.proposals,
+                effects,
+                raft.applied,
+                raft.applying,
+                runtime.failPoints(),
+                runtime.tracer());
+    }
+
+    /** Returns whether the data of this member may be copied to others. */
+    private boolean isTrusted() {
+        return repair == null || repair.isTrusted();
+    }
+
+    private void sendSnapshot(Message.InstallSnapshot message) {
+        if (isTrusted()) {
+            storage.snapshotSender.send(message);
+        } else {
+            raft.consensus.reportSnapshot(message.to(), false);
+        }
+    }
+
+    private RaftOutput newOutput(Applier applier) {
+        return new RaftOutput(
+                data.memberId(),
+                raft.logWriter,
+                applier,
+                raft.peers,
+                this::sendSnapshot,
+                raft.readIndexes,
+                raft.leadership,
+                raft.slowDisk,
+                state.machine.lessor(),
+                runtime.metrics()
+                        .counter("etcd_server_leader_changes_seen_total", "The number of leader changes seen."));
+    }
+
+    /**
+     * Makes the changes to the data directory that the start needs, and starts the consensus. Call it after the last
+     * check that may refuse the start. Completes when the member has joined, or has tried that for five seconds.
+     */
+    CompletableFuture<Void> start(KvorumMember member) {
+        data.accept().run();
+        if (repair != null) {
+            var loop = runtime.environment().newEventLoop("kvorum-repair", runtime::fail);
+            repairLoop = loop;
+            repair.supervise(new Supervised(
+                    member, loop, runtime, data.membership(), raft.peers, cluster.reconfiguration, raft::pace));
+        }
+        if (backup != null) {
+            startBackup(backup, member);
+        }
+        storage.defragmentation.runIfWorthwhile(runtime.options().bootstrapDefragThresholdBytes());
+        leaseExpiry.start();
+        revisionClock.start(cluster.joining.joined());
+        state.space.start();
+        raft.peers.connect(data.remotes());
+        runtime.lifecycle().participate();
+        raft.consensus.start();
+        startWatchdog();
+        storage.startScrub();
+        return cluster.start();
+    }
+
+    /** Gives the backup the applied entries that the log still has: a crash may have kept them from the target. */
+    private void startBackup(Backup started, KvorumMember member) {
+        var log = data.log();
+        long applied = raft.applied.get();
+        if (log.firstIndex() <= applied && applied <= log.lastIndex()) {
+            for (var entry : log.entries(log.firstIndex(), applied + 1, Long.MAX_VALUE)) {
+                long revision = entry.index() == applied ? state.machine.store().revision() : 0;
+                started.applied(runtime.options().skippedEntries().asApplied(entry), revision);
+            }
+        }
+        started.start(new BackedUp(member, this::isTrusted, storage.databaseSnapshots, storage.defragmentation));
+    }
+
+    private record BackedUp(
+            KvorumMember member, BooleanSupplier compared, DatabaseSnapshots snapshots, Defragmentation defragmentation)
+            implements BackupSource {
+        @Override
+        public boolean isDefragmenting() {
+            return defragmentation.isRunning();
+        }
+
+        @Override
+        public boolean isRemoved(long memberId) {
+            return snapshots.membership().isRemoved(memberId);
+        }
+
+        @Override
+        public boolean isTrusted() {
+            return member.fault().isEmpty() && compared.getAsBoolean();
+        }
+
+        @Override
+        public CompletableFuture<SnapshotContent> snapshot(Runnable atThatMoment) {
+            return snapshots.take(atThatMoment).thenApply(DatabaseSnapshots.Snapshot::snapshot);
+        }
+    }
+
+    /** Starts to watch all loops and both disks. */
+    private void startWatchdog() {
+        var loops = runtime.loops();
+        var watchdog = runtime.watchdog();
+        var options = runtime.options();
+        loops.watchBy(watchdog);
+        watchdog.watchDisk("the disk of the log", loops.log(), raft.logWriter::probe);
+        if (options.fsync()) {
+            watchdog.watchDisk("the disk of the database", loops.commit(), new FilesProbe(runtime, wals, data.files()));
+        }
+        watchdog.start(new Watchdog.Consensus(
+                () -> raft.consensus.view().commit(),
+                raft.applied::get,
+                () -> state.machine.alarms().list(AlarmRequest.CORRUPT).stream()
+                        .anyMatch(alarm -> alarm.memberId() == data.memberId()),
+                raft.consensus::setIneligible));
+    }
+
+    /** Closes every part, even if one of them fails to close: the process may continue and start the member again. */
+    void close() {
+        var loops = runtime.loops();
+        Stream.<AutoCloseable>of(
+                        () -> raft.proposals.end(ErrorCode.STOPPED),
+                        tenant,
+                        () -> Optional.ofNullable(repairLoop).ifPresent(EventLoop::close),
+                        runtime.watchdog()::close,
+                        state.space,
+                        cluster.joining::stop,
+                        logins,
+                        state.machine.auth(),
+                        raft.consensus::stop,
+                        loops.raft(),
+                        raft.peers::close,
+                        raft.logWriter::flush,
+                        loops.log(),
+                        loops.apply(),
+                        () -> Optional.ofNullable(backup).ifPresent(Backup::close),
+                        storage.persistence.engineSwitch()::close,
+                        storage.persistence.installer()::close,
+                        state.hub,
+                        loops.watch(),
+                        () -> loops.reads().forEach(EventLoop::close),
+                        state.machine.store(),
+                        loops.background(),
+                        state.machine.backend(),
+                        loops.commit(),
+                        revisionClock::close)
+                .forEach(part -> close(part, "failed to stop a part of the member"));
+        close(data.wal(), "failed to close the write-ahead log");
+        close(data.lock(), "failed to unlock the data directory");
+        runtime.lifecycle().failPending();
+        close(state.policy, "failed to close the audit log");
+    }
+
+    private static void close(AutoCloseable closeable, String message) {
+        try {
+            closeable.close();
+        } catch (Exception | AssertionError e) {
+            LOG.atWarn().setCause(e).log(message);
+        }
+    }
+}

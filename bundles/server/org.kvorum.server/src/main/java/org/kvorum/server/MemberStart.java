@@ -1,0 +1,332 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.server;
+
+import java.io.IOException;
+import java.util.Optional;
+import java.util.concurrent.CancellationException;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.discovery.DiscoveredCluster;
+import org.kvorum.api.discovery.Discovery;
+import org.kvorum.api.discovery.DiscoveryRequest;
+import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.env.Futures;
+import org.kvorum.api.member.Corruption;
+import org.kvorum.api.member.KvorumMember;
+import org.kvorum.api.member.MemberFactory;
+import org.kvorum.api.member.MemberSettings;
+import org.kvorum.api.member.RestartException;
+import org.kvorum.api.member.Setting;
+import org.kvorum.api.member.StartException;
+import org.kvorum.api.member.StartedMember;
+import org.kvorum.api.repair.RecoveryOutcome;
+import org.kvorum.api.repair.Repair;
+import org.kvorum.api.repair.RepairFactory;
+import org.kvorum.raft.DivergedLogError;
+import org.kvorum.raft.LostEntriesError;
+import org.kvorum.server.cluster.RemovedException;
+import org.kvorum.server.repair.LastBackup;
+import org.kvorum.server.repair.RecoveryHost;
+import org.kvorum.server.runtime.CorruptionClassifier;
+import org.kvorum.server.settings.ServerSettings;
+import org.kvorum.server.start.FindingFile;
+import org.kvorum.server.start.InitialMembers;
+import org.kvorum.server.start.MemberParts;
+import org.kvorum.server.start.NoDataException;
+import org.kvorum.server.start.Repairing;
+import org.kvorum.text.FileFailure;
+
+/**
+ * Starts a member, with OSGi and without: at once if it has a log, otherwise after the discovery of the initial members
+ * of its cluster. With {@code --auto-repair}, a member that is empty or corrupt stays idle until it is recovered.
+ */
+public final class MemberStart implements StartedMember {
+    private final MemberParts parts;
+    private final Discovery discovery;
+    private final @Nullable Repair repair;
+    private final Consumer<Throwable> failure;
+    private final CompletableFuture<KvorumMember> ready = new CompletableFuture<>();
+    private volatile MemberSettings config;
+
+    /** The reason why the member has stopped, if a repair helps. */
+    private volatile @Nullable Corruption corruption;
+
+    /** No code of a caller runs under this lock: it may block on a thread that waits for it (deadlock). */
+    private final Object lock = new Object();
+
+    private @Nullable EventLoop searchLoop;
+    private @Nullable CompletableFuture<DiscoveredCluster> search;
+    private @Nullable RecoveryHost idle;
+    private @Nullable RunningMember running;
+    private boolean ended;
+
+    private MemberStart(
+            MemberParts parts,
+            MemberSettings config,
+            Discovery discovery,
+            @Nullable Repair repair,
+            Consumer<Throwable> failure) {
+        this.parts = parts;
+        this.config = config;
+        this.discovery = discovery;
+        this.repair = repair;
+        this.failure = failure;
+    }
+
+    /**
+     * Starts a member; see {@link MemberFactory#start}.
+     *
+     * @param discovery asked only if the member has no log, or a corrupt one; may throw
+     * @param repairs asked only with {@code --auto-repair}
+     */
+    public static MemberStart begin(
+            MemberParts parts,
+            MemberSettings config,
+            Discovery discovery,
+            Supplier<RepairFactory> repairs,
+            Consumer<Throwable> failure) {
+        var repair = config.get(Setting.AUTO_REPAIR)
+                ? repairs.get().open(config, parts.environment(), parts.memberships(), parts.metrics())
+                : null;
+        return new MemberStart(parts, config, discovery, repair, failure).begin(null);
+    }
+
+    private MemberStart begin(@Nullable Corruption known) {
+        try {
+            if (repair != null && known != null) {
+                recover(repair, known);
+            } else if (repair != null) {
+
+                runOrRecover(new Repairing(repair, new RecoveryOutcome.Restart()));
+            } else if (hasLog()) {
+                refuseIfFound();
+                run(config, null);
+            } else {
+                LastBackup.requireNoneUnfinished(parts, new ServerSettings(config));
+                failStartWith(discover().thenAccept(bootstrapped -> run(bootstrapped, null)));
+            }
+        } catch (RuntimeException | Error e) {
+            ready.completeExceptionally(e);
+        }
+        return this;
+    }
+
+    @Override
+    public MemberStart restart() {
+        abort();
+        // The cluster that this flag has made may have other members by now.
+        var next = config.with(Setting.FORCE_NEW_CLUSTER, false);
+        return new MemberStart(parts, next, discovery, repair, failure).begin(corruption);
+    }
+
+    /** Applies new settings to the running member, and keeps them for a restart. */
+    public void reconfigure(MemberSettings next) {
+        config = next;
+        running().ifPresent(member -> member.reconfigure(next));
+    }
+
+    private FindingFile findingFile() {
+        return new FindingFile(parts.environment().disk(), new ServerSettings(config));
+    }
+
+    /** Returns what an earlier process has recorded, unless the operator has chosen this data anyway. */
+    private Optional<Corruption> finding() {
+        return config.get(Setting.FORCE_NEW_CLUSTER)
+                ? Optional.empty()
+                : findingFile().read();
+    }
+
+    private void refuseIfFound() {
+        finding().ifPresent(found -> {
+            throw new StartException(found.part(), found.finding(), "start with --auto-repair, or replace this member");
+        });
+    }
+
+    private boolean hasLog() {
+        var wal = new ServerSettings(config).wal();
+        try {
+            return parts.wals().exists(parts.environment().disk(), wal);
+        } catch (IOException e) {
+            throw new StartException("cannot read " + wal.walDirectory() + ": " + FileFailure.reason(e), e);
+        }
+    }
+
+    /** Returns the loop for the time before the member runs. */
+    private EventLoop loop() {
+        synchronized (lock) {
+            if (searchLoop == null) {
+                searchLoop = parts.environment().newEventLoop("kvorum-discovery", ready::completeExceptionally);
+            }
+            return searchLoop;
+        }
+    }
+
+    /** Completes with the settings, in which the initial members are named. */
+    private CompletableFuture<MemberSettings> discover() {
+        CompletableFuture<DiscoveredCluster> asked;
+        synchronized (lock) {
+            asked = search;
+        }
+        if (asked == null) {
+            asked = discovery.discover(new DiscoveryRequest(config, loop(), this::idOf));
+            synchronized (lock) {
+                search = asked;
+            }
+        }
+        return asked.thenApply(cluster -> config.with(Setting.INITIAL_CLUSTER, cluster.initialCluster())
+                .with(Setting.INITIAL_CLUSTER_TOKEN, cluster.token()));
+    }
+
+    private void failStartWith(CompletableFuture<Void> step) {
+        var unused = step.exceptionally(error -> {
+            ready.completeExceptionally(Futures.unwrap(error));
+            return null;
+        });
+    }
+
+    private void runOrRecover(Repairing how) {
+        LastBackup.requireNoneUnfinished(parts, new ServerSettings(config));
+        try {
+            refuseIfFound();
+            // The recovery has run the discovery before it lets a member found a cluster.
+            run(how.recovered() instanceof RecoveryOutcome.Found ? discover().join() : config, how);
+        } catch (NoDataException e) {
+            recover(how.repair(), null);
+        } catch (RuntimeException e) {
+            var found = CorruptionClassifier.of(e).filter(any -> !config.get(Setting.FORCE_NEW_CLUSTER));
+            recover(how.repair(), found.orElseThrow(() -> e));
+        }
+    }
+
+    private void recover(Repair repairer, @Nullable Corruption found) {
+        CompletableFuture<RecoveryOutcome> recovered;
+        RecoveryHost waiting;
+        EventLoop loop;
+        synchronized (lock) {
+            if (ended) {
+                return;
+            }
+            loop = loop();
+            waiting = new RecoveryHost(
+                    parts,
+                    new ServerSettings(config),
+                    repairer,
+                    loop,
+                    found,
+                    () -> discover()
+                            .thenApply(bootstrapped ->
+                                    InitialMembers.initialMembers(parts, new ServerSettings(bootstrapped))),
+                    this::failed);
+            idle = waiting;
+            recovered = waiting.recover();
+        }
+        failStartWith(recovered.thenAcceptAsync(
+                how -> {
+                    waiting.close();
+                    synchronized (lock) {
+                        idle = null;
+                    }
+                    if (how instanceof RecoveryOutcome.Removed) {
+                        failure.accept(new RemovedException());
+                    } else {
+                        runOrRecover(new Repairing(repairer, how));
+                    }
+                },
+                loop));
+    }
+
+    private void failed(Throwable cause) {
+        if (repair != null) {
+            // The cluster may expect a member at this address under another ID.
+            corruption = cause instanceof RemovedException
+                    ? new Corruption(
+                            Corruption.Part.MEMBERSHIP,
+                            "the member in this data directory was removed from the cluster")
+                    : CorruptionClassifier.of(cause).orElse(null);
+            if (cause instanceof LostEntriesError || cause instanceof DivergedLogError) {
+                CorruptionClassifier.of(cause).ifPresent(findingFile()::write);
+            }
+        }
+        var found = corruption;
+        failure.accept(found == null ? cause : new RestartException(found));
+    }
+
+    private long idOf(String self, String token) {
+        return parts.memberships().initial(self, token).members().get(0).id();
+    }
+
+    private void run(MemberSettings settings, @Nullable Repairing repairing) {
+        RunningMember member;
+        synchronized (lock) {
+            if (ended) {
+                return;
+            }
+            member = RunningMember.start(parts, settings, repairing, this::failed);
+            running = member;
+        }
+        var unused = member.ready().thenRun(() -> ready.complete(member));
+    }
+
+    /** Returns the member while it runs, even before it is ready. Blocks while it reads its disk. */
+    public Optional<RunningMember> running() {
+        synchronized (lock) {
+            return Optional.ofNullable(running);
+        }
+    }
+
+    @Override
+    public CompletableFuture<KvorumMember> ready() {
+        return ready.copy();
+    }
+
+    @Override
+    public void handOver() {
+        running().ifPresent(RunningMember::handOver);
+    }
+
+    @Override
+    public void close() {
+        end(RunningMember::close);
+    }
+
+    @Override
+    public void abort() {
+        end(RunningMember::abort);
+    }
+
+    private void end(Consumer<RunningMember> how) {
+        RunningMember member;
+        CompletableFuture<DiscoveredCluster> asked;
+        EventLoop loop;
+        synchronized (lock) {
+            ended = true;
+            member = running;
+            running = null;
+            asked = search;
+            loop = searchLoop;
+            if (idle != null) {
+                idle.cancel();
+            }
+        }
+        if (asked != null) {
+            asked.cancel(false);
+        }
+        if (member != null) {
+            how.accept(member);
+        }
+        if (loop != null) {
+            loop.close();
+        }
+        RecoveryHost waiting;
+        synchronized (lock) {
+            waiting = idle;
+            idle = null;
+        }
+        if (waiting != null) {
+            waiting.close();
+        }
+        ready.completeExceptionally(new CancellationException("the member was closed before it was ready"));
+    }
+}

@@ -1,0 +1,268 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.server;
+
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.auth.Caller;
+import org.kvorum.api.member.AdmissionRequest;
+import org.kvorum.api.member.ApplyResult;
+import org.kvorum.api.member.FeatureGate;
+import org.kvorum.api.member.KvorumMember;
+import org.kvorum.api.member.MemberCluster;
+import org.kvorum.api.member.MemberDiagnostics;
+import org.kvorum.api.member.MemberFault;
+import org.kvorum.api.member.MemberKeys;
+import org.kvorum.api.member.MemberLeases;
+import org.kvorum.api.member.MemberMaintenance;
+import org.kvorum.api.member.MemberSettings;
+import org.kvorum.api.member.MemberStatus;
+import org.kvorum.api.member.MemberUsers;
+import org.kvorum.api.member.Setting;
+import org.kvorum.api.member.StartException;
+import org.kvorum.command.Command;
+import org.kvorum.command.CompactionRequest;
+import org.kvorum.server.runtime.Lifecycle;
+import org.kvorum.server.settings.ServerSettings;
+import org.kvorum.server.start.MemberParts;
+import org.kvorum.server.start.Repairing;
+import org.kvorum.server.start.TrackingEnvironment;
+import org.kvorum.server.state.AutoCompactor;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A member from its start until it is closed. Thread-safe; the methods that block must not run on its own loops. */
+public final class RunningMember implements KvorumMember, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(RunningMember.class);
+
+    private final MemberAssembly parts;
+    private final ServerSettings options;
+    private final Lifecycle lifecycle;
+    private final MemberMetrics metrics;
+    private final CompletableFuture<Void> ready;
+    private @Nullable AutoCompactor compactor;
+
+    /**
+     * Opens the data directory and starts the member. Without a log, the settings must name the initial members. Blocks
+     * while it reads the disk.
+     *
+     * @param failure called once if the member fails later; it then serves no requests and should be closed
+     * @throws StartException if the member cannot start; all resources are then closed, and the caller may try again
+     */
+    public static RunningMember start(MemberParts parts, MemberSettings settings, Consumer<Throwable> failure) {
+        return start(parts, settings, null, failure);
+    }
+
+    /** Starts a member with its repair, if it has one. */
+    static RunningMember start(
+            MemberParts parts, MemberSettings settings, @Nullable Repairing repairing, Consumer<Throwable> failure) {
+        var resources = new TrackingEnvironment(parts.environment());
+        try {
+            return new RunningMember(new MemberAssembly(
+                    parts.with(resources), resources, new ServerSettings(settings), new Lifecycle(failure), repairing));
+        } catch (RuntimeException | Error e) {
+            resources.closeAll();
+            throw e;
+        }
+    }
+
+    private RunningMember(MemberAssembly parts) {
+        this.parts = parts;
+        this.options = parts.runtime.options();
+        this.lifecycle = parts.runtime.lifecycle();
+        this.metrics = new MemberMetrics(this, parts.data.backend(), parts.raft.proposals::size, options);
+        try {
+            this.ready = begin();
+        } catch (RuntimeException | Error e) {
+            abort();
+            throw e;
+        }
+    }
+
+    private CompletableFuture<Void> begin() {
+        LOG.atInfo()
+                .addKeyValue("local-member-id", Long.toHexString(memberId()))
+                .addKeyValue("cluster-id", Long.toHexString(clusterId()))
+                .addKeyValue("storage-engine", parts.data.files().engine().name())
+                .addKeyValue("applied-index", parts.raft.applied.get())
+                .addKeyValue("revision", keys().store().revision())
+                .log("starting raft member");
+        int requestBytesMax =
+                options.requestBytesMax(parts.runtime.environment().memory());
+        if (requestBytesMax < options.get(Setting.MAX_REQUEST_BYTES)) {
+            LOG.atWarn()
+                    .addKeyValue("max-request-bytes", options.get(Setting.MAX_REQUEST_BYTES))
+                    .addKeyValue("limit", requestBytesMax)
+                    .log(
+                            "requests are limited to a twelfth of the heap and to 256 MiB, which is less than --max-request-bytes");
+        }
+
+        if (options.enabled(FeatureGate.INITIAL_CORRUPT_CHECK)) {
+            parts.cluster.corruptionChecks.checkBeforeStart();
+        }
+        compactor = newCompactor(options.config());
+        return parts.start(this);
+    }
+
+    private AutoCompactor newCompactor(MemberSettings settings) {
+        var made = new AutoCompactor(
+                parts.runtime.loops().background(), this::isLeader, keys().store()::revision, revision -> parts.proposer
+                        .propose(new CompactionRequest(revision, false))
+                        .thenApply(done -> true));
+        made.start(settings.get(Setting.AUTO_COMPACTION_MODE), settings.get(Setting.AUTO_COMPACTION_RETENTION));
+        return made;
+    }
+
+    /** Completes when the member has joined its cluster, or has tried that for five seconds. */
+    public CompletableFuture<Void> ready() {
+        return ready;
+    }
+
+    /** Applies new settings. Settings that are read only at a start have no effect. */
+    public synchronized void reconfigure(MemberSettings next) {
+        var before = options.config();
+        options.renew(next);
+        parts.state.policy.reconfigure(next);
+        boolean compaction = Stream.of(Setting.AUTO_COMPACTION_MODE, Setting.AUTO_COMPACTION_RETENTION)
+                .anyMatch(setting -> !before.get(setting).equals(next.get(setting)));
+        if (compaction && compactor != null && !lifecycle.isClosed()) {
+            // Create the new one first: if its settings are invalid, the old one continues.
+            var renewed = newCompactor(next);
+            compactor.stop();
+            compactor = renewed;
+        }
+    }
+
+    /** Transfers the leadership, and declines it from now on. Completes when another member leads, or none can. */
+    public CompletableFuture<Void> resign() {
+        return lifecycle.isStopped() ? CompletableFuture.completedFuture(null) : parts.cluster.stepDown.run();
+    }
+
+    /** Like {@link #resign}, but blocks. */
+    public void handOver() {
+        try {
+            // The limit is for a loop of the consensus that is stalled.
+            resign().get(options.requestTimeout().toMillis(), TimeUnit.MILLISECONDS);
+        } catch (TimeoutException | ExecutionException e) {
+            LOG.atWarn().addKeyValue("error", e.toString()).log("stopping without a leadership transfer");
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    /** Transfers the leadership, stops accepting requests, writes committed entries to disk, and closes all files. */
+    @Override
+    public void close() {
+        handOver();
+        abort();
+    }
+
+    /**
+     * Closes all files like {@link #close}, but does not transfer the leadership: for the other members, it looks like
+     * a crash.
+     */
+    public void abort() {
+        if (lifecycle.beginClosing()) {
+            metrics.close();
+            parts.close();
+        }
+    }
+
+    @Override
+    public long memberId() {
+        return parts.data.memberId();
+    }
+
+    @Override
+    public long clusterId() {
+        return parts.data.clusterId();
+    }
+
+    @Override
+    public long term() {
+        return parts.raft.consensus.view().term();
+    }
+
+    @Override
+    public long leader() {
+        return parts.raft.consensus.view().leader();
+    }
+
+    @Override
+    public CompletableFuture<Void> election() {
+        return parts.raft.leadership.election();
+    }
+
+    @Override
+    public CompletableFuture<Void> joined() {
+        return parts.cluster.joining.joined();
+    }
+
+    @Override
+    public Optional<MemberFault> fault() {
+        return parts.runtime.watchdog().fault();
+    }
+
+    @Override
+    public MemberStatus status() {
+        return parts.reporter.status();
+    }
+
+    @Override
+    public <T> CompletableFuture<T> admit(
+            AdmissionRequest request, Caller caller, Supplier<CompletableFuture<T>> action) {
+        return parts.dispatcher.admission().run(request, caller, false, permitted -> action.get());
+    }
+
+    @Override
+    public CompletableFuture<ApplyResult> propose(Command command, Caller caller) {
+        return parts.dispatcher.propose(command, caller);
+    }
+
+    @Override
+    public CompletableFuture<Void> linearizableRead() {
+        return parts.raft.barrier.linearizable();
+    }
+
+    @Override
+    public <T> CompletableFuture<T> offload(Callable<T> job) {
+        return parts.runtime.offload(job);
+    }
+
+    @Override
+    public MemberKeys keys() {
+        return parts.roles.keys();
+    }
+
+    @Override
+    public MemberLeases leases() {
+        return parts.roles.leases();
+    }
+
+    @Override
+    public MemberCluster cluster() {
+        return parts.roles.cluster();
+    }
+
+    @Override
+    public MemberMaintenance maintenance() {
+        return parts.roles.maintenance();
+    }
+
+    @Override
+    public MemberUsers users() {
+        return parts.roles.users();
+    }
+
+    @Override
+    public MemberDiagnostics diagnostics() {
+        return parts.roles.diagnostics();
+    }
+}

@@ -1,0 +1,339 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.server.apply;
+
+import java.io.UncheckedIOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.cluster.Membership;
+import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.env.FailPoint;
+import org.kvorum.api.env.FailPoints;
+import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.kv.KvStore;
+import org.kvorum.api.member.ApplyResult;
+import org.kvorum.api.member.RequestException;
+import org.kvorum.api.member.StartException;
+import org.kvorum.api.storage.Backend;
+import org.kvorum.api.storage.StorageException;
+import org.kvorum.api.telemetry.Tracer;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.command.Envelope;
+import org.kvorum.raft.ConfChange;
+import org.kvorum.raft.Entry;
+import org.kvorum.raft.EntryType;
+import org.kvorum.raft.RaftCodec;
+import org.kvorum.raft.Snapshot;
+import org.kvorum.server.log.Proposals;
+import org.kvorum.server.runtime.LatencyMeter;
+import org.kvorum.server.settings.SkippedEntries;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Applies committed entries on its own loop, in order and in batches. The changes of a batch become visible together;
+ * then the waiting requests are answered.
+ *
+ * <p>Skips entries that the store already contains: after a restart, the engine may be ahead of the log's snapshot.
+ */
+public final class Applier {
+    private static final Logger LOG = LoggerFactory.getLogger(Applier.class);
+
+    /** Applying pauses while more writes or bytes than this wait for the engine. */
+    private static final int PENDING_WRITES_MAX = 200_000;
+
+    private static final long PENDING_BYTES_MAX = 64L << 20;
+
+    /** The most entries that become visible together. More would delay the responses to the first ones. */
+    private static final int BATCH_MAX = 1024;
+
+    /**
+     * Each publish compacts a piece of the index. Without writes, the applier publishes at this interval until the
+     * compaction is complete.
+     */
+    private static final Duration INDEX_COMPACTION_INTERVAL = Duration.ofMillis(2);
+
+    /** Effects of applied entries outside the state machine. */
+    public interface Effects {
+        /** Replaces the current state with the state of the snapshot, then runs the task on the apply loop. */
+        void install(Snapshot snapshot, Runnable installed);
+
+        /**
+         * Called when all entries up to the index are applied and visible. {@code bytes} is the size of the entries
+         * since the last call.
+         */
+        void applied(long index, long term, long bytes);
+
+        /** Called after each entry, before it is visible. An entry that was skipped comes without its data. */
+        void entryApplied(Entry entry);
+
+        /** Called when the first entry of a leader's term is applied. */
+        void termBegun(long index, long term);
+
+        /** Called after a change of the membership. {@code change} is empty if it was refused. */
+        void confChanged(Optional<ConfChange> change, CompletableFuture<ApplyResult> waiting);
+    }
+
+    private final EventLoop loop;
+    private final Backend backend;
+    private final KvStore store;
+    private final Membership membership;
+    private final CommandExecutor chain;
+    private final SkippedEntries skipped;
+    private final Proposals<ApplyResult> proposals;
+    private final Effects effects;
+    private final LatencyMeter pace;
+    private final FailPoints failPoints;
+    private final Supplier<@Nullable Tracer> tracer;
+
+    private final ConcurrentLinkedQueue<Work> incoming = new ConcurrentLinkedQueue<>();
+    private final AtomicBoolean scheduled = new AtomicBoolean();
+    /** Answers that wait until the batch is visible; loop only. */
+    private final List<Answer> answers = new ArrayList<>();
+
+    /** The last entry that is visible; at first, the consistent index of the backend. */
+    private final AtomicLong appliedIndex;
+
+    /** The last applied entry. It may not be visible to readers yet. Loop only. */
+    private long lastIndex;
+
+    private long lastTerm;
+    private long bytes;
+
+    /** Whether {@link #compactIndex} is scheduled; loop only. */
+    private boolean compactingIndex;
+
+    /** Whether a snapshot is being installed; entries wait until it is done. Loop only. */
+    private boolean installing;
+
+    /** Either entries or a snapshot, and when it was enqueued. The queue keeps their order. */
+    private record Work(List<Entry> entries, @Nullable Snapshot snapshot, long sinceNanos) {}
+
+    private record Answer(long requestId, CommandExecutor.Outcome outcome) {}
+
+    public Applier(
+            EventLoop loop,
+            Backend backend,
+            KvStore store,
+            Membership membership,
+            CommandExecutor chain,
+            SkippedEntries skipped,
+            Proposals<ApplyResult> proposals,
+            Effects effects,
+            AtomicLong appliedIndex,
+            LatencyMeter pace,
+            FailPoints failPoints,
+            Supplier<@Nullable Tracer> tracer) {
+        this.failPoints = failPoints;
+        this.tracer = tracer;
+        this.loop = loop;
+        this.backend = backend;
+        this.store = store;
+        this.membership = membership;
+        this.chain = chain;
+        this.skipped = skipped;
+        this.proposals = proposals;
+        this.effects = effects;
+        this.pace = pace;
+        this.appliedIndex = appliedIndex;
+        this.lastIndex = appliedIndex.get();
+        this.lastTerm = backend.consistentTerm();
+    }
+
+    /** Enqueues committed entries; any thread, but in order. */
+    public void apply(List<Entry> committed) {
+        incoming.add(new Work(committed, null, pace.now()));
+        schedule();
+    }
+
+    /** Enqueues a snapshot, which replaces the state; any thread, but in order with the entries. */
+    public void install(Snapshot snapshot) {
+        incoming.add(new Work(List.of(), snapshot, pace.now()));
+        schedule();
+    }
+
+    private void schedule() {
+        if (!scheduled.get() && scheduled.compareAndSet(false, true)) {
+            loop.execute(this::applyAll);
+        }
+    }
+
+    private void applyAll() {
+        if (engineIsBehind()) {
+            // The engine is slower than the log: wait for it, or the heap fills up.
+            var unused = backend.commit().whenComplete((done, failure) -> loop.execute(this::applyAll));
+            return;
+        }
+        // Clear before reading the queue: later work is either seen below or schedules the next run.
+        scheduled.set(false);
+        int count = 0;
+        for (var work = next(); work != null; work = next()) {
+            var snapshot = work.snapshot();
+            if (snapshot != null) {
+                publish();
+                begin(snapshot);
+                return;
+            }
+            pace.begin(work.sinceNanos());
+            for (var entry : work.entries()) {
+                applyEntry(entry);
+                if (++count % BATCH_MAX == 0) {
+                    publish();
+                }
+            }
+            // Under constant load, the other tasks of the loop must get their turn, too.
+            if (BATCH_MAX <= count || engineIsBehind()) {
+                schedule();
+                break;
+            }
+        }
+        if (0 < count) {
+            publish();
+        }
+    }
+
+    private boolean engineIsBehind() {
+        return PENDING_WRITES_MAX < backend.pendingWrites() || PENDING_BYTES_MAX < backend.pendingBytes();
+    }
+
+    private @Nullable Work next() {
+        return installing ? null : incoming.poll();
+    }
+
+    private void begin(Snapshot snapshot) {
+        if (snapshot.index() <= lastIndex) {
+            schedule();
+            return;
+        }
+        installing = true;
+        effects.install(snapshot, () -> {
+            assert loop.inLoop();
+            installing = false;
+            lastIndex = snapshot.index();
+            lastTerm = snapshot.term();
+            publish();
+            schedule();
+        });
+    }
+
+    /** Applies one entry now, but does not {@link #publish} it. Apply loop, and only for an applier without a queue. */
+    public void applyEntry(Entry entry) {
+        assert loop.inLoop();
+        if (entry.index() <= lastIndex) {
+            return;
+        }
+        assert entry.index() == lastIndex + 1 : "gap between entries " + lastIndex + " and " + entry.index();
+        if (entry.type() == EntryType.NORMAL) {
+            failPoints.reach(FailPoint.BEFORE_APPLY_ONE_ENTRY_NORMAL);
+            if (entry.data().isEmpty()) {
+                effects.termBegun(entry.index(), entry.term());
+            } else {
+                applyCommand(entry);
+            }
+            backend.applied(entry.index(), entry.term());
+        } else {
+            applyConfChange(entry);
+        }
+        effects.entryApplied(skipped.asApplied(entry));
+        lastTerm = entry.term();
+        lastIndex = entry.index();
+        bytes += entry.data().length();
+    }
+
+    private void applyCommand(Entry entry) {
+        if (skipped.contains(entry.index())) {
+            LOG.atWarn()
+                    .addKeyValue("log-index", entry.index())
+                    .addKeyValue("bytes", entry.data().length())
+                    .log("skipped a log entry, as --" + SkippedEntries.FLAG + " says");
+            return;
+        }
+        var current = tracer.get();
+        var trace = current == null ? Bytes.EMPTY : Envelope.trace(entry.data());
+        var span = current == null || trace.isEmpty() ? null : current.below(trace, "apply");
+        try {
+            applyCommand(Envelope.decode(entry.data()), entry.index());
+            if (span != null) {
+                span.end("");
+            }
+        } catch (StorageException | StartException | UncheckedIOException e) {
+            // Pass these on: the contents of the entry are valid.
+            throw e;
+        } catch (RuntimeException e) {
+            throw new IllegalStateException(
+                    "the log entry at index " + entry.index() + " cannot be applied (" + e
+                            + "); if every member stops at this entry, see docs/operate/operations.md; otherwise replace this member",
+                    e);
+        }
+    }
+
+    private void applyCommand(Envelope envelope, long index) {
+        long requestId = envelope.requestId();
+        boolean wanted = requestId != 0 && proposals.isWaiting(requestId);
+        var outcome = chain.execute(envelope, index, wanted);
+        if (wanted) {
+            answers.add(new Answer(requestId, outcome));
+        }
+    }
+
+    private void applyConfChange(Entry entry) {
+        if (entry.type() == EntryType.CONF_CHANGE_V2) {
+            throw new IllegalStateException("the entry at log index " + entry.index()
+                    + " is a raftpb.ConfChangeV2, which no version of etcd writes; this version does"
+                    + " not know how to apply it");
+        }
+        failPoints.reach(FailPoint.BEFORE_APPLY_ONE_CONF_CHANGE);
+        var change = RaftCodec.decodeConfChange(entry.data());
+        Optional<ErrorCode> refusal = membership.validate(change);
+        if (refusal.isEmpty()) {
+            membership.apply(change);
+        }
+        backend.applied(entry.index(), entry.term());
+        var waiting = Optional.ofNullable(proposals.take(change.id())).orElseGet(CompletableFuture::new);
+        refusal.ifPresent(error -> waiting.completeExceptionally(new RequestException(error)));
+        effects.confChanged(refusal.isEmpty() ? Optional.of(change) : Optional.empty(), waiting);
+    }
+
+    private void compactIndex() {
+        compactingIndex = false;
+        store.publish();
+        compactIndexSoon();
+    }
+
+    private void compactIndexSoon() {
+        if (!compactingIndex && store.isCompactingIndex()) {
+            compactingIndex = true;
+            loop.schedule(INDEX_COMPACTION_INTERVAL, this::compactIndex);
+        }
+    }
+
+    /** Makes the applied entries visible, and answers their requests. Apply loop. */
+    public void publish() {
+        store.publish();
+        compactIndexSoon();
+        appliedIndex.set(lastIndex);
+        pace.end();
+        effects.applied(lastIndex, lastTerm, bytes);
+        bytes = 0;
+        for (var answer : answers) {
+            var waiting = proposals.take(answer.requestId());
+            if (waiting == null) {
+                continue;
+            }
+            if (answer.outcome() instanceof CommandExecutor.Outcome.Done done) {
+                waiting.complete(done.result());
+            } else {
+                waiting.completeExceptionally(
+                        new RequestException(((CommandExecutor.Outcome.Refused) answer.outcome()).error()));
+            }
+        }
+        answers.clear();
+    }
+}

@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.server.auth;
+
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.auth.AuthStore;
+import org.kvorum.api.auth.Caller;
+import org.kvorum.api.auth.MethodAccess;
+import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.lease.Lessor;
+import org.kvorum.api.member.AdmissionRequest;
+import org.kvorum.api.rpc.RpcException;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.command.AuthCommand;
+import org.kvorum.command.Command;
+import org.kvorum.command.KeyAccess;
+import org.kvorum.command.KeyRange;
+
+/**
+ * Compares requests with the rights of their callers. Every check returns the reason to refuse the caller, or
+ * {@code null}. Thread-safe.
+ */
+public record PermissionChecker(AuthStore auth, Lessor lessor) {
+    /** Checks a request that arrives: its method, and its keys. */
+    public @Nullable ErrorCode check(AdmissionRequest request, Caller caller) {
+        var access = request.method().access();
+        if (!auth.isEnabled() || access == MethodAccess.EVERYBODY) {
+            return null;
+        }
+        var refusal = auth.checkLogin(caller);
+        if (refusal == null && access == MethodAccess.ROOT) {
+            return auth.checkRoot(caller);
+        }
+        // Unlike in etcd, a transaction without keys needs a user too, because it may reach the log.
+        if (refusal == null
+                && (access == MethodAccess.USERS || request.touches().isEmpty())) {
+            refusal = auth.checkUser(caller);
+        }
+        return refusal == null ? check(request.touches(), caller) : refusal;
+    }
+
+    /**
+     * Checks a command when it is applied, with the user and the auth revision from the log entry. Every member, also
+     * an etcd, must decide alike.
+     */
+    public @Nullable ErrorCode checkAtApply(Command command, Caller caller) {
+        boolean login = command instanceof AuthCommand.Authenticate;
+        return command instanceof AuthCommand && !login ? auth.checkRoot(caller) : check(command.touches(), caller);
+    }
+
+    /** Checks the uses of keys. */
+    public @Nullable ErrorCode check(List<KeyAccess> touches, Caller caller) {
+        Set<KeyAccess> leases = null;
+        for (var touch : touches) {
+            ErrorCode refusal = null;
+            if (touch.lease() == 0) {
+                refusal = check(touch.kind(), touch.keys(), caller);
+            } else if (auth.checkRoot(caller) != null) {
+                // A transaction may name the same lease, with its many keys, in many puts.
+                leases = leases == null ? new HashSet<>() : leases;
+                refusal = leases.add(touch) ? checkAll(touch.kind(), lessor.keysOf(touch), caller) : null;
+            }
+            if (refusal != null) {
+                return refusal;
+            }
+        }
+        return null;
+    }
+
+    /** Checks that the caller may read all these keys. */
+    public @Nullable ErrorCode checkReads(List<Bytes> keys, Caller caller) {
+        return auth.checkRoot(caller) == null
+                ? null
+                : checkAll(
+                        KeyAccess.Kind.READ, keys.stream().map(KeyRange::single).toList(), caller);
+    }
+
+    private @Nullable ErrorCode checkAll(KeyAccess.Kind kind, List<KeyRange> ranges, Caller caller) {
+        for (var keys : ranges) {
+            var refusal = check(kind, keys, caller);
+            if (refusal != null) {
+                return refusal;
+            }
+        }
+        return null;
+    }
+
+    private @Nullable ErrorCode check(KeyAccess.Kind kind, KeyRange keys, Caller caller) {
+        return kind == KeyAccess.Kind.READ ? auth.checkRead(caller, keys) : auth.checkWrite(caller, keys);
+    }
+
+    /**
+     * Identifies a user again, if users or roles have changed since. A token that has its own auth revision stays
+     * outdated.
+     */
+    public Caller renewed(Caller caller) {
+        long revision = auth.revision();
+        if (caller.kind() != Caller.Kind.USER || revision <= caller.authRevision()) {
+            return caller;
+        }
+        return (caller.token().isEmpty()
+                        ? Caller.user(caller.username(), revision, "")
+                        : auth.identify(caller.token(), ""))
+                .in(caller.call());
+    }
+
+    /** Returns the reason why the caller may not watch the keys; empty if it may. */
+    public String watchRefusal(Caller caller, KeyRange keys) {
+        var refusal = auth.checkRead(caller, keys);
+        return refusal == null ? "" : watchRefusal(RpcException.of(refusal));
+    }
+
+    /** Returns an error as etcd's clients expect it in the response to a watch. */
+    public static String watchRefusal(RpcException error) {
+        return "rpc error: code = " + error.code().label() + " desc = " + error.text();
+    }
+}

@@ -1,0 +1,290 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.server.cluster;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
+import java.util.function.LongConsumer;
+import java.util.function.LongFunction;
+import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.cluster.Membership;
+import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.kv.KvHash;
+import org.kvorum.api.member.Corruption;
+import org.kvorum.api.member.StartException;
+import org.kvorum.api.transport.PeerClient;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Detects members whose keys differ from those of the others, by comparing hashes at the same revision. The rules are
+ * etcd's, so that members of both kinds come to the same result. Thread-safe.
+ */
+public final class CorruptionChecks {
+    private static final Logger LOG = LoggerFactory.getLogger(CorruptionChecks.class);
+
+    /** The time for one answer. A peer reads all of its records for it. */
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
+    private final LocalMember own;
+    private final Membership membership;
+    private final Supplier<PeerClient> client;
+    private final LongConsumer alarm;
+    private volatile long comparedCompaction;
+
+    /**
+     * This member.
+     *
+     * @param hash computes the hash of its keys at a revision, 0 for the current one
+     * @param compactions returns the hashes of its latest compactions, oldest first
+     * @param catchUp completes when it has applied everything that was acknowledged before
+     * @param leading returns whether it is the leader; only a leader compares regularly
+     * @param stopped returns whether it has stopped
+     */
+    public record LocalMember(
+            long id,
+            long clusterId,
+            LongFunction<CompletableFuture<KvHash>> hash,
+            Supplier<List<KvHash.Value>> compactions,
+            Supplier<CompletableFuture<Void>> catchUp,
+            BooleanSupplier leading,
+            BooleanSupplier stopped) {}
+
+    /**
+     * Creates the checks.
+     *
+     * @param alarm raises the alarm for a member; 0 if it is unknown which one is corrupt
+     */
+    public CorruptionChecks(LocalMember own, Membership membership, Supplier<PeerClient> client, LongConsumer alarm) {
+        this.own = own;
+        this.membership = membership;
+        this.client = client;
+        this.alarm = alarm;
+    }
+
+    /**
+     * The response of a peer.
+     *
+     * @param hash {@code null} if it did not answer
+     */
+    private record Answer(long id, @Nullable KvHash hash) {
+        /** Returns the hash, {@code null} if the peer has none for the revision. */
+        KvHash.@Nullable Value value() {
+            return hash instanceof KvHash.Value value ? value : null;
+        }
+    }
+
+    /**
+     * Compares the keys of a starting member with those of its running peers. Blocks.
+     *
+     * @throws StartException if they differ
+     */
+    public void checkBeforeStart() {
+        LOG.atInfo().addKeyValue("local-member-id", hex(own.id())).log("starting initial corruption check");
+        if (!(own.hash().apply(0).join() instanceof KvHash.Value local)) {
+            throw new AssertionError("no hash for the current revision");
+        }
+        var different = new ArrayList<String>();
+        for (var answer : ask(local.hashRevision()).join()) {
+            var remote = answer.value();
+            if (remote == null) {
+                report(answer, local, "cannot compare with a remote peer, because it has no hash for this revision");
+            } else if (remote.compactRevision() != local.compactRevision()) {
+                report(answer, local, "found different compact revision values from remote peer");
+            } else if (remote.hash() != local.hash()) {
+                report(answer, local, "found different hash values from remote peer");
+                different.add(hex(answer.id()));
+            }
+        }
+        if (!different.isEmpty()) {
+            var message = hex(own.id()) + " found data inconsistency with peers: at revision " + local.hashRevision()
+                    + ", its keys differ from those of " + String.join(", ", different);
+            var remedy = "if only this member differs, remove it from the cluster and add it again";
+            throw membership.members().size() / 2 < different.size()
+                    ? new StartException(Corruption.Part.STORE, message, remedy)
+                    : new StartException(message + "; " + remedy);
+        }
+        LOG.atInfo()
+                .addKeyValue("local-member-id", hex(own.id()))
+                .log("initial corruption checking passed; no corruption");
+    }
+
+    /** Compares the current keys after each interval, until the member stops. Zero disables this. */
+    public void compareRegularly(EventLoop loop, Duration interval) {
+        repeat(loop, interval, this::compare);
+    }
+
+    /**
+     * Compares the hashes of the latest compactions after each interval, until the member stops. Zero disables this.
+     */
+    public void compareCompactionsRegularly(EventLoop loop, Duration interval) {
+        repeat(loop, interval, () -> compareCompactions(newCompactions(), 0));
+    }
+
+    private void repeat(EventLoop loop, Duration interval, Supplier<CompletableFuture<Void>> check) {
+        if (interval.isZero() || interval.isNegative()) {
+            return;
+        }
+        loop.schedule(interval, () -> {
+            if (own.stopped().getAsBoolean()) {
+                return;
+            }
+            var checked = own.leading().getAsBoolean() ? check.get() : CompletableFuture.<Void>completedFuture(null);
+            var unused = checked.whenComplete((done, failure) -> {
+                if (failure != null) {
+                    LOG.atWarn().addKeyValue("error", failure.toString()).log("failed to check the hashes of members");
+                }
+                repeat(loop, interval, check);
+            });
+        });
+    }
+
+    private CompletableFuture<Void> compare() {
+        return own.hash().apply(0).thenCompose(first -> {
+            var before = (KvHash.Value) first;
+            return ask(before.hashRevision()).thenCompose(answers -> own.catchUp()
+                    .get()
+                    .thenCompose(done -> own.hash().apply(0))
+                    .thenAccept(second -> judge(before, (KvHash.Value) second, answers)));
+        });
+    }
+
+    /** Raises at most one alarm, as etcd does. */
+    private void judge(KvHash.Value before, KvHash.Value after, List<Answer> answers) {
+        if (after.hash() != before.hash()
+                && after.hashRevision() == before.hashRevision()
+                && after.compactRevision() == before.compactRevision()) {
+            LOG.atWarn()
+                    .addKeyValue("revision", before.hashRevision())
+                    .addKeyValue("compact-revision", before.compactRevision())
+                    .log("found hash mismatch");
+            alarm.accept(own.id());
+            return;
+        }
+        for (var answer : answers) {
+            var remote = answer.value();
+            if (remote == null) {
+                continue;
+            }
+            @Nullable String reason = null;
+            if (remote.currentRevision() > after.currentRevision()) {
+                reason = "revision from follower must be less than or equal to leader's";
+            } else if (remote.compactRevision() > after.compactRevision()) {
+                reason = "compact revision from follower must be less than or equal to leader's";
+            } else if (remote.compactRevision() == before.compactRevision() && remote.hash() != before.hash()) {
+                reason = "same compact revision then hashes must match";
+            }
+            if (reason != null) {
+                report(answer, before, reason);
+                alarm.accept(answer.id());
+                return;
+            }
+        }
+    }
+
+    /** Returns the compactions that were not compared with all members yet, newest first. */
+    private List<KvHash.Value> newCompactions() {
+        var unchecked = new ArrayList<KvHash.Value>();
+        for (var hash : own.compactions().get()) {
+            if (comparedCompaction < hash.hashRevision()) {
+                unchecked.add(0, hash);
+            }
+        }
+        return unchecked;
+    }
+
+    /** Compares one compaction after the other, until one has a result. */
+    private CompletableFuture<Void> compareCompactions(List<KvHash.Value> newestFirst, int index) {
+        if (index == newestFirst.size()) {
+            LOG.atInfo().addKeyValue("number-of-hashes-checked", index).log("finished compaction hash check");
+            return CompletableFuture.completedFuture(null);
+        }
+        var local = newestFirst.get(index);
+        return ask(local.hashRevision())
+                .thenCompose(answers -> judgeCompaction(local, answers)
+                        ? CompletableFuture.completedFuture(null)
+                        : compareCompactions(newestFirst, index + 1));
+    }
+
+    /**
+     * Returns whether the comparison had a result. The majority is right; the members with other hashes are corrupt.
+     */
+    private boolean judgeCompaction(KvHash.Value local, List<Answer> answers) {
+        var members = new TreeMap<Integer, List<Long>>(Map.of(local.hash(), new ArrayList<>(List.of(own.id()))));
+        int compared = 0;
+        for (var answer : answers) {
+            var remote = answer.value();
+            if (remote != null && remote.compactRevision() == local.compactRevision()) {
+                members.computeIfAbsent(remote.hash(), first -> new ArrayList<>())
+                        .add(answer.id());
+                compared++;
+            }
+        }
+        if (members.size() == 1) {
+            if (compared < answers.size() || answers.isEmpty()) {
+                return false;
+            }
+            comparedCompaction = local.hashRevision();
+            LOG.atInfo()
+                    .addKeyValue("revision", local.hashRevision())
+                    .addKeyValue("number-of-peers-checked", compared)
+                    .log("successfully checked hash on whole cluster");
+            return true;
+        }
+        int quorum = (answers.size() + 1) / 2 + 1;
+        boolean decided = members.values().removeIf(same -> same.size() >= quorum);
+        var corrupt = decided ? members.values().stream().flatMap(List::stream).toList() : List.of(0L);
+        LOG.atError()
+                .addKeyValue("revision", local.hashRevision())
+                .addKeyValue("compact-revision", local.compactRevision())
+                .addKeyValue(
+                        "corrupted-members",
+                        decided
+                                ? corrupt.stream().map(CorruptionChecks::hex).collect(Collectors.joining(", "))
+                                : "unknown")
+                .log("Detected compaction hash mismatch");
+        corrupt.forEach(alarm::accept);
+        return true;
+    }
+
+    /** Asks all other members for their hash at the revision. */
+    private CompletableFuture<List<Answer>> ask(long revision) {
+        var answers = new ArrayList<CompletableFuture<Answer>>();
+        for (var member : membership.members()) {
+            if (member.id() != own.id()) {
+                answers.add(client.get()
+                        .hashKv(member.peerUrls(), own.clusterId(), revision, TIMEOUT)
+                        .handle((hash, failure) -> new Answer(member.id(), failure == null ? hash : null))
+                        .toCompletableFuture());
+            }
+        }
+        return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
+                .thenApply(done -> answers.stream().map(CompletableFuture::join).toList());
+    }
+
+    private void report(Answer answer, KvHash.Value local, String message) {
+        var line = LOG.atWarn()
+                .addKeyValue("local-member-id", hex(own.id()))
+                .addKeyValue("local-member-revision", local.hashRevision())
+                .addKeyValue("local-member-compact-revision", local.compactRevision())
+                .addKeyValue("local-member-hash", Integer.toUnsignedLong(local.hash()))
+                .addKeyValue("remote-peer-id", hex(answer.id()));
+        var remote = answer.value();
+        if (remote != null) {
+            line = line.addKeyValue("remote-peer-revision", remote.currentRevision())
+                    .addKeyValue("remote-peer-compact-revision", remote.compactRevision())
+                    .addKeyValue("remote-peer-hash", Integer.toUnsignedLong(remote.hash()));
+        }
+        line.log(message);
+    }
+
+    private static String hex(long id) {
+        return Long.toHexString(id);
+    }
+}

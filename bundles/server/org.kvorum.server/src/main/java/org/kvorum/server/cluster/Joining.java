@@ -1,0 +1,142 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.server.cluster;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.kvorum.api.cluster.Membership;
+import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.env.Futures;
+import org.kvorum.api.env.Ticker;
+import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.member.RequestException;
+import org.kvorum.api.member.Setting;
+import org.kvorum.server.settings.ServerSettings;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Brings a member from its start to the point where its cluster knows it and clients may be served. */
+public final class Joining {
+    private static final Logger LOG = LoggerFactory.getLogger(Joining.class);
+
+    /**
+     * For this long after its start, a member may campaign before the election timeout. It checks at each
+     * {@link #ADVANCE_INTERVAL} whether enough members are connected.
+     */
+    private static final Duration ADVANCE_PERIOD = Duration.ofSeconds(5);
+
+    private static final Duration ADVANCE_INTERVAL = Duration.ofMillis(20);
+    private static final Duration PUBLISH_RETRY = Duration.ofMillis(100);
+
+    /** How often a starting member checks whether the cluster has a version. */
+    private static final Duration VERSION_INTERVAL = Duration.ofMillis(10);
+
+    private final ServerSettings options;
+    private final Membership membership;
+    private final LongSupplier leader;
+    private final Peers peers;
+    private final Runnable campaign;
+    private final Supplier<? extends CompletableFuture<?>> publication;
+    private final EventLoop loop;
+    private final Ticker ticker;
+    private final CompletableFuture<Void> joined = new CompletableFuture<>();
+    private volatile boolean stopped;
+
+    /**
+     * Creates the steps.
+     *
+     * @param leader returns the leader, 0 for none
+     * @param campaign starts a campaign soon, unless a leader appears first
+     * @param publication proposes this member's name and client URLs
+     */
+    public Joining(
+            ServerSettings options,
+            Membership membership,
+            LongSupplier leader,
+            Peers peers,
+            Runnable campaign,
+            Supplier<? extends CompletableFuture<?>> publication,
+            EventLoop loop,
+            Ticker ticker) {
+        this.options = options;
+        this.membership = membership;
+        this.leader = leader;
+        this.peers = peers;
+        this.campaign = campaign;
+        this.publication = publication;
+        this.loop = loop;
+        this.ticker = ticker;
+    }
+
+    /**
+     * Campaigns as soon as enough members are connected, instead of after an election timeout. A single voter does not
+     * need this.
+     */
+    public void advanceElection() {
+        if (options.get(Setting.INITIAL_ELECTION_TICK_ADVANCE)) {
+            advanceElection(ticker.nanos() + ADVANCE_PERIOD.toNanos());
+        }
+    }
+
+    private void advanceElection(long deadlineNanos) {
+        if (leader.getAsLong() != 0 || stopped || 0 < ticker.nanos() - deadlineNanos) {
+            return;
+        }
+        if (1 < membership.members().size() && peers.isQuorumReached()) {
+            campaign.run();
+        } else {
+            loop.schedule(ADVANCE_INTERVAL, () -> advanceElection(deadlineNanos));
+        }
+    }
+
+    /**
+     * Publishes the name and the client URLs of this member to the cluster, with retries. Completes when that is done,
+     * or after five seconds, so that operators and their probes reach a member that cannot join.
+     */
+    public CompletableFuture<Void> publish() {
+        tryToPublish();
+        var reachable = joined();
+        loop.schedule(ServerSettings.CLUSTER_READY_TIMEOUT, () -> {
+            if (reachable.complete(null)) {
+                LOG.warn(
+                        "waiting for a majority of the members; client requests wait until this member has joined the cluster");
+            }
+        });
+        return reachable;
+    }
+
+    /** See {@link org.kvorum.api.member.KvorumMember#joined}. */
+    public CompletableFuture<Void> joined() {
+        return joined.copy();
+    }
+
+    private void tryToPublish() {
+        var unused = publication.get().whenComplete((done, error) -> {
+            if (error == null) {
+                awaitVersion();
+                return;
+            }
+            var cause = Futures.unwrap(error);
+            if (!stopped && !(cause instanceof RequestException refusal && refusal.error() == ErrorCode.STOPPED)) {
+                LOG.atWarn()
+                        .addKeyValue("error", cause.getMessage())
+                        .log("failed to publish local member to cluster through raft");
+                loop.schedule(PUBLISH_RETRY, this::tryToPublish);
+            }
+        });
+    }
+
+    /** Waits until the leader has set a cluster version, because clients need one. */
+    private void awaitVersion() {
+        if (!membership.clusterVersion().isEmpty()) {
+            joined.complete(null);
+        } else if (!stopped) {
+            loop.schedule(VERSION_INTERVAL, this::awaitVersion);
+        }
+    }
+
+    public void stop() {
+        stopped = true;
+    }
+}

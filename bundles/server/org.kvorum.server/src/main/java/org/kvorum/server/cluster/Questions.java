@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.server.cluster;
+
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Function;
+import java.util.function.LongFunction;
+import java.util.function.Supplier;
+import java.util.random.RandomGenerator;
+import org.kvorum.api.env.Cancellable;
+import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.member.MemberCluster;
+import org.kvorum.api.member.MemberInfo;
+import org.kvorum.api.member.RequestException;
+import org.kvorum.api.transport.PeerClient;
+import org.kvorum.api.transport.PeerQuestion;
+import org.kvorum.api.transport.PeerService;
+
+/**
+ * The questions that bundles of different members ask each other. Thread-safe.
+ *
+ * <p>The peer port may be open to strangers. So a member does not believe a question that is sent to it: it gets only a
+ * ticket, and with that fetches the question from the address that the member list has for the sender. This also tells
+ * the sender whether its question has arrived.
+ */
+public final class Questions {
+    private static final Duration FETCH_TIMEOUT = Duration.ofSeconds(3);
+
+    private final long memberId;
+    private final LongFunction<Optional<MemberInfo>> members;
+    private final Supplier<PeerClient> client;
+    private final EventLoop timers;
+    private final RandomGenerator random;
+    private final Map<String, Function<String, CompletionStage<String>>> handlers = new ConcurrentHashMap<>();
+
+    /** The questions that have not been fetched, by the name that their receiver will send. */
+    private final Map<PeerQuestion, String> unfetched = new ConcurrentHashMap<>();
+
+    /**
+     * Creates an object without topics.
+     *
+     * @param members finds a member in the member list
+     */
+    public Questions(
+            long memberId,
+            LongFunction<Optional<MemberInfo>> members,
+            Supplier<PeerClient> client,
+            EventLoop timers,
+            RandomGenerator random) {
+        this.memberId = memberId;
+        this.members = members;
+        this.client = client;
+        this.timers = timers;
+        this.random = random;
+    }
+
+    /** See {@link MemberCluster#ask}. */
+    public CompletableFuture<Optional<String>> ask(long id, String topic, String question, Duration timeout) {
+        var receiver = members.apply(id);
+        if (receiver.isEmpty()) {
+            return RequestException.failed(ErrorCode.MEMBER_NOT_FOUND);
+        }
+        var ticket = new UUID(random.nextLong(), random.nextLong()).toString();
+        var fetch = new PeerQuestion(id, topic, ticket);
+        unfetched.put(fetch, question);
+        var answer = new CompletableFuture<Optional<String>>();
+        var timer = timers.schedule(FETCH_TIMEOUT, () -> {
+            if (unfetched.remove(fetch) != null) {
+                answer.completeExceptionally(new RequestException(ErrorCode.UNREACHABLE));
+            }
+        });
+        var unused = client.get()
+                .answer(receiver.get().peerUrls(), new PeerQuestion(memberId, topic, ticket), timeout)
+                .whenComplete((text, failure) -> {
+                    timer.cancel();
+                    boolean fetched = unfetched.remove(fetch) == null;
+                    if (failure == null && text.isPresent() == fetched) {
+                        answer.complete(text);
+                    } else {
+                        answer.completeExceptionally(
+                                new RequestException(fetched ? ErrorCode.TIMEOUT : ErrorCode.UNREACHABLE));
+                    }
+                });
+        return answer;
+    }
+
+    /** See {@link MemberCluster#answer}. */
+    public Cancellable register(String topic, Function<String, CompletionStage<String>> handler) {
+        handlers.put(topic, handler);
+        return () -> handlers.remove(topic, handler);
+    }
+
+    /** See {@link PeerService#answer}. */
+    public CompletionStage<Optional<String>> answer(PeerQuestion named) {
+        var handler = handlers.get(named.topic());
+        var sender = members.apply(named.sender());
+        CompletionStage<Optional<String>> none = CompletableFuture.completedFuture(Optional.empty());
+        if (handler == null || sender.isEmpty()) {
+            return none;
+        }
+        return client.get()
+                .question(
+                        sender.get().peerUrls(),
+                        new PeerQuestion(memberId, named.topic(), named.ticket()),
+                        FETCH_TIMEOUT)
+                .thenCompose(question -> question.isEmpty()
+                        ? none
+                        : handler.apply(question.get()).thenApply(Optional::of));
+    }
+
+    /** See {@link PeerService#question}. */
+    public Optional<String> question(PeerQuestion fetch) {
+        return Optional.ofNullable(unfetched.remove(fetch));
+    }
+}

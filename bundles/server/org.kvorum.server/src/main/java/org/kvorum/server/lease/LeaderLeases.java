@@ -1,0 +1,182 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.server.lease;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.cluster.Membership;
+import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.env.FailPoint;
+import org.kvorum.api.env.FailPoints;
+import org.kvorum.api.env.Ticker;
+import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.lease.Lessor;
+import org.kvorum.api.member.MemberInfo;
+import org.kvorum.api.member.RequestException;
+import org.kvorum.api.transport.PeerClient;
+import org.kvorum.api.transport.PeerLeaseResponse;
+
+/**
+ * Renews and looks up leases at the leader, which counts their time. Other members ask the leader, and retry until it
+ * answers or the request times out. Thread-safe.
+ *
+ * @param loop runs the retries
+ */
+public record LeaderLeases(
+        Cluster cluster,
+        EventLoop loop,
+        Ticker ticker,
+        Lessor lessor,
+        LeaseExpiry expiry,
+        Barriers barriers,
+        Duration requestTimeout,
+        FailPoints failPoints) {
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(50);
+    /** The timeout of one attempt. It is short, because a leader that does not respond may have been replaced. */
+    private static final Duration QUESTION_TIMEOUT = Duration.ofSeconds(2);
+
+    /**
+     * The way to the leader.
+     *
+     * @param memberId this member
+     * @param leader returns the leader, 0 for none
+     * @param membership the members
+     * @param client asks other members
+     */
+    public record Cluster(long memberId, LongSupplier leader, Membership membership, Supplier<PeerClient> client) {}
+
+    /**
+     * Read barriers, which prove that this member was the leader at the time of the call.
+     *
+     * @param allApplied completes when it has also applied everything that was committed then
+     * @param revokesApplied completes when it has applied at least the revokes that were committed then
+     */
+    public record Barriers(
+            Supplier<CompletableFuture<Void>> allApplied, Supplier<CompletableFuture<Void>> revokesApplied) {}
+
+    /** Renews a lease; completes with the new TTL in seconds, 0 if there is no such lease. */
+    public CompletableFuture<Long> renew(long id) {
+        return ask(() -> renewHere(id), (asked, urls) -> asked.renewLease(urls, id, QUESTION_TIMEOUT))
+                .thenApply(reply -> reply instanceof PeerLeaseResponse.Renewed renewed ? renewed.ttlSeconds() : 0L);
+    }
+
+    /** Looks up a lease; completes with TTL -1 if there is no such lease. */
+    public CompletableFuture<Lessor.LeaseInfo> timeToLive(long id, boolean withKeys) {
+        failPoints.reach(FailPoint.BEFORE_LOOKUP_WHEN_LEASE_TIME_TO_LIVE);
+        return ask(
+                        () -> timeToLiveHere(id, withKeys),
+                        (asked, urls) -> asked.leaseTimeToLive(urls, id, withKeys, QUESTION_TIMEOUT))
+                .thenApply(reply -> reply instanceof PeerLeaseResponse.Alive alive
+                        ? new Lessor.LeaseInfo(id, alive.grantedSeconds(), alive.remainingSeconds(), alive.keys())
+                        : new Lessor.LeaseInfo(id, 0, -1, List.of()));
+    }
+
+    /** Renews a lease if this member is the leader. */
+    public CompletionStage<PeerLeaseResponse> renewHere(long id) {
+        failPoints.reach(FailPoint.BEFORE_CHECKPOINT_IN_LEASE_RENEW);
+        // The grant of an unknown lease may not be applied yet.
+        return here(lessor.exists(id) ? barriers.revokesApplied() : barriers.allApplied(), () -> expiry.renew(id)
+                .thenApply(
+                        ttl -> ttl == 0 ? new PeerLeaseResponse.NotFound() : new PeerLeaseResponse.Renewed(id, ttl)));
+    }
+
+    /** Looks up a lease if this member is the leader. */
+    public CompletionStage<PeerLeaseResponse> timeToLiveHere(long id, boolean withKeys) {
+        return here(barriers.allApplied(), () -> {
+            if (!lessor.isPrimary()) {
+                throw new RequestException(ErrorCode.NOT_PRIMARY_LESSOR);
+            }
+            PeerLeaseResponse reply = lessor.lookup(id)
+                    .<PeerLeaseResponse>map(lease -> new PeerLeaseResponse.Alive(
+                            id,
+                            lease.remainingSeconds(),
+                            lease.grantedTtlSeconds(),
+                            withKeys ? lease.keys() : List.of()))
+                    .orElseGet(PeerLeaseResponse.NotFound::new);
+            return CompletableFuture.completedFuture(reply);
+        });
+    }
+
+    private CompletableFuture<PeerLeaseResponse> here(
+            Supplier<CompletableFuture<Void>> proof, Supplier<CompletableFuture<PeerLeaseResponse>> job) {
+        if (cluster.leader().getAsLong() != cluster.memberId()) {
+            return CompletableFuture.completedFuture(refused());
+        }
+        return proof.get().thenCompose(proven -> job.get()).exceptionally(LeaderLeases::refusal);
+    }
+
+    private static PeerLeaseResponse refusal(Throwable failure) {
+        var cause = failure.getCause() == null ? failure : failure.getCause();
+        if (cause instanceof RequestException refusal) {
+            return refusal.error() == ErrorCode.TIMEOUT ? new PeerLeaseResponse.Behind() : refused();
+        }
+        throw new IllegalStateException("failed to renew or look up a lease", cause);
+    }
+
+    private static PeerLeaseResponse refused() {
+        return new PeerLeaseResponse.Refused("not a primary lessor");
+    }
+
+    private CompletableFuture<PeerLeaseResponse> ask(
+            Supplier<CompletionStage<PeerLeaseResponse>> askHere,
+            BiFunction<PeerClient, List<String>, CompletionStage<PeerLeaseResponse>> askLeader) {
+        var question = new Question(askHere, askLeader);
+        question.ask();
+        return question.answer;
+    }
+
+    /** A request that is sent to the current leader until one answers. */
+    private final class Question {
+        private final Supplier<CompletionStage<PeerLeaseResponse>> askHere;
+        private final BiFunction<PeerClient, List<String>, CompletionStage<PeerLeaseResponse>> askLeader;
+        private final long deadlineNanos = ticker.nanos() + requestTimeout.toNanos();
+        private final CompletableFuture<PeerLeaseResponse> answer = new CompletableFuture<>();
+
+        Question(
+                Supplier<CompletionStage<PeerLeaseResponse>> askHere,
+                BiFunction<PeerClient, List<String>, CompletionStage<PeerLeaseResponse>> askLeader) {
+            this.askHere = askHere;
+            this.askLeader = askLeader;
+        }
+
+        void ask() {
+            long asked = cluster.leader().getAsLong();
+            if (asked == cluster.memberId()) {
+                var unused = askHere.get().whenComplete(this::answered);
+                return;
+            }
+            var urls =
+                    cluster.membership().member(asked).map(MemberInfo::peerUrls).orElse(List.of());
+            if (urls.isEmpty()) {
+                again(ErrorCode.NO_LEADER);
+            } else {
+                var unused = askLeader.apply(cluster.client().get(), urls).whenComplete(this::answered);
+            }
+        }
+
+        private void answered(@Nullable PeerLeaseResponse reply, @Nullable Throwable failure) {
+            if (failure != null || reply == null) {
+                again(ErrorCode.TIMEOUT);
+            } else if (reply instanceof PeerLeaseResponse.Behind) {
+                again(ErrorCode.TIMEOUT_WAIT_APPLIED);
+            } else if (reply instanceof PeerLeaseResponse.Refused) {
+                again(ErrorCode.NOT_PRIMARY_LESSOR);
+            } else {
+                answer.complete(reply);
+            }
+        }
+
+        private void again(ErrorCode reason) {
+            if (deadlineNanos - ticker.nanos() < 0) {
+                answer.completeExceptionally(new RequestException(reason));
+            } else {
+                loop.schedule(RETRY_INTERVAL, this::ask);
+            }
+        }
+    }
+}

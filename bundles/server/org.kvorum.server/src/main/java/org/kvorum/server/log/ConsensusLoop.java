@@ -1,0 +1,347 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.server.log;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
+import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.env.FailPoint;
+import org.kvorum.api.env.FailPoints;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.raft.ConfChange;
+import org.kvorum.raft.ConfState;
+import org.kvorum.raft.Entry;
+import org.kvorum.raft.HardState;
+import org.kvorum.raft.MemoryLog;
+import org.kvorum.raft.Message;
+import org.kvorum.raft.Outcome;
+import org.kvorum.raft.Raft;
+import org.kvorum.raft.RaftRole;
+import org.kvorum.raft.RaftStatus;
+import org.kvorum.raft.Ready;
+import org.kvorum.raft.Snapshot;
+import org.kvorum.raft.SoftState;
+
+/**
+ * Runs Raft on its own loop. The input is proposals, ticks, messages and acknowledgements; the output goes to the log
+ * writer, the applier, the transport and the readers. These work in parallel. The following rules keep that safe:
+ *
+ * <ol>
+ *   <li>an entry is applied only after {@link Ready#committedEntries()} has returned it, so a quorum has it on disk;
+ *   <li>a message is sent only after the state that it promises is on disk ({@link Ready#messagesAfterAppend()});
+ *   <li>Readies are written and acknowledged in order.
+ * </ol>
+ *
+ * <p>All fields that are not volatile belong to the loop.
+ */
+public final class ConsensusLoop {
+    private final EventLoop loop;
+    private final Raft raft;
+    private final MemoryLog log;
+    private final Duration tickInterval;
+    private final FailPoints failPoints;
+
+    private final ProposalIntake intake;
+    private final Inbox inbox = new Inbox(() -> execute(this::readInbox));
+    private final PendingWrites writes;
+    private final Campaigns campaigns;
+    private final LogRetention retention;
+    private final AppliedIndex applied;
+
+    /** Set once, before the first input. */
+    @SuppressWarnings("NullAway.Init")
+    private ConsensusOutput output;
+
+    private volatile ConsensusView view;
+
+    private boolean stopped;
+
+    public ConsensusLoop(
+            long memberId, EventLoop loop, Raft raft, MemoryLog log, Duration tickInterval, FailPoints failPoints) {
+        this.failPoints = failPoints;
+        this.loop = loop;
+        this.raft = raft;
+        this.log = log;
+        this.intake = new ProposalIntake(memberId, raft);
+        this.writes = new PendingWrites(raft);
+        this.campaigns = new Campaigns(memberId, raft, loop, tickInterval, this::campaign);
+        this.retention = new LogRetention(raft, log);
+        this.applied = new AppliedIndex(raft, index -> {
+            campaigns.campaignIfAlone();
+            retention.dropIfAlone(index);
+        });
+        this.tickInterval = tickInterval;
+        this.view = new ConsensusView(0, 0, RaftRole.FOLLOWER, 0, false);
+    }
+
+    /** Sets the receiver of the output. Call it once, before any input. */
+    public void attach(ConsensusOutput receiver) {
+        output = receiver;
+    }
+
+    /** Starts the ticks, and campaigns at once if this member is the only voter. Any thread. */
+    public void start() {
+        execute(campaigns::campaignIfAlone);
+        loop.schedule(tickInterval, this::tick);
+    }
+
+    /** Declines the leadership from now on, because this member is about to stop. Any thread. */
+    public void declineLeadership() {
+        execute(campaigns::leave);
+    }
+
+    /** Declines the leadership while this member cannot do the work of a leader. Any thread. */
+    public void setIneligible(boolean isIneligible) {
+        execute(() -> campaigns.setIneligible(isIneligible));
+    }
+
+    /** Stops the ticks and the campaigns. Any thread. */
+    public void stop() {
+        loop.execute(() -> stopped = true);
+    }
+
+    public ConsensusView view() {
+        return view;
+    }
+
+    /** Proposes the data of an entry; any thread. */
+    public void propose(Proposal proposal) {
+        if (intake.add(proposal)) {
+            execute(this::propose);
+        }
+    }
+
+    /** Gives Raft an input; any thread. */
+    private void execute(Runnable input) {
+        loop.execute(() -> handle(input));
+    }
+
+    /** Gives Raft an input, after the applied index, and passes on its output. */
+    private void handle(Runnable input) {
+        applied.deliver();
+        input.run();
+        process();
+    }
+
+    private void propose() {
+        if (!writes.isLogBusy()) {
+            intake.give();
+        }
+    }
+
+    /**
+     * Proposes an entry only if this member is the leader of the term; any thread. The entry is never forwarded to a
+     * later leader, nor proposed in a later term, because the reason for it may no longer hold.
+     */
+    public void proposeAsLeader(long term, Bytes data) {
+        execute(() -> {
+            if (raft.softState().role() == RaftRole.LEADER && raft.hardState().term() == term) {
+                var unused = raft.propose(List.of(data));
+            }
+        });
+    }
+
+    /** Proposes a change of the membership, and passes the outcome to the consumer on the loop; any thread. */
+    public void proposeConfChange(ConfChange change, Consumer<Outcome> outcome) {
+        execute(() -> outcome.accept(raft.proposeConfChange(change)));
+    }
+
+    /** Completes with the state of the consensus; any thread. */
+    public CompletableFuture<RaftStatus> status() {
+        var status = new CompletableFuture<RaftStatus>();
+        execute(() -> status.complete(raft.status()));
+        return status;
+    }
+
+    /**
+     * Returns entries of the log in memory, starting at an index, or at the first entry if that is later; any thread.
+     */
+    public CompletableFuture<List<Entry>> entries(long fromIndex, int countMax) {
+        var entries = new CompletableFuture<List<Entry>>();
+        loop.execute(() -> entries.complete(retention.entries(fromIndex, countMax)));
+        return entries;
+    }
+
+    /**
+     * Enqueues a message of another member; any thread, but in order for each sender.
+     *
+     * @return {@code false} if the queue is full
+     */
+    public boolean receive(Message message) {
+        return inbox.offer(message);
+    }
+
+    /** Reports that messages to the member may be lost; any thread. */
+    public void reportUnreachable(long id) {
+        execute(() -> raft.reportUnreachable(id));
+    }
+
+    /** Reports whether a snapshot has arrived at the member; any thread. */
+    public void reportSnapshot(long id, boolean arrived) {
+        execute(() -> raft.reportSnapshot(id, arrived));
+    }
+
+    /**
+     * Asks another voter to take over the leadership; any thread. {@link ConsensusOutput#changed} is called if it
+     * succeeds.
+     */
+    public void transferLeadership(long transferee) {
+        execute(() -> raft.transferLeadership(transferee));
+    }
+
+    /** Reports that the process of a member seems to be dead. If it is the leader, an election begins. Any thread. */
+    public void suspect(long suspect) {
+        execute(() -> campaigns.suspect(suspect));
+    }
+
+    /** Campaigns when it is this member's turn, unless there is a leader by then; any thread. */
+    public void campaignSoon() {
+        loop.execute(() -> loop.schedule(tickInterval, () -> campaigns.campaignInTurn(0)));
+    }
+
+    private void campaign() {
+        if (!stopped) {
+            handle(raft::campaign);
+        }
+    }
+
+    /**
+     * Requests the index for a linearizable read; any thread. Without a leader there is no response, so callers must
+     * retry.
+     */
+    public void readIndex(Bytes context) {
+        execute(() -> {
+            if (!writes.isClusterStuck()) {
+                raft.readIndex(context);
+            }
+        });
+    }
+
+    /** Acknowledges Readies that are durable, in order. */
+    public void appended(List<Ready> readies) {
+        execute(() -> {
+            for (var ready : readies) {
+                writes.remove(ready);
+                acknowledge(ready);
+            }
+            if (intake.isDue()) {
+                propose();
+            }
+        });
+    }
+
+    private void acknowledge(Ready ready) {
+        if (ready.snapshot().isPresent()) {
+            failPoints.reach(FailPoint.RAFT_BEFORE_APPLY_SNAP);
+        }
+        log.store(ready);
+        if (ready.snapshot().isPresent()) {
+            output.install(ready.snapshot().get());
+            failPoints.reach(FailPoint.RAFT_AFTER_APPLY_SNAP);
+        }
+        raft.appended(ready);
+        if (!ready.messagesAfterAppend().isEmpty()) {
+            failPoints.reach(FailPoint.RAFT_BEFORE_FOLLOWER_SEND);
+        }
+        output.send(ready.messagesAfterAppend());
+        failPoints.reach(FailPoint.RAFT_BEFORE_ADVANCE);
+    }
+
+    /** Acknowledges that entries up to the index were applied. */
+    public void applied(long index) {
+        if (applied.report(index)) {
+            execute(() -> {});
+        }
+    }
+
+    /**
+     * Reports an applied change of the membership, empty if it was refused, and passes the resulting configuration to
+     * the consumer.
+     */
+    public void confChangeApplied(Optional<ConfChange> change, Consumer<ConfState> done) {
+        execute(applied.reportConfChange(change, done));
+    }
+
+    /** Records a snapshot in the log in memory, and removes the entries up to the compact index; any thread. */
+    public void snapshotTaken(Snapshot snapshot, long compactIndex) {
+        loop.execute(() -> retention.snapshotTaken(snapshot, compactIndex));
+    }
+
+    private void tick() {
+        if (!stopped) {
+            loop.schedule(tickInterval, this::tick);
+            handle(() -> {
+                raft.tick();
+                writes.tick();
+                if (intake.isStranded() || intake.isDue()) {
+                    propose();
+                }
+            });
+            output.flush();
+        }
+    }
+
+    private void readInbox() {
+        inbox.drain(intake, raft);
+        if (intake.isDue()) {
+            propose();
+        }
+    }
+
+    /** Passes on all output of Raft. */
+    private void process() {
+        do {
+            passReadies();
+            publish();
+        } while (applied.deliverIfAwaited());
+    }
+
+    private void passReadies() {
+        while (raft.hasReady()) {
+            var ready = raft.ready();
+            publish();
+            ready.softState().ifPresent(state -> {
+                output.changed(state);
+                if (state.leader() != 0 && intake.isStranded()) {
+                    execute(this::propose);
+                }
+            });
+            if (raft.softState().role() == RaftRole.LEADER) {
+                failPoints.reach(FailPoint.RAFT_BEFORE_LEADER_SEND);
+            }
+            output.send(ready.messages());
+            if (ready.hasAppend() || !writes.isEmpty()) {
+                writes.add(ready);
+                output.write(ready);
+            } else {
+                // Nothing to write, and no earlier write is pending: skip the log writer.
+                acknowledge(ready);
+            }
+            if (!ready.committedEntries().isEmpty()) {
+                output.apply(ready.committedEntries());
+            }
+            if (!ready.readStates().isEmpty()) {
+                output.read(ready.readStates());
+            }
+        }
+    }
+
+    /**
+     * Shows the state to other threads. Runs before any output of Raft is passed on, so nobody learns of a commit that
+     * the view lacks.
+     */
+    private void publish() {
+        HardState hard = raft.hardState();
+        SoftState soft = raft.softState();
+        boolean decidesAlone = soft.role() == RaftRole.LEADER
+                && raft.isSoleVoter()
+                && !writes.isClusterStuck()
+                && 0 < hard.commit()
+                && log.firstIndex() - 1 <= hard.commit()
+                && hard.commit() <= log.lastIndex()
+                && log.term(hard.commit()) == hard.term();
+        view = new ConsensusView(hard.term(), soft.leader(), soft.role(), hard.commit(), decidesAlone);
+    }
+}

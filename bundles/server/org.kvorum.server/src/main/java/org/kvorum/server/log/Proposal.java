@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.server.log;
+
+import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.bytes.Bytes;
+
+/** A proposal. Its methods are called on the raft loop. */
+public interface Proposal {
+    /** Returns the entry's data. */
+    Bytes data();
+
+    /** Returns whether its response is still pending; called before it is proposed late. */
+    boolean isWanted();
+
+    /** Called when it was sent to the leader of the term, which may lose it. */
+    void proposed(long term);
+
+    /** Called when it will not be proposed. */
+    void dropped(ErrorCode error);
+
+    /** A proposal with a pending answer on this member. */
+    record Tracked(Bytes data, long requestId, Proposals<?> proposals) implements Proposal {
+        @Override
+        public boolean isWanted() {
+            return proposals.isWaiting(requestId);
+        }
+
+        @Override
+        public void proposed(long term) {
+            proposals.proposed(requestId, term);
+        }
+
+        @Override
+        public void dropped(ErrorCode error) {
+            proposals.fail(requestId, error);
+        }
+    }
+
+    /** A proposal of the member itself, without a pending answer. If it is lost, the member makes it again. */
+    record Untracked(Bytes data) implements Proposal {
+        @Override
+        public boolean isWanted() {
+            return true;
+        }
+
+        @Override
+        public void proposed(long term) {}
+
+        @Override
+        public void dropped(ErrorCode error) {}
+    }
+}

@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.server.log;
+
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongFunction;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.env.Ticker;
+import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.member.RequestException;
+import org.kvorum.api.telemetry.Metrics;
+import org.kvorum.api.telemetry.Metrics.Counter.CounterSeries;
+
+/**
+ * The pending answers to proposals, by request id. Thread-safe. One periodic task ends those that have timed out.
+ *
+ * @param <T> the type of the response
+ */
+public final class Proposals<T> {
+    private static final Duration SWEEP_INTERVAL = Duration.ofMillis(250);
+
+    private final ConcurrentHashMap<Long, Waiting<T>> waiting = new ConcurrentHashMap<>();
+    private final Ticker ticker;
+    private final EventLoop loop;
+    private final long timeoutNanos;
+    private final LongFunction<ErrorCode> timeoutReason;
+    private final CounterSeries failures;
+    /** The error of every later proposal after {@link #end}, {@code null} before. */
+    private volatile @Nullable ErrorCode end;
+
+    /** A pending answer. */
+    private static final class Waiting<T> {
+        private final CompletableFuture<T> future = new CompletableFuture<>();
+        private final long deadlineNanos;
+        private volatile long term;
+
+        Waiting(long deadlineNanos) {
+            this.deadlineNanos = deadlineNanos;
+        }
+    }
+
+    /**
+     * Creates an object without pending answers.
+     *
+     * @param timeoutReason returns the error for a proposal that was made at the given time and has timed out
+     */
+    public Proposals(
+            Ticker ticker, EventLoop loop, Duration timeout, LongFunction<ErrorCode> timeoutReason, Metrics metrics) {
+        this.ticker = ticker;
+        this.loop = loop;
+        this.timeoutNanos = timeout.toNanos();
+        this.timeoutReason = timeoutReason;
+        this.failures = metrics.counter(
+                        "etcd_server_proposals_failed_total", "The total number of failed proposals seen.")
+                .with();
+        loop.schedule(SWEEP_INTERVAL, this::sweep);
+    }
+
+    /** Adds a pending answer. It fails at once after {@link #end}. */
+    public CompletableFuture<T> register(long requestId) {
+        var entry = new Waiting<T>(ticker.nanos() + timeoutNanos);
+        var before = waiting.put(requestId, entry);
+        assert before == null : "request id used twice";
+        // Read `end` after the put: either end() sees this entry or we see `end`. Do not reorder.
+        var over = end;
+        if (over != null) {
+            fail(requestId, over);
+        }
+        return entry.future;
+    }
+
+    /** Records the term in which the request was sent to the leader. */
+    void proposed(long requestId, long term) {
+        var entry = waiting.get(requestId);
+        if (entry != null) {
+            entry.term = term;
+        }
+    }
+
+    /** Fails the requests that were sent to leaders of earlier terms: they were lost with these leaders. */
+    public void failOlderThan(long term) {
+        waiting.forEach((id, entry) -> {
+            if (entry.term != 0 && entry.term < term) {
+                fail(id, ErrorCode.TIMEOUT_LEADER_FAILURE);
+            }
+        });
+    }
+
+    /** Removes the request and returns its pending answer, {@code null} if it came from another member. */
+    @Nullable
+    public CompletableFuture<T> take(long requestId) {
+        var entry = waiting.remove(requestId);
+        return entry == null ? null : entry.future;
+    }
+
+    /** Returns whether the request has a pending answer here. */
+    public boolean isWaiting(long requestId) {
+        return waiting.containsKey(requestId);
+    }
+
+    /** Fails the request. */
+    public void fail(long requestId, ErrorCode error) {
+        var future = take(requestId);
+        if (future != null) {
+            failures.increment();
+            future.completeExceptionally(new RequestException(error));
+        }
+    }
+
+    /** Fails all pending requests, and all later ones. */
+    public void end(ErrorCode error) {
+        end = error;
+        waiting.keySet().forEach(id -> fail(id, error));
+    }
+
+    public int size() {
+        return waiting.size();
+    }
+
+    private void sweep() {
+        long now = ticker.nanos();
+        waiting.forEach((id, entry) -> {
+            if (entry.deadlineNanos - now < 0) {
+                fail(id, timeoutReason.apply(entry.deadlineNanos - timeoutNanos));
+            }
+        });
+        loop.schedule(SWEEP_INTERVAL, this::sweep);
+    }
+}

@@ -1,0 +1,293 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.server.log;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.PriorityQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.env.Ticker;
+import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.member.RequestException;
+import org.kvorum.api.telemetry.Metrics;
+import org.kvorum.api.telemetry.Metrics.Counter.CounterSeries;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.raft.ReadState;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Runs ReadIndex rounds for linearizable reads. All reads that arrive during one round share the next one, and then
+ * wait until its index is applied. If there is no response, the request is repeated; a response to any of the requests
+ * completes the round.
+ *
+ * <p>All methods except {@link #read()}, {@link #readLeases()} and {@link #applied()} must be called on the loop of the
+ * consensus.
+ */
+public final class ReadIndexes {
+    private static final Logger LOG = LoggerFactory.getLogger(ReadIndexes.class);
+    private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
+    private static final Duration EXPIRY_INTERVAL = Duration.ofMillis(250);
+
+    private final EventLoop loop;
+    private final Ticker ticker;
+    private final RequestIds ids;
+    private final Consumer<Bytes> ask;
+    private final LongSupplier appliedIndex;
+    private final LongSupplier revokesAppliedUpTo;
+    private final long timeoutNanos;
+    private final CounterSeries failed;
+    private final CounterSeries slow;
+
+    private final ConcurrentLinkedQueue<CompletableFuture<Void>> incoming = new ConcurrentLinkedQueue<>();
+    private final AtomicBoolean scheduled = new AtomicBoolean();
+    private final PriorityQueue<Waiting> waiting = new PriorityQueue<>((a, b) -> Long.compare(a.index(), b.index()));
+    private @Nullable Round round;
+
+    private boolean retryScheduled;
+    private boolean expiryScheduled;
+
+    /** Whether reads wait for the applied index. Written by the loop only. */
+    private volatile boolean behind;
+
+    private record Waiting(long index, List<CompletableFuture<Void>> readers, long deadlineNanos) {}
+
+    /** A reader that needs only those entries applied that revoke a lease. */
+    private static final class LeaseReader extends CompletableFuture<Void> {}
+
+    /** A round that has no response yet. */
+    private static final class Round {
+        private final List<CompletableFuture<Void>> readers;
+        private final List<Bytes> contexts = new ArrayList<>();
+        private final long deadlineNanos;
+        private long retryNanos;
+
+        Round(List<CompletableFuture<Void>> readers, long deadlineNanos) {
+            this.readers = readers;
+            this.deadlineNanos = deadlineNanos;
+        }
+    }
+
+    /**
+     * Creates an object without pending reads.
+     *
+     * @param ask sends a ReadIndex request with the context
+     * @param appliedIndex returns the applied index
+     * @param revokesAppliedUpTo returns an index up to which all entries that revoke a lease are applied; called on the
+     *     loop
+     */
+    public ReadIndexes(
+            EventLoop loop,
+            Ticker ticker,
+            RequestIds ids,
+            Consumer<Bytes> ask,
+            LongSupplier appliedIndex,
+            LongSupplier revokesAppliedUpTo,
+            Duration timeout,
+            Metrics metrics) {
+        this.loop = loop;
+        this.ticker = ticker;
+        this.ids = ids;
+        this.ask = ask;
+        this.appliedIndex = appliedIndex;
+        this.revokesAppliedUpTo = revokesAppliedUpTo;
+        this.timeoutNanos = timeout.toNanos();
+        this.failed = metrics.counter(
+                        "etcd_server_read_indexes_failed_total", "The total number of failed read indexes seen.")
+                .with();
+        this.slow = metrics.counter(
+                        "etcd_server_slow_read_indexes_total",
+                        "The total number of pending read indexes not in sync with leader's or timed out read index requests.")
+                .with();
+    }
+
+    /** Completes when everything acknowledged before the call is applied here; any thread. */
+    public CompletableFuture<Void> read() {
+        return add(new CompletableFuture<>());
+    }
+
+    /** Completes when every revoke of a lease that was acknowledged before the call is applied here; any thread. */
+    public CompletableFuture<Void> readLeases() {
+        return add(new LeaseReader());
+    }
+
+    private CompletableFuture<Void> add(CompletableFuture<Void> reader) {
+        incoming.add(reader);
+        schedule();
+        return reader;
+    }
+
+    private void schedule() {
+        if (!scheduled.get() && scheduled.compareAndSet(false, true)) {
+            loop.execute(this::begin);
+        }
+    }
+
+    private void begin() {
+        if (round != null) {
+            // Reads that arrived meanwhile share the next round: an index asked for before them may be too old.
+            return;
+        }
+        scheduled.set(false);
+        var readers = new ArrayList<CompletableFuture<Void>>();
+        for (var reader = incoming.poll(); reader != null; reader = incoming.poll()) {
+            readers.add(reader);
+        }
+        if (!readers.isEmpty()) {
+            var begun = new Round(readers, ticker.nanos() + timeoutNanos);
+            round = begun;
+            ask(begun);
+        }
+    }
+
+    private void ask(Round asked) {
+        var context = Bytes.bigEndian(ids.next());
+        asked.contexts.add(context);
+        asked.retryNanos = ticker.nanos() + RETRY_INTERVAL.toNanos();
+        retryAfter(RETRY_INTERVAL);
+        ask.accept(context);
+    }
+
+    /**
+     * All rounds share one timer. A timer for each would wake the loop as often again, and keep the answered reads in
+     * memory.
+     */
+    private void retryAfter(Duration delay) {
+        if (!retryScheduled) {
+            retryScheduled = true;
+            loop.schedule(delay, this::retry);
+        }
+    }
+
+    private void retry() {
+        retryScheduled = false;
+        var asked = round;
+        if (asked == null) {
+            return;
+        }
+        long now = ticker.nanos();
+        if (asked.retryNanos - now > 0) {
+            retryAfter(Duration.ofNanos(asked.retryNanos - now));
+        } else if (asked.deadlineNanos - now < 0) {
+            slow.increment();
+            LOG.atWarn()
+                    .addKeyValue("timeout", Duration.ofNanos(timeoutNanos))
+                    .log("timed out waiting for read index response (local node might have slow network)");
+            end(ErrorCode.TIMEOUT);
+        } else {
+            LOG.atWarn()
+                    .addKeyValue(
+                            "sent-request-id",
+                            HexFormat.fromHexDigitsToLong(asked.contexts
+                                    .get(asked.contexts.size() - 1)
+                                    .toHex()))
+                    .addKeyValue("retry-timeout", RETRY_INTERVAL)
+                    .log("waiting for ReadIndex response took too long, retrying");
+            ask(asked);
+        }
+    }
+
+    /** Handles answers of the consensus. */
+    public void answered(List<ReadState> states) {
+        assert loop.inLoop();
+        for (var state : states) {
+            var current = round;
+            if (current != null && current.contexts.contains(state.context())) {
+                waiting.add(new Waiting(state.index(), current.readers, current.deadlineNanos));
+                round = null;
+                scheduled.set(true);
+                begin();
+            } else {
+                slow.increment();
+            }
+        }
+        completeApplied();
+    }
+
+    /** Completes the reads whose index is applied; any thread, after the applied index has changed. */
+    public void applied() {
+        // The loop sets the flag before it reads the index: either it sees the new index, or this thread sees the flag.
+        // Do not reorder.
+        if (behind) {
+            loop.execute(this::completeApplied);
+        }
+    }
+
+    private void completeApplied() {
+        assert loop.inLoop();
+        behind = !waiting.isEmpty();
+        long index = appliedIndex.getAsLong();
+        for (var next = waiting.peek(); next != null && next.index() <= index; next = waiting.peek()) {
+            waiting.remove();
+            next.readers().forEach(reader -> reader.complete(null));
+        }
+        behind = !waiting.isEmpty();
+        expireLater();
+    }
+
+    /** Schedules a check for reads that have timed out, or need not wait any longer. */
+    private void expireLater() {
+        if (!waiting.isEmpty() && !expiryScheduled) {
+            expiryScheduled = true;
+            loop.schedule(EXPIRY_INTERVAL, this::expire);
+        }
+    }
+
+    private void expire() {
+        expiryScheduled = false;
+        for (var waiter : List.copyOf(waiting)) {
+            for (var reader : waiter.readers()) {
+                if (reader instanceof LeaseReader
+                        && !reader.isDone()
+                        && waiter.index() <= revokesAppliedUpTo.getAsLong()) {
+                    reader.complete(null);
+                }
+            }
+        }
+        long now = ticker.nanos();
+        var late = waiting.stream()
+                .filter(waiter -> waiter.deadlineNanos() - now < 0)
+                .toList();
+        waiting.removeAll(late);
+        late.forEach(waiter -> fail(waiter.readers(), ErrorCode.TIMEOUT));
+        expireLater();
+    }
+
+    private static void fail(List<CompletableFuture<Void>> readers, ErrorCode error) {
+        readers.forEach(reader -> reader.completeExceptionally(new RequestException(error)));
+    }
+
+    /** Asks again at once: the leader could not answer before the first commit of its term. */
+    public void termBegun() {
+        var current = round;
+        if (current != null) {
+            ask(current);
+        }
+    }
+
+    /** Fails the current round, because its leader is gone. */
+    public void leaderChanged() {
+        if (round != null) {
+            failed.increment();
+        }
+        end(ErrorCode.LEADER_CHANGED);
+    }
+
+    private void end(ErrorCode error) {
+        assert loop.inLoop();
+        var ended = round;
+        if (ended != null) {
+            round = null;
+            fail(ended.readers, error);
+        }
+        scheduled.set(true);
+        begin();
+    }
+}

@@ -1,0 +1,208 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.server.offline;
+
+import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.kvorum.api.env.Futures;
+import org.kvorum.api.kv.KvHash;
+import org.kvorum.api.member.MemberSettings;
+import org.kvorum.api.member.Setting;
+import org.kvorum.api.member.StartException;
+import org.kvorum.api.offline.OfflineMaintenance;
+import org.kvorum.api.storage.Backend;
+import org.kvorum.api.storage.Bucket;
+import org.kvorum.api.storage.StorageException;
+import org.kvorum.api.wal.WalRecovery;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.WireFormatException;
+import org.kvorum.server.settings.ReleaseVersion;
+import org.kvorum.server.start.MemberParts;
+import org.kvorum.server.start.StoppedMember;
+import org.kvorum.server.state.EngineStores;
+
+/** Inspects and maintains the data of members that do not run, with the parts of a running one. */
+public record Maintenance(MemberParts parts) implements OfflineMaintenance {
+    private static final int COPY_BYTES = 1 << 20;
+
+    private interface Work<T> {
+        T on(LogReplay state) throws IOException;
+    }
+
+    @Override
+    public Summary summarize(Path database) throws IOException {
+        requireUnused(database);
+        var disk = parts.environment().disk();
+        var outline = parts.databases().check(disk, database);
+        var summarizer = new Summarizer(outline.buckets());
+        try {
+            parts.databases().read(disk, database, batch -> batch.writes()
+                    .forEach(record ->
+                            summarizer.add(record.bucket(), record.key(), Objects.requireNonNull(record.value()))));
+        } catch (StorageException | WireFormatException e) {
+            throw new IOException(database + ": " + e.getMessage(), e);
+        }
+        return summarizer.finish(outline.sizeBytes());
+    }
+
+    @Override
+    public Summary summarize(MemberSettings member) throws IOException {
+        return read(member, state -> {
+            var summarizer = new Summarizer(Bucket.all());
+            try (var view = state.backend().view();
+                    var snapshot = parts.databases().snapshot(view, Bucket.all())) {
+                for (var bucket : Bucket.all()) {
+                    try (var cursor = view.cursor(bucket, Bytes.EMPTY, Bytes.EMPTY)) {
+                        while (cursor.next()) {
+                            summarizer.add(bucket, cursor.key(), cursor.value());
+                        }
+                    }
+                }
+                return summarizer.finish(snapshot.sizeBytes());
+            }
+        });
+    }
+
+    @Override
+    public KvHash hashKv(Path database, long revision) throws IOException {
+        requireUnused(database);
+        try (var state = new Offline(parts).open(database)) {
+            return state.store().hashKv(revision);
+        } catch (StorageException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public KvHash hashKv(MemberSettings member, long revision) throws IOException {
+        return read(member, state -> state.store().hashKv(revision));
+    }
+
+    /** Refuses a file in the place where a member keeps its database, while that member runs. */
+    private void requireUnused(Path database) throws IOException {
+        var file = database.toAbsolutePath().normalize();
+        var place = EngineStores.databaseOfEtcd(MemberSettings.ownDirectory(Path.of("")));
+        if (file.endsWith(place)) {
+            var directory = file.resolve("../".repeat(place.getNameCount())).normalize();
+            StoppedMember.requireUnused(
+                    parts.environment(), MemberSettings.DEFAULTS.with(Setting.DATA_DIR, directory.toString()));
+        }
+    }
+
+    @Override
+    public void export(MemberSettings member, Path database) throws IOException {
+        read(member, state -> {
+            try (var view = state.backend().view();
+                    var snapshot = parts.databases().snapshot(view, Bucket.all());
+                    var file = parts.environment().disk().openForWriting(database)) {
+                var buffer = ByteBuffer.allocate(COPY_BYTES);
+                long position = 0;
+                for (int count = snapshot.read(buffer); 0 <= count; count = snapshot.read(buffer.clear())) {
+                    file.write(buffer.flip(), position);
+                    position += count;
+                }
+                return position;
+            }
+        });
+    }
+
+    /**
+     * Works on the state of a member. An engine that is not durable has only a snapshot, so the log is added to that.
+     */
+    private <T> T read(MemberSettings member, Work<T> work) throws IOException {
+        try (var stopped = new StoppedMember(parts, member)) {
+            stopped.log();
+            try (var state = new LogReplay(
+                    parts, stopped.openStore(), member.dataDirectory().toString(), () -> {})) {
+                if (!stopped.files().engine().durable()) {
+                    stopped.requireContinued(state.backend());
+                    applyCommitted(stopped.log(), state);
+                }
+                return work.on(state);
+            }
+        } catch (StartException | StorageException | WireFormatException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    private static void applyCommitted(WalRecovery log, LogReplay state) throws IOException {
+        for (var entry : log.entries()) {
+            if (state.index() < entry.index()
+                    && entry.index() <= log.hardState().commit()) {
+                state.apply(entry);
+            }
+        }
+    }
+
+    private interface Change {
+        /** Returns whether it has changed something. */
+        boolean on(Backend backend, InlineLoop commits) throws IOException;
+    }
+
+    /** Changes the store of a member, if its engine is durable. The lock on the log keeps an etcd from starting. */
+    private boolean change(MemberSettings member, Change change) throws IOException {
+        try (var stopped = new StoppedMember(parts, member)) {
+            stopped.log();
+            if (!stopped.files().engine().durable()) {
+                return false;
+            }
+            var commits = new InlineLoop();
+            try (var backend = LogReplay.openBackend(parts, stopped.openStore(), commits)) {
+                return change.on(backend, commits);
+            }
+        } catch (StartException | StorageException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public void defragment(MemberSettings member) throws IOException {
+        change(member, (backend, commits) -> {
+            var done = backend.defragment().handle((none, failure) -> Optional.ofNullable(failure));
+            commits.drain();
+            var failure = done.join().map(Futures::unwrap);
+            if (failure.isPresent()) {
+                throw new IOException(failure.get().getMessage(), failure.get());
+            }
+            return true;
+        });
+    }
+
+    @Override
+    public boolean migrate(MemberSettings member, int major, int minor, boolean force) throws IOException {
+        var target = new ReleaseVersion(major, minor);
+        return change(member, (backend, commits) -> {
+            var current =
+                    StorageVersions.detect(backend.get(Bucket.META, StorageVersions.KEY), backend.consistentTerm());
+            if (current.equals(target)) {
+                return false;
+            }
+            var refusal = StorageVersions.refusal(current, target);
+            if (refusal.isPresent() && !force) {
+                throw new IOException(refusal.get());
+            }
+            if (target.equals(StorageVersions.UNRECORDED)) {
+                backend.delete(Bucket.META, StorageVersions.KEY);
+            } else {
+                backend.put(Bucket.META, StorageVersions.KEY, Bytes.utf8(target.toString()));
+            }
+            backend.applied(backend.consistentIndex(), backend.consistentTerm());
+            return true;
+        });
+    }
+
+    @Override
+    public List<Finding> check(MemberSettings member) throws IOException {
+        try (var stopped = new StoppedMember(parts, member)) {
+            return new FileCheck(parts, stopped).run();
+        }
+    }
+
+    @Override
+    public void requireRestorable(MemberSettings member) throws IOException {
+        var unused = new NewMember(parts, member);
+    }
+}

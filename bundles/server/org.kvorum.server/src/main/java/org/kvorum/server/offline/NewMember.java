@@ -1,0 +1,209 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.server.offline;
+
+import java.io.IOException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.backup.BackupRepository;
+import org.kvorum.api.cluster.InitialCluster;
+import org.kvorum.api.cluster.Membership;
+import org.kvorum.api.env.Disk;
+import org.kvorum.api.env.SmallFiles;
+import org.kvorum.api.member.MemberInfo;
+import org.kvorum.api.member.MemberSettings;
+import org.kvorum.api.member.StartException;
+import org.kvorum.api.storage.Backend;
+import org.kvorum.api.storage.Bucket;
+import org.kvorum.api.storage.StorageException;
+import org.kvorum.api.storage.StoreView;
+import org.kvorum.api.telemetry.Metrics;
+import org.kvorum.api.wal.WalOptions;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.command.ClusterVersionSet;
+import org.kvorum.raft.BootstrapEntries;
+import org.kvorum.raft.ConfChange;
+import org.kvorum.raft.HardState;
+import org.kvorum.raft.Snapshot;
+import org.kvorum.server.apply.Alarms;
+import org.kvorum.server.settings.ServerSettings;
+import org.kvorum.server.start.InitialMembers;
+import org.kvorum.server.start.MemberParts;
+import org.kvorum.server.start.WalMetadata;
+import org.kvorum.server.state.EngineRecord;
+import org.kvorum.server.state.EngineStores;
+
+/** Makes the data directory of an initial member from a database, as etcdutl does. */
+final class NewMember {
+    private final MemberParts parts;
+    private final Disk disk;
+    private final ServerSettings options;
+    private final InitialCluster cluster;
+    private final Path making;
+
+    /**
+     * Checks the settings and the directory, and changes nothing.
+     *
+     * @throws IOException if the member has data, or is not one of the initial members
+     */
+    NewMember(MemberParts parts, MemberSettings member) throws IOException {
+        this.parts = parts;
+        this.disk = parts.environment().disk();
+        this.options = new ServerSettings(member);
+        this.making = new UnfinishedRestore(parts, options).directory();
+        try {
+            this.cluster = InitialMembers.initialMembers(parts, options);
+        } catch (StartException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+        boolean hasStore =
+                new EngineRecord(disk, options.ownDirectory()).engineOfData().isPresent();
+        if (parts.wals().exists(disk, options.wal()) || (hasStore && !disk.exists(making))) {
+            throw new IOException("the data directory " + options.dataDirectory() + " has data already");
+        }
+    }
+
+    /**
+     * What a restore from the continuous backup does differently from etcdutl.
+     *
+     * @param timeline the content of {@link BackupRepository#TIMELINE_FILE}
+     * @param pendingReplacements the members that the cluster waits for
+     */
+    record NewHistory(long clusterId, String timeline, List<MemberInfo> pendingReplacements) {}
+
+    InitialCluster cluster() {
+        return cluster;
+    }
+
+    /**
+     * The log gets its name last: with it, but without its snapshot, a leader would send new members no data.
+     *
+     * @param history {@code null} for the IDs and the state that etcdutl gives
+     * @return the alarms that were dropped
+     */
+    List<String> restore(Path database, long bumpRevision, @Nullable NewHistory history) throws IOException {
+        var changes = cluster.members().stream()
+                .map(parts.memberships()::bootstrapChange)
+                .toList();
+        var bootstrap = BootstrapEntries.of(changes);
+        var dropped = new ArrayList<String>();
+        Snapshot snapshot;
+        try (var backend = LogReplay.openBackend(parts, Offline.openStore(parts, database), new InlineLoop())) {
+            if (history != null) {
+                dropped.addAll(new Alarms(backend, Metrics.none()).dropAll());
+            }
+            snapshot = rewrite(
+                    backend,
+                    changes,
+                    history == null ? List.of() : history.pendingReplacements,
+                    bootstrap.hardState(),
+                    bumpRevision);
+        } catch (StorageException | IllegalArgumentException e) {
+            throw new IOException(e.getMessage(), e);
+        }
+        Offline.sync(disk, database);
+        writeLog(bootstrap, snapshot, history == null ? cluster.clusterId() : history.clusterId);
+        disk.createDirectories(options.ownDirectory());
+        SmallFiles.replace(disk, new EngineRecord(disk, options.ownDirectory()).restoredMark(), "");
+        if (history != null) {
+            SmallFiles.replace(disk, options.ownDirectory().resolve(BackupRepository.TIMELINE_FILE), history.timeline);
+        }
+        disk.syncDirectory(options.ownDirectory());
+
+        disk.rename(database, EngineStores.databaseOfEtcd(options.ownDirectory()));
+        syncWithParents(options.snapDirectory());
+        var log = options.wal().walDirectory();
+        for (var name : disk.list(making)) {
+            if (name.endsWith(".wal")) {
+                disk.rename(making.resolve(name), log.resolve(name));
+            }
+        }
+        disk.syncDirectory(log);
+        EngineStores.deleteWhole(disk, making);
+        disk.syncDirectory(log);
+        return dropped;
+    }
+
+    /** Gives the database the new members and the position in the new log. Returns the snapshot for that position. */
+    private Snapshot rewrite(
+            Backend backend,
+            List<ConfChange> initialMembers,
+            List<MemberInfo> pendingReplacements,
+            HardState start,
+            long bumpRevision) {
+        try (var view = backend.view()) {
+            deleteAll(backend, view, Bucket.MEMBERS);
+            deleteAll(backend, view, Bucket.MEMBERS_REMOVED);
+        }
+        var storageVersion = backend.get(Bucket.META, StorageVersions.KEY);
+        var membership = parts.memberships().open(backend, 0);
+        initialMembers.forEach(membership::apply);
+        var legacyStore = legacyStoreWithoutVersion(membership);
+        // The membership has derived it from the cluster version, but it may have been migrated.
+        if (storageVersion == null) {
+            backend.delete(Bucket.META, StorageVersions.KEY);
+        } else {
+            backend.put(Bucket.META, StorageVersions.KEY, storageVersion.compact());
+        }
+        for (var awaited : pendingReplacements) {
+            membership.apply(parts.memberships().bootstrapChange(awaited));
+            membership.apply(parts.memberships().pendingReplacement(awaited.id()));
+        }
+        if (bumpRevision != 0) {
+            parts.stores().bumpRevision(backend, bumpRevision);
+        }
+        backend.applied(start.commit(), start.term());
+        return new Snapshot(start.commit(), start.term(), membership.confState(), legacyStore);
+    }
+
+    /** etcdutl writes no cluster version there: etcd 3.5 would read it, and refuse that of a newer cluster. */
+    private static Bytes legacyStoreWithoutVersion(Membership membership) {
+        var version = membership.clusterVersion();
+        if (version.isEmpty()) {
+            return membership.legacyStore();
+        }
+        membership.apply(new ClusterVersionSet(""));
+        var legacyStore = membership.legacyStore();
+        membership.apply(new ClusterVersionSet(version));
+        return legacyStore;
+    }
+
+    private static void deleteAll(Backend backend, StoreView view, Bucket bucket) {
+        try (var cursor = view.cursor(bucket, Bytes.EMPTY, Bytes.EMPTY)) {
+            while (cursor.next()) {
+                backend.delete(bucket, cursor.key().compact());
+            }
+        }
+    }
+
+    private void writeLog(BootstrapEntries bootstrap, Snapshot snapshot, long clusterId) throws IOException {
+        for (var name : disk.list(making)) {
+            disk.delete(making.resolve(name));
+        }
+        disk.createDirectories(options.snapDirectory());
+        var own = cluster.members().stream()
+                .filter(member -> member.name().equals(options.name()))
+                .findFirst()
+                .orElseThrow();
+        var identity = new WalMetadata(own.id(), clusterId).encode();
+        var place =
+                new WalOptions(making, options.snapDirectory(), options.wal().segmentBytes(), 0, 0, true);
+        try (var wal = parts.wals().create(disk, place, identity, bootstrap.entries(), bootstrap.hardState())) {
+            wal.saveSnapshot(snapshot);
+        }
+        syncWithParents(options.wal().walDirectory());
+    }
+
+    private void syncWithParents(Path directory) throws IOException {
+        for (var each = directory.toAbsolutePath(); each != null; each = each.getParent()) {
+            try {
+                disk.syncDirectory(each);
+            } catch (AccessDeniedException e) {
+                // This process cannot have created anything there, nor above.
+                return;
+            }
+        }
+    }
+}

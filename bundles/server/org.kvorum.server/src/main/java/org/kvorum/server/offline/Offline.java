@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.server.offline;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.cluster.InitialCluster;
+import org.kvorum.api.env.Disk;
+import org.kvorum.api.env.MemoryBudget.Share;
+import org.kvorum.api.member.MemberSettings;
+import org.kvorum.api.member.Setting;
+import org.kvorum.api.offline.OfflineState;
+import org.kvorum.api.offline.OfflineTools;
+import org.kvorum.api.storage.Store;
+import org.kvorum.server.start.MemberParts;
+
+/**
+ * The tools for files of members that do not run, made of the parts of a running one.
+ *
+ * @param initialMembers for {@code --restore-if-empty}: the cluster that a lone restored member waits for; otherwise
+ *     {@code null}
+ */
+public record Offline(MemberParts parts, @Nullable InitialCluster initialMembers) implements OfflineTools {
+    /** Creates the tools that restore each member of a cluster on its own. */
+    public Offline(MemberParts parts) {
+        this(parts, null);
+    }
+
+    @Override
+    public OfflineState open(Path database) throws IOException {
+        var disk = parts.environment().disk();
+        var store = openStore(parts, database);
+        try {
+            return new LogReplay(parts, store, database.toString(), () -> sync(disk, database));
+        } catch (RuntimeException e) {
+            throw new IOException("cannot open the database " + database + ": " + e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public void restore(Path database, MemberSettings member, long bumpRevision) throws IOException {
+        new NewMember(parts, member).restore(database, bumpRevision, null);
+    }
+
+    @Override
+    public List<String> restoreAsNewHistory(
+            Path database, MemberSettings member, long bumpRevision, long salt, String timeline) throws IOException {
+        var restored = new NewMember(parts, member);
+        // A lone member that is emptied again restores the same state, but must not meet its earlier learners.
+        var history = initialMembers == null
+                ? new NewMember.NewHistory(restored.cluster().newClusterId(salt), timeline, List.of())
+                : new NewMember.NewHistory(
+                        initialMembers.newClusterId(parts.environment().random().nextLong()),
+                        timeline,
+                        initialMembers.members().stream()
+                                .filter(initialMember -> !initialMember.name().equals(member.get(Setting.NAME)))
+                                .toList());
+        return restored.restore(database, bumpRevision, history);
+    }
+
+    /** Opens a database with a small cache, which fits beside those of a running member. */
+    static Store openStore(MemberParts parts, Path database) throws IOException {
+        var environment = parts.environment();
+        return parts.databases()
+                .open(environment.disk(), database, environment.memory().part(Share.RECORD_CACHE));
+    }
+
+    static void sync(Disk disk, Path path) throws IOException {
+        try (var file = disk.openForWriting(path)) {
+            file.sync();
+        }
+    }
+}

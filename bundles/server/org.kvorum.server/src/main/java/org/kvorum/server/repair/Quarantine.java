@@ -1,0 +1,196 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.server.repair;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Set;
+import java.util.regex.Pattern;
+import org.kvorum.api.env.Disk;
+import org.kvorum.api.env.Environment;
+import org.kvorum.api.env.SmallFiles;
+import org.kvorum.api.member.MemberSettings;
+import org.kvorum.api.member.Setting;
+import org.kvorum.server.settings.ServerSettings;
+import org.kvorum.server.start.Bootstrap;
+import org.kvorum.server.start.FindingFile;
+import org.kvorum.server.state.EngineRecord;
+import org.kvorum.server.state.EngineStores;
+import org.kvorum.server.state.ReceivedDatabases;
+import org.kvorum.server.times.TimesFile;
+
+/**
+ * Sets corrupt files aside, in {@code <data-dir>/quarantine/<number>-<time>}. Old directories are deleted, unless their
+ * data is doubtful: it may have writes that the cluster lacks. All methods block, and the member must not run.
+ */
+record Quarantine(Environment environment, ServerSettings options) {
+    private static final int KEPT = 2;
+
+    /** Marks a directory with doubtful data. */
+    private static final String KEEP = "KEEP";
+
+    private static final Pattern NAME = Pattern.compile("\\d{6}-.*");
+    private static final DateTimeFormatter TIME =
+            DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
+
+    /** The files of the member's own directory that do not belong to a store. */
+    private static final Set<String> NOT_OF_THE_STORE = Set.of(Bootstrap.LOCK_FILE, "engine", TimesFile.NAME);
+
+    /** What stays there in any case: the state of the repair, settings that were changed at run time, and caches. */
+    private static final Pattern STAYING = Pattern.compile("repairs|repair-state|config|cache-.*");
+
+    /** Changes files, and returns a result, such as the directory with the corrupt ones. */
+    interface Change<T> {
+        T run() throws IOException;
+    }
+
+    /** Makes a change while other processes are kept out of the data directory. */
+    <T> T locked(Change<T> change) throws IOException {
+        disk().createDirectories(options.ownDirectory());
+        var lock = disk().lock(options.ownDirectory().resolve(Bootstrap.LOCK_FILE));
+        try (lock) {
+            return change.run();
+        } catch (IOException | RuntimeException e) {
+            throw e;
+        } catch (Exception e) {
+            throw new IOException("cannot unlock " + options.dataDirectory(), e);
+        }
+    }
+
+    /** Moves all data, and returns the directory. The log goes first: a member must never start on it again. */
+    Path moveAll(boolean doubtful) throws IOException {
+        var directory = newDirectory(doubtful);
+        var log = options.wal().walDirectory().toAbsolutePath();
+        if (!options.get(Setting.WAL_DIR).isEmpty() && disk().exists(log)) {
+            // It may be on another disk.
+            var beside = log.resolveSibling(
+                    log.getFileName() + ".quarantine" + (doubtful ? "-" + directory.getFileName() : ""));
+            EngineStores.deleteWhole(disk(), beside);
+            move(log, beside);
+        }
+        move(options.memberDirectory(), directory.resolve("member"));
+        var moved = MemberSettings.ownDirectory(directory);
+        for (var name : disk().list(moved)) {
+            if (STAYING.matcher(name).matches()) {
+                disk().createDirectories(options.ownDirectory());
+                move(moved.resolve(name), options.ownDirectory().resolve(name));
+            }
+        }
+        return directory;
+    }
+
+    /**
+     * Moves the stores, their snapshots and the received databases, and returns the directory.
+     *
+     * @param keptIndex the index of a received database that stays; 0 for none
+     */
+    Path moveStore(long keptIndex, boolean doubtful) throws IOException {
+        // A store that differs from the others may be intact, and belong to another history.
+        var directory = newDirectory(doubtful || disk().exists(new FindingFile(disk(), options).path()));
+        for (var name : disk().list(options.snapDirectory())) {
+            if (name.equals("db") || (name.endsWith(".db") && !name.equals(ReceivedDatabases.name(keptIndex)))) {
+                move(options.snapDirectory().resolve(name), directory.resolve(name));
+            }
+        }
+        var engine = new EngineRecord(disk(), options.ownDirectory());
+        if (engine.needsRepair(options.config())) {
+            move(engine.path(), directory.resolve("engine"));
+        }
+        for (var name : disk().list(options.ownDirectory())) {
+            if (!NOT_OF_THE_STORE.contains(name) && !STAYING.matcher(name).matches()) {
+                move(options.ownDirectory().resolve(name), directory.resolve(name));
+            }
+        }
+        return directory;
+    }
+
+    /**
+     * Returns the names and sizes of the files that decide how a member starts. It changes when a volume is mounted or
+     * unmounted, or a file is put back.
+     *
+     * @param withLog whether to include the segments of the WAL
+     */
+    List<String> inventory(boolean withLog) throws IOException {
+        var paths = new ArrayList<>(List.of(
+                options.snapDirectory().resolve("db"),
+                new EngineRecord(disk(), options.ownDirectory()).path(),
+                new FindingFile(disk(), options).path()));
+        var log = options.wal().walDirectory();
+        var segments =
+                disk().list(log).stream().filter(name -> name.endsWith(".wal")).toList();
+        if (withLog) {
+            segments.forEach(name -> paths.add(log.resolve(name)));
+        }
+        // A member that votes appends to its WAL, but deletes no segment.
+        var found = new ArrayList<>(segments.subList(0, Math.min(1, segments.size())));
+        for (var path : paths) {
+            disk().sizeBytes(path).ifPresent(size -> found.add(path + " " + size));
+        }
+        return found;
+    }
+
+    /** Returns the directories with doubtful data. The member may run. */
+    List<Path> doubtful() throws IOException {
+        var found = new ArrayList<Path>();
+        for (var name : disk().list(parent())) {
+            if (NAME.matcher(name).matches()
+                    && disk().exists(parent().resolve(name).resolve(KEEP))) {
+                found.add(parent().resolve(name));
+            }
+        }
+        return found;
+    }
+
+    private Path parent() {
+        return options.dataDirectory().resolve("quarantine");
+    }
+
+    private void move(Path from, Path to) throws IOException {
+        disk().rename(from, to);
+        disk().syncDirectory(Objects.requireNonNull(to.toAbsolutePath().getParent()));
+        disk().syncDirectory(Objects.requireNonNull(from.toAbsolutePath().getParent()));
+    }
+
+    /** Creates the next directory. Numbers give the order, because the clock may jump. */
+    private Path newDirectory(boolean doubtful) throws IOException {
+        var parent = parent();
+        var used = new ArrayList<String>();
+        int number = 1;
+        for (var name : disk().list(parent)) {
+            if (NAME.matcher(name).matches()) {
+                number = Integer.parseInt(name.substring(0, name.indexOf('-'))) + 1;
+                if (disk().list(parent.resolve(name)).stream().allMatch(KEEP::equals)) {
+                    // An attempt that has failed must not push out real data.
+                    EngineStores.deleteWhole(disk(), parent.resolve(name));
+                } else if (!disk().exists(parent.resolve(name).resolve(KEEP))) {
+                    used.add(name);
+                }
+            }
+        }
+        for (var name : used.subList(0, Math.max(0, used.size() + 1 - KEPT))) {
+            EngineStores.deleteWhole(disk(), parent.resolve(name));
+        }
+        var directory = parent.resolve(String.format(
+                Locale.ROOT, "%06d-%s", number, TIME.format(environment.clock().instant())));
+        disk().createDirectories(directory);
+        if (doubtful) {
+            SmallFiles.replace(
+                    disk(),
+                    directory.resolve(KEEP),
+                    "This data may have writes that the cluster lacks. Only an operator deletes it.\n");
+            disk().syncDirectory(directory);
+        }
+        disk().syncDirectory(parent);
+        disk().syncDirectory(options.dataDirectory());
+        return directory;
+    }
+
+    private Disk disk() {
+        return environment.disk();
+    }
+}

@@ -1,0 +1,510 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.server.repair;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.backup.BackupRepository;
+import org.kvorum.api.backup.Position;
+import org.kvorum.api.cluster.InitialCluster;
+import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.env.Futures;
+import org.kvorum.api.member.Corruption;
+import org.kvorum.api.member.MemberInfo;
+import org.kvorum.api.member.RepairReport;
+import org.kvorum.api.member.Replacement;
+import org.kvorum.api.member.Setting;
+import org.kvorum.api.member.StartException;
+import org.kvorum.api.repair.RecoveringMember;
+import org.kvorum.api.repair.RecoveryOutcome;
+import org.kvorum.api.repair.Repair;
+import org.kvorum.api.transport.PeerCall;
+import org.kvorum.api.transport.PeerClient;
+import org.kvorum.api.transport.PeerListener;
+import org.kvorum.api.transport.RecoveringPeerHandler;
+import org.kvorum.api.wal.CorruptWalException;
+import org.kvorum.api.wal.WalRecovery;
+import org.kvorum.api.wal.WalSnapshot;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.command.ClusterMemberAttrSet;
+import org.kvorum.command.Envelope;
+import org.kvorum.raft.ConfChange;
+import org.kvorum.raft.Entry;
+import org.kvorum.raft.EntryType;
+import org.kvorum.raft.HardState;
+import org.kvorum.raft.Message;
+import org.kvorum.raft.RaftCodec;
+import org.kvorum.raft.Snapshot;
+import org.kvorum.server.log.RequestIds;
+import org.kvorum.server.runtime.CorruptionClassifier;
+import org.kvorum.server.settings.ServerSettings;
+import org.kvorum.server.start.MemberParts;
+import org.kvorum.server.start.WalMetadata;
+import org.kvorum.server.state.ReceivedDatabases;
+import org.kvorum.text.FileFailure;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** A member that waits for its repair, with its open peer port. See {@link RecoveringMember}. */
+public final class RecoveryHost implements RecoveringMember, RecoveringPeerHandler, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(RecoveryHost.class);
+    private static final String NO_VOTE = "this member cannot vote until its store is repaired";
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+    /** A transfer goes on after this time; the next request only waits for it again. */
+    private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(5);
+
+    /** Anybody who reaches the port can call. */
+    private static final int CALLS_MAX = 64;
+
+    private final MemberParts parts;
+    private final ServerSettings options;
+    private final Repair repair;
+    private final EventLoop loop;
+    private final Supplier<CompletableFuture<InitialCluster>> initialMembers;
+    private final Quarantine files;
+    private final LastBackup backup;
+    private final PeerClient client;
+    private final Consumer<Throwable> failure;
+
+    /** Guarded by itself. */
+    private final Set<PeerCall> calls = new LinkedHashSet<>();
+
+    private final Set<Long> sources = ConcurrentHashMap.newKeySet();
+    private volatile CompletableFuture<Snapshot> received = new CompletableFuture<>();
+    private @Nullable Corruption corruption;
+    private WalMetadata identity = new WalMetadata(0, 0);
+
+    /** The files when this object has last read or changed them. */
+    private List<String> inventory;
+
+    /** One of these has the peer port, from {@link #recover} on. */
+    private @Nullable PeerListener listener;
+
+    private volatile @Nullable Voter voter;
+
+    /**
+     * Reads the WAL, if that may be intact.
+     *
+     * @param corruption {@code null} if the member has no data
+     * @param initialMembers runs the discovery
+     * @param failure called if the member finds more corruption while it votes
+     * @throws StartException if that fails
+     */
+    public RecoveryHost(
+            MemberParts parts,
+            ServerSettings options,
+            Repair repair,
+            EventLoop loop,
+            @Nullable Corruption corruption,
+            Supplier<CompletableFuture<InitialCluster>> initialMembers,
+            Consumer<Throwable> failure) {
+        this.parts = parts;
+        this.options = options;
+        this.repair = repair;
+        this.loop = loop;
+        this.corruption = corruption;
+        this.initialMembers = initialMembers;
+        this.failure = failure;
+        this.files = new Quarantine(parts.environment(), options);
+        this.backup = new LastBackup(parts, options);
+        try {
+            this.inventory = files.inventory(true);
+            if (corruption != null && corruption.part() != Corruption.Part.LOG) {
+                readIdentity();
+            }
+        } catch (IOException e) {
+            throw new StartException("cannot read " + options.dataDirectory() + ": " + FileFailure.text(e), e);
+        }
+        try {
+            this.client = parts.transports().securedBy(options.config()).openClient(parts.environment());
+        } catch (IOException e) {
+            throw new StartException("cannot connect to other members: " + e.getMessage(), e);
+        }
+    }
+
+    /** Only a member whose WAL is intact may keep its id. */
+    private void readIdentity() throws IOException {
+        try {
+            if (hasLog()) {
+                var log = openLog(newestSnapshot());
+                log.wal().close();
+                identity = WalMetadata.decode(log.metadata());
+            }
+        } catch (CorruptWalException e) {
+            corruption = is(Corruption.Part.STORE) ? CorruptionClassifier.of(e).orElseThrow() : corruption;
+        }
+    }
+
+    private boolean is(Corruption.Part part) {
+        return corruption != null && corruption.part() == part;
+    }
+
+    private boolean hasLog() throws IOException {
+        return parts.wals().exists(parts.environment().disk(), options.wal());
+    }
+
+    private WalSnapshot newestSnapshot() throws IOException {
+        return parts.wals()
+                .newestSnapshot(parts.environment().disk(), options.wal(), Long.MAX_VALUE)
+                .orElse(WalSnapshot.START);
+    }
+
+    private WalRecovery openLog(WalSnapshot start) throws IOException {
+        return parts.wals().open(parts.environment().disk(), options.wal(), start);
+    }
+
+    /**
+     * Opens the peer port, and begins the recovery; completes on the loop.
+     *
+     * @throws StartException if the port cannot be opened
+     */
+    public CompletableFuture<RecoveryOutcome> recover() {
+        var log = is(Corruption.Part.STORE) && identity.memberId() != 0 ? logToVoteWith() : null;
+        if (log == null) {
+            var opened = parts.listen(options);
+            listener = opened;
+            var recovered = repair.recover(this);
+            listen(opened);
+            return recovered;
+        }
+        var voting = new Voter(parts, options, log, this::report, this::received, this::voterFailed);
+        voter = voting;
+        voting.start();
+        return repair.recover(this);
+    }
+
+    /** Returns the open WAL; {@code null} if there is no other member to vote with, or the members are unknown. */
+    private Voter.@Nullable Log logToVoteWith() {
+        try {
+            var disk = parts.environment().disk();
+            var start = newestSnapshot();
+            var members = start.index() == 0
+                    ? Bytes.EMPTY
+                    : parts.wals()
+                            .readSnapshot(disk, options.wal(), start)
+                            .map(Snapshot::data)
+                            .orElse(Bytes.EMPTY);
+            var membership = parts.memberships()
+                    .inMemory(members, options.get(Setting.MAX_LEARNERS).intValue());
+            if (start.index() != 0 && membership.members().isEmpty()) {
+                throw new IOException("no snapshot file has the members at log index " + start.index());
+            }
+            var content = openLog(start);
+            long changes = content.entries().stream()
+                    .filter(entry -> entry.type() == EntryType.CONF_CHANGE)
+                    .count();
+            if (membership.members().size() + changes < 2) {
+                content.wal().close();
+                return null;
+            }
+            if (start.index() + content.entries().size() < content.hardState().commit()) {
+                content.wal().close();
+                throw new IOException("the WAL ends before its commit index");
+            }
+            try {
+                content.wal().sync();
+            } catch (IOException e) {
+                content.wal().close();
+                throw e;
+            }
+            inventory = files.inventory(false);
+            return new Voter.Log(start, content, membership);
+        } catch (IOException | IllegalArgumentException e) {
+            LOG.atWarn().addKeyValue("error", e.getMessage()).log(NO_VOTE);
+            return null;
+        }
+    }
+
+    private void listen(PeerListener opened) {
+        listener = opened;
+        opened.idle(this);
+        if (is(Corruption.Part.STORE) && identity.memberId() != 0) {
+            opened.receiveDatabases(options.transport(identity.memberId(), identity.clusterId()), message -> {
+                if (sources.contains(message.from())) {
+                    received(message.snapshot());
+                }
+            });
+        }
+    }
+
+    private void received(Snapshot snapshot) {
+        received.complete(snapshot);
+    }
+
+    /** A disk that is full or fails ends only the voting: the repair may still succeed. */
+    private void voterFailed(Throwable cause) {
+        if (!(cause instanceof IOException) || CorruptionClassifier.of(cause).isPresent()) {
+            failure.accept(cause);
+            return;
+        }
+        loop.execute(() -> {
+            if (voter != null) {
+                LOG.atWarn().addKeyValue("error", cause.getMessage()).log(NO_VOTE);
+                try {
+                    stopVoting();
+                } catch (IOException e) {
+                    failure.accept(e);
+                }
+            }
+        });
+    }
+
+    private void stopVoting() throws IOException {
+        if (voter != null) {
+            closePort();
+            listen(parts.listen(options));
+            inventory = files.inventory(true);
+        }
+    }
+
+    private void closePort() {
+        var voting = voter;
+        voter = null;
+        if (voting != null) {
+            try {
+                voting.close();
+            } catch (IOException e) {
+                LOG.atWarn().setCause(e).log("failed to close the write-ahead log");
+            }
+        } else if (listener != null) {
+            listener.close();
+            listener = null;
+        }
+    }
+
+    @Override
+    public boolean hasChanged() throws IOException {
+        // The volume may have been mounted before this object was created.
+        return (corruption == null && hasLog())
+                || backup.findsAnotherRestore()
+                || !files.inventory(voter == null).equals(inventory);
+    }
+
+    @Override
+    public long clusterId() {
+        return identity.clusterId();
+    }
+
+    @Override
+    public long term() {
+        var voting = voter;
+        return voting == null ? 0 : Math.max(1, voting.term());
+    }
+
+    @Override
+    public CompletionStage<RepairReport> report() {
+        return repair.report();
+    }
+
+    @Override
+    public void called(PeerCall call) {
+        synchronized (calls) {
+            if (calls.size() < CALLS_MAX) {
+                calls.add(call);
+            }
+        }
+    }
+
+    @Override
+    public List<PeerCall> takeCalls() {
+        var voting = voter;
+        if (voting != null) {
+            return voting.calls();
+        }
+        synchronized (calls) {
+            var taken = List.copyOf(calls);
+            calls.clear();
+            return taken;
+        }
+    }
+
+    @Override
+    public EventLoop loop() {
+        return loop;
+    }
+
+    @Override
+    public PeerClient peers() {
+        return client;
+    }
+
+    @Override
+    public Optional<Corruption> corruption() {
+        return Optional.ofNullable(corruption);
+    }
+
+    @Override
+    public long memberId() {
+        return identity.memberId();
+    }
+
+    @Override
+    public CompletionStage<InitialCluster> initialMembers() {
+        return initialMembers.get();
+    }
+
+    @Override
+    public CompletionStage<Void> proposePendingReplacement(MemberInfo through, long clusterId, long oldId) {
+        return propose(through, clusterId, parts.memberships().pendingReplacement(oldId));
+    }
+
+    @Override
+    public CompletionStage<Void> proposeLearner(
+            MemberInfo through, long clusterId, MemberInfo learner, Replacement mark) {
+        return propose(through, clusterId, parts.memberships().replacement(learner, mark));
+    }
+
+    private CompletionStage<Void> propose(MemberInfo through, long clusterId, ConfChange change) {
+        return propose(through, clusterId, new Entry(0, 0, EntryType.CONF_CHANGE, RaftCodec.encode(change)));
+    }
+
+    @Override
+    public CompletionStage<Void> proposeStart(MemberInfo through, long clusterId, long id) {
+        var attributes = new ClusterMemberAttrSet(id, options.name(), options.get(Setting.ADVERTISE_CLIENT_URLS));
+        long requestId = new RequestIds(id, parts.environment().clock()).next();
+        // In a backup, an entry without a time could make the writes after it count as later than they were.
+        long millis = options.get(Setting.BACKUP_TO).isEmpty()
+                ? 0
+                : parts.environment().clock().millis();
+        var data = new Envelope(requestId, "", 0, attributes).encode(millis, Bytes.EMPTY);
+        return propose(through, clusterId, Entry.normal(0, 0, data));
+    }
+
+    /**
+     * The proposal is in the name of the member that takes it. With a removed id in it, the leader would tell that
+     * member that it is removed itself.
+     */
+    private CompletionStage<Void> propose(MemberInfo through, long clusterId, Entry entry) {
+        var proposal = new Message.Propose(through.id(), through.id(), List.of(entry));
+        return client.propose(through.peerUrls(), options.transport(through.id(), clusterId), proposal, TIMEOUT);
+    }
+
+    @Override
+    public CompletionStage<Void> fetchStore(MemberInfo source) {
+        try {
+            parts.environment().disk().createDirectories(options.snapDirectory());
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(e);
+        }
+        sources.add(source.id());
+        var ticker = parts.environment().ticker();
+        long begunNanos = ticker.nanos();
+        var request = client.requestDatabase(source.peerUrls(), identity.memberId(), TRANSFER_TIMEOUT);
+        return CompletableFuture.anyOf(received, request.toCompletableFuture()).handle((done, error) -> {
+            // A request that has timed out says nothing about the transfer.
+            if (hasReceivedStore() || (error != null && TRANSFER_TIMEOUT.toNanos() / 2 < ticker.nanos() - begunNanos)) {
+                return null;
+            }
+            throw new CompletionException(
+                    error == null
+                            ? new IOException("the transfer has failed; see the logs of both members")
+                            : Futures.unwrap(error));
+        });
+    }
+
+    @Override
+    public boolean hasReceivedStore() {
+        return received.isDone();
+    }
+
+    @Override
+    public Path installStore() throws IOException {
+        var snapshot = received.join();
+        received = new CompletableFuture<>();
+        var file = options.snapDirectory().resolve(ReceivedDatabases.name(snapshot.index()));
+        // A voter has checked the file when it arrived.
+        if (voter == null) {
+            ReceivedDatabases.check(parts.databases(), parts.environment().disk(), file, snapshot.index());
+        }
+        return change(() -> install(snapshot));
+    }
+
+    /**
+     * Does what a follower does with the snapshot of a leader, but keeps the entries that follow it. After a crash, the
+     * store is corrupt as before, or missing, or the start fills it from the received file.
+     */
+    private Path install(Snapshot snapshot) throws IOException {
+        var start = newestSnapshot();
+        var log = openLog(start);
+        try (var wal = log.wal()) {
+            var state = log.hardState();
+            if (snapshot.index() < start.index()) {
+                throw new IOException("the received database is older than the last snapshot of this member");
+            }
+            var directory = files.moveStore(snapshot.index(), false);
+            wal.saveSnapshot(snapshot);
+            long vote = state.term() < snapshot.term() ? 0 : state.vote();
+            wal.append(
+                    List.of(),
+                    new HardState(
+                            Math.max(state.term(), snapshot.term()), vote, Math.max(state.commit(), snapshot.index())));
+            wal.sync();
+            return directory;
+        }
+    }
+
+    @Override
+    public Path setAside(Corruption.Part part, boolean doubtful) throws IOException {
+        var directory =
+                change(() -> part == Corruption.Part.STORE ? files.moveStore(0, doubtful) : files.moveAll(doubtful));
+        if (part != Corruption.Part.STORE) {
+            corruption = null;
+            identity = new WalMetadata(0, 0);
+        }
+        return directory;
+    }
+
+    /** Changes the files, unless something else has changed them. After a failure, {@link #hasChanged} may hold. */
+    private Path change(Quarantine.Change<Path> change) throws IOException {
+        requireUnchanged();
+        stopVoting();
+        var directory = files.locked(change);
+        inventory = files.inventory(true);
+        return directory;
+    }
+
+    private void requireUnchanged() throws IOException {
+        if (hasChanged()) {
+            throw new IOException(options.dataDirectory() + " has changed");
+        }
+    }
+
+    @Override
+    public boolean hasBackup() throws IOException {
+        return backup.exists();
+    }
+
+    @Override
+    public Optional<Position> restoreBackup(InitialCluster initialMembers, BackupRepository.Progress progress)
+            throws IOException {
+        return backup.restore(initialMembers, progress, this::requireUnchanged);
+    }
+
+    /** Ends long work on the loop, so that the loop can be closed. Any thread. */
+    public void cancel() {
+        backup.cancel();
+    }
+
+    @Override
+    public void close() {
+        closePort();
+        client.close();
+        try {
+            backup.discardPending();
+        } catch (IOException e) {
+            LOG.atWarn().setCause(e).log("failed to delete a restored database that is not needed");
+        }
+    }
+}

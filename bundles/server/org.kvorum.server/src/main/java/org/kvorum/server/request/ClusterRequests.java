@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.server.request;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import org.kvorum.api.auth.Caller;
+import org.kvorum.api.cluster.Membership;
+import org.kvorum.api.env.Cancellable;
+import org.kvorum.api.member.ApiMethod;
+import org.kvorum.api.member.MemberChange;
+import org.kvorum.api.member.MemberCluster;
+import org.kvorum.api.member.MemberInfo;
+import org.kvorum.command.RequestText;
+import org.kvorum.server.cluster.Promotion;
+import org.kvorum.server.cluster.Questions;
+import org.kvorum.server.cluster.Reconfiguration;
+
+/** The requests for the membership. */
+public record ClusterRequests(
+        Dispatcher dispatcher,
+        Membership membership,
+        Reconfiguration reconfiguration,
+        Promotion promotion,
+        Questions questions)
+        implements MemberCluster {
+    @Override
+    public List<MemberInfo> members() {
+        return membership.members();
+    }
+
+    @Override
+    public CompletableFuture<MemberChange> addMember(List<String> peerUrls, boolean learner, Caller caller) {
+        return dispatcher.change(
+                ApiMethod.MEMBER_ADD,
+                text(peerUrls) + "learner:" + learner,
+                caller,
+                () -> reconfiguration.add(peerUrls, learner));
+    }
+
+    @Override
+    public CompletableFuture<MemberChange> removeMember(long id, Caller caller) {
+        return dispatcher.change(
+                ApiMethod.MEMBER_REMOVE, RequestText.member(id), caller, () -> reconfiguration.remove(id));
+    }
+
+    @Override
+    public CompletableFuture<MemberChange> updateMember(long id, List<String> peerUrls, Caller caller) {
+        return dispatcher.change(
+                ApiMethod.MEMBER_UPDATE,
+                RequestText.member(id) + text(peerUrls),
+                caller,
+                () -> reconfiguration.update(id, peerUrls));
+    }
+
+    @Override
+    public CompletableFuture<MemberChange> promoteMember(long id, Caller caller) {
+        return dispatcher.change(
+                ApiMethod.MEMBER_PROMOTE, RequestText.member(id), caller, () -> promotion.promote(id, caller.token()));
+    }
+
+    private static String text(List<String> peerUrls) {
+        return RequestText.text("peer_urls", String.join(",", peerUrls));
+    }
+
+    @Override
+    public CompletableFuture<Optional<String>> ask(long id, String topic, String question, Duration timeout) {
+        return dispatcher.lifecycle().track(questions.ask(id, topic, question, timeout));
+    }
+
+    @Override
+    public Cancellable answer(String topic, Function<String, CompletionStage<String>> handler) {
+        return questions.register(topic, handler);
+    }
+}

@@ -1,0 +1,111 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.server.request;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.auth.Caller;
+import org.kvorum.api.backup.Backup;
+import org.kvorum.api.backup.Timeline;
+import org.kvorum.api.cluster.Membership;
+import org.kvorum.api.member.AdmissionRequest;
+import org.kvorum.api.member.ApiMethod;
+import org.kvorum.api.member.BackupStatus;
+import org.kvorum.api.member.MemberDiagnostics;
+import org.kvorum.api.member.MemberStatus;
+import org.kvorum.api.member.RepairStatus;
+import org.kvorum.api.member.SpaceStatus;
+import org.kvorum.api.member.Usage;
+import org.kvorum.api.policy.RequestPolicy;
+import org.kvorum.api.repair.Repair;
+import org.kvorum.api.telemetry.Metrics;
+import org.kvorum.api.telemetry.Tracer;
+import org.kvorum.raft.Entry;
+import org.kvorum.raft.RaftStatus;
+import org.kvorum.server.cluster.Peers;
+import org.kvorum.server.log.ConsensusLoop;
+import org.kvorum.server.runtime.MemberRuntime;
+import org.kvorum.server.space.SpaceMonitor;
+
+/** The requests for the inner state of the member. */
+public record DiagnosticRequests(
+        Dispatcher dispatcher,
+        MemberRuntime runtime,
+        StatusReporter reporter,
+        Membership membership,
+        Peers peers,
+        ConsensusLoop consensus,
+        RequestPolicy policy,
+        SpaceMonitor spaceWatch,
+        @Nullable Repair repair,
+        @Nullable Backup continuousBackup)
+        implements MemberDiagnostics {
+    /** How long another member may take to report its state. */
+    private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(1);
+
+    @Override
+    public Metrics metrics() {
+        return runtime.metrics();
+    }
+
+    @Override
+    public @Nullable Tracer tracer() {
+        return runtime.tracer().get();
+    }
+
+    @Override
+    public CompletableFuture<List<MemberStatus>> statuses() {
+        var answers = membership.members().stream()
+                .filter(member -> member.id() != reporter.memberId())
+                .map(member -> peers.client()
+                        .status(member.peerUrls(), STATUS_TIMEOUT)
+                        .<Optional<MemberStatus>>handle((status, failure) -> Optional.ofNullable(status))
+                        .toCompletableFuture())
+                .toList();
+        return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
+                .thenApply(all -> Stream.concat(
+                                Stream.of(reporter.status()),
+                                answers.stream().flatMap(answer -> answer.join().stream()))
+                        .toList());
+    }
+
+    @Override
+    public RepairStatus repairs() {
+        return repair == null ? RepairStatus.DISABLED : repair.status();
+    }
+
+    @Override
+    public BackupStatus backup() {
+        return continuousBackup == null ? BackupStatus.OFF : continuousBackup.status();
+    }
+
+    @Override
+    public CompletableFuture<List<Timeline>> backupTimelines() {
+        return continuousBackup == null ? CompletableFuture.completedFuture(List.of()) : continuousBackup.timelines();
+    }
+
+    @Override
+    public List<Usage> usage() {
+        return policy.usage();
+    }
+
+    @Override
+    public SpaceStatus space() {
+        return spaceWatch.status();
+    }
+
+    @Override
+    public CompletableFuture<RaftStatus> raft() {
+        return runtime.lifecycle().track(consensus.status());
+    }
+
+    @Override
+    public CompletableFuture<List<Entry>> raftLog(long fromIndex, int countMax, Caller caller) {
+        var request = new AdmissionRequest(
+                ApiMethod.RAFT_LOG, Dispatcher.ALL_KEYS, () -> "index:" + fromIndex + " count:" + countMax);
+        return dispatcher.admit(request, caller, () -> consensus.entries(fromIndex, countMax));
+    }
+}

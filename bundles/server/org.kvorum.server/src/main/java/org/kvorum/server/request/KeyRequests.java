@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.server.request;
+
+import java.util.concurrent.CompletableFuture;
+import org.kvorum.api.auth.Caller;
+import org.kvorum.api.kv.KvStore;
+import org.kvorum.api.kv.RangeResult;
+import org.kvorum.api.kv.WriteResult;
+import org.kvorum.api.member.AdmissionRequest;
+import org.kvorum.api.member.ApiMethod;
+import org.kvorum.api.member.ApplyResult;
+import org.kvorum.api.member.BackupRange;
+import org.kvorum.api.member.MemberKeys;
+import org.kvorum.api.member.RevisionTimes;
+import org.kvorum.api.watch.WatchHub;
+import org.kvorum.command.RangeRequest;
+import org.kvorum.command.RequestText;
+import org.kvorum.command.TxnRequest;
+import org.kvorum.server.apply.Transactions;
+
+/** The requests for keys. */
+public record KeyRequests(Dispatcher dispatcher, Reads reads, HistoricalReads past, KvStore store, WatchHub watches)
+        implements MemberKeys {
+    @Override
+    public CompletableFuture<RangeResult> range(RangeRequest request, Caller caller) {
+        return dispatcher
+                .admission()
+                .run(
+                        AdmissionRequest.of(request),
+                        caller,
+                        !request.serializable(),
+                        permitted -> reads.range(request, permitted));
+    }
+
+    @Override
+    public CompletableFuture<WriteResult> txn(TxnRequest request, Caller caller) {
+        return Transactions.isReadOnly(request)
+                ? dispatcher
+                        .admission()
+                        .run(
+                                AdmissionRequest.of(request),
+                                caller,
+                                !Transactions.isSerializable(request),
+                                permitted -> reads.txn(request, permitted))
+                : dispatcher.propose(request, caller).thenApply(result -> ((ApplyResult.Kv) result).result());
+    }
+
+    @Override
+    public CompletableFuture<RangeResult.Rows> rangeBackup(BackupRange request, Caller caller) {
+        var page = HistoricalReads.pageOf(request);
+        var asked = new AdmissionRequest(ApiMethod.RANGE_BACKUP, page.touches(), () -> RequestText.of(page));
+        return dispatcher
+                .admission()
+                .run(asked, caller, true, permitted -> past.range(request.moment(), page, permitted));
+    }
+
+    @Override
+    public CompletableFuture<RevisionTimes> revisionTimes(Caller caller) {
+        return dispatcher.admit(ApiMethod.REVISION_TIMES, "", caller, past::times);
+    }
+}

@@ -1,0 +1,122 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.server.request;
+
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.auth.Caller;
+import org.kvorum.api.env.Futures;
+import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.kv.KvStore;
+import org.kvorum.api.kv.RangeResult;
+import org.kvorum.api.kv.WriteResult;
+import org.kvorum.api.member.RequestException;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.command.Command;
+import org.kvorum.command.KeyGroup;
+import org.kvorum.command.RangeRequest;
+import org.kvorum.command.TxnRequest;
+import org.kvorum.server.apply.RequestTimes;
+import org.kvorum.server.apply.Transactions;
+import org.kvorum.server.auth.PermissionChecker;
+import org.kvorum.server.runtime.FairExecutor;
+import org.kvorum.server.runtime.MemberRuntime;
+
+/**
+ * Reads keys; every read of keys by a client comes through here. Refuses everything once the member stops, because
+ * another process may change the data then. Thread-safe.
+ *
+ * @param largeReads runs the reads of many keys
+ */
+public record Reads(
+        MemberRuntime runtime,
+        KvStore store,
+        PermissionChecker permissions,
+        ReadBarrier barrier,
+        RequestTimes times,
+        FairExecutor largeReads) {
+    /** Reads of more keys run on the read loops, smaller ones on the thread of the caller. */
+    private static final int KEYS_AT_ONCE_MAX = 64;
+
+    /**
+     * The large reads of a user in one group of keys share a place in the queue, so that they do not delay those of
+     * others.
+     */
+    private record Owner(String username, Bytes keys) {}
+
+    CompletableFuture<RangeResult> range(RangeRequest request, Caller caller) {
+        long begun = times.now();
+        return times.read(
+                request,
+                begun,
+                runtime.lifecycle()
+                        .track(read(
+                                request.serializable(),
+                                store.estimateKeys(request),
+                                new Owner(caller.username(), KeyGroup.of(request.key())),
+                                () -> permitted(request, caller, () -> times.range(() -> store.range(request))))));
+    }
+
+    /** Runs a transaction without writes. */
+    CompletableFuture<WriteResult> txn(TxnRequest request, Caller caller) {
+        long begun = times.now();
+        var answer = runtime.lifecycle()
+                .track(read(
+                        Transactions.isSerializable(request),
+                        Transactions.estimateKeys(store, request),
+                        new Owner(caller.username(), Bytes.EMPTY),
+                        () -> {
+                            var result = permitted(request, caller, () -> store.readTxn(request));
+                            if (result instanceof WriteResult.Refused refused) {
+                                throw new RequestException(refused.error());
+                            }
+                            return result;
+                        }));
+        return times.read(request, begun, answer);
+    }
+
+    /** Reads if the caller has the permissions. Refuses the result if users or roles have changed meanwhile. */
+    private <T> T permitted(Command request, Caller caller, Supplier<T> read) {
+        var auth = permissions.auth();
+        if (!auth.isEnabled() || caller.kind() == Caller.Kind.PROCESS) {
+            return read.get();
+        }
+        long revision = auth.revision();
+        // The admission may be long ago. Identify the user again, as etcd does after the wait for the leader.
+        require(permissions.check(request.touches(), permissions.renewed(caller)));
+        var result = read.get();
+        require(auth.revision() == revision ? null : ErrorCode.AUTH_OLD_REVISION);
+        return result;
+    }
+
+    static void require(@Nullable ErrorCode refusal) {
+        if (refusal != null) {
+            throw new RequestException(refusal);
+        }
+    }
+
+    private <T> CompletableFuture<T> read(boolean serializable, long keys, Owner owner, Callable<T> job) {
+        if (runtime.lifecycle().isStopped()) {
+            return RequestException.failed(ErrorCode.STOPPED);
+        }
+        if (!serializable && runtime.watchdog().isCorrupt()) {
+            // Serializable reads continue, so that an operator can save the keys that are intact.
+            return RequestException.failed(ErrorCode.MEMBER_CORRUPT);
+        }
+        if (serializable || barrier.isOpen()) {
+            return run(keys, owner, job);
+        }
+        return barrier.readIndexes().read().thenCompose(done -> run(keys, owner, job));
+    }
+
+    private <T> CompletableFuture<T> run(long keys, Owner owner, Callable<T> job) {
+        var result = new CompletableFuture<T>();
+        if (KEYS_AT_ONCE_MAX < keys) {
+            largeReads.execute(owner, () -> Futures.complete(result, job));
+        } else {
+            Futures.complete(result, job);
+        }
+        return result;
+    }
+}

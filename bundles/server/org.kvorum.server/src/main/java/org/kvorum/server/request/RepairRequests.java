@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.server.request;
+
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.cluster.Membership;
+import org.kvorum.api.member.MemberInfo;
+import org.kvorum.api.member.RepairReport;
+import org.kvorum.api.repair.Repair;
+import org.kvorum.server.cluster.Peers;
+import org.kvorum.server.runtime.MemberRuntime;
+import org.kvorum.server.state.SnapshotSender;
+
+/**
+ * Answers the requests of other members about repairs. Thread-safe.
+ *
+ * @param repair {@code null} without {@code --auto-repair}
+ */
+public record RepairRequests(
+        @Nullable Repair repair,
+        MemberRuntime runtime,
+        long memberId,
+        Membership membership,
+        Peers peers,
+        ReadBarrier barrier,
+        SnapshotSender sender) {
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+    public CompletionStage<Optional<RepairReport>> report() {
+        return repair == null
+                ? CompletableFuture.completedFuture(Optional.empty())
+                : repair.report().thenApply(Optional::of);
+    }
+
+    /**
+     * Sends the database to a member, if that member itself says that it is being repaired. So a stranger cannot cause
+     * a transfer. The database has all that was committed before the call.
+     */
+    public CompletionStage<Void> sendDatabase(long to) {
+        var urls = membership.member(to).map(MemberInfo::peerUrls).orElse(List.of());
+        return peers.client()
+                .repairReport(urls, TIMEOUT)
+                .thenCompose(report -> {
+                    if (report.filter(told -> told.state() == RepairReport.State.REPAIRING && told.memberId() == 0)
+                            .isEmpty()) {
+                        throw new IllegalStateException("member " + Long.toHexString(to) + " needs no database");
+                    }
+                    if (repair == null || runtime.watchdog().isCorrupt()) {
+                        throw new IllegalStateException("this member is no source for a repair");
+                    }
+                    return barrier.linearizable();
+                })
+                .thenCompose(read -> sender.sendOnRequest(
+                        to, memberId, barrier.consensus().view().term()));
+    }
+}

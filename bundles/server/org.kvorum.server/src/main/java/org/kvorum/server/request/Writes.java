@@ -1,0 +1,131 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.server.request;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.auth.Caller;
+import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.kv.RequestChecks;
+import org.kvorum.api.member.ApplyResult;
+import org.kvorum.api.member.RequestException;
+import org.kvorum.command.AlarmRequest;
+import org.kvorum.command.Command;
+import org.kvorum.command.LeaseGrantRequest;
+import org.kvorum.command.PutRequest;
+import org.kvorum.server.apply.Quota;
+import org.kvorum.server.runtime.MemberRuntime;
+import org.kvorum.server.state.StateMachine;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Refuses the writes of clients that the member cannot take, and proposes the others. Thread-safe. */
+public final class Writes {
+    private static final Logger LOG = LoggerFactory.getLogger(Writes.class);
+
+    /**
+     * Refuses requests while the applied index is further behind the commit index. The limit is high, because a
+     * follower may learn of many thousand committed entries at once. {@link Share#PROPOSALS} limits the bytes of
+     * pending proposals.
+     */
+    private static final long APPLY_LAG_MAX = 50_000;
+
+    private final MemberRuntime runtime;
+    private final long memberId;
+    private final StateMachine state;
+    private final Quota quota;
+    private final Proposer proposer;
+    private final LongSupplier appliedIndex;
+    private final Deletions deletions = new Deletions();
+
+    /** Once true it stays so: a voter never becomes a learner again. */
+    private volatile boolean voter;
+
+    public Writes(
+            MemberRuntime runtime,
+            long memberId,
+            StateMachine state,
+            Quota quota,
+            Proposer proposer,
+            LongSupplier appliedIndex) {
+        this.runtime = runtime;
+        this.memberId = memberId;
+        this.state = state;
+        this.quota = quota;
+        this.proposer = proposer;
+        this.appliedIndex = appliedIndex;
+    }
+
+    /** Proposes a command of a client. Refuses it if the quota is exceeded or the member is overloaded. */
+    CompletableFuture<ApplyResult> propose(Command command, Caller caller) {
+        var refusal = refusal();
+        if (refusal != null) {
+            return RequestException.failed(refusal);
+        }
+        var flaw = RequestChecks.replicable(command);
+        if (flaw != null) {
+            return RequestException.failed(flaw);
+        }
+        if (!quota.admits(command)) {
+            reportShortage();
+            // Answer only after the alarm is active, so that the client can see it.
+            return proposer.propose(new AlarmRequest(AlarmRequest.ACTIVATE, memberId, AlarmRequest.NOSPACE))
+                    .handle((raised, failure) -> {
+                        throw new RequestException(ErrorCode.NO_SPACE);
+                    });
+        }
+        if (APPLY_LAG_MAX < proposer.consensus().view().commit() - appliedIndex.getAsLong()) {
+            return RequestException.failed(ErrorCode.TOO_MANY_REQUESTS);
+        }
+        if (command instanceof LeaseGrantRequest grant && grant.id() == 0) {
+            var withId =
+                    new LeaseGrantRequest(grant.ttlSeconds(), proposer.ids().next() & Long.MAX_VALUE);
+            return proposer.propose(withId, caller);
+        }
+        return command instanceof PutRequest
+                ? proposer.propose(command, caller)
+                : deletions.propose(
+                        command,
+                        state.store(),
+                        runtime.environment().memory(),
+                        () -> proposer.propose(command, caller));
+    }
+
+    /**
+     * Starts a change of a client that is not a command, such as one of the membership, unless this member takes no
+     * writes.
+     */
+    <T> CompletableFuture<T> unlessRefused(Supplier<CompletableFuture<T>> change) {
+        var refusal = refusal();
+        return refusal == null ? change.get() : RequestException.failed(refusal);
+    }
+
+    /** Returns the reason if this member takes no writes of clients, by whichever way they arrive. */
+    private @Nullable ErrorCode refusal() {
+        if (runtime.lifecycle().isStopped()) {
+            return ErrorCode.STOPPED;
+        }
+        if (!voter) {
+            var self = state.membership().member(memberId);
+            if (self.isPresent() && self.get().learner()) {
+                return ErrorCode.LEARNER_UNSUPPORTED;
+            }
+            voter = self.isPresent();
+        }
+        return runtime.watchdog().isCorrupt() ? ErrorCode.MEMBER_CORRUPT : null;
+    }
+
+    /** Raises the space alarm, which refuses writes on all members. Does not wait for the result. */
+    public void raiseSpaceAlarm() {
+        reportShortage();
+        proposer.raiseAlarm(memberId, AlarmRequest.NOSPACE);
+    }
+
+    /** Logs the reason once for each alarm, because clients get only etcd's error text, without it. */
+    private void reportShortage() {
+        if (!state.alarms().isActive(AlarmRequest.NOSPACE)) {
+            LOG.atWarn().addKeyValue("reason", quota.shortage()).log("no space for more data; raising alarm");
+        }
+    }
+}

@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.server.start;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.kvorum.api.env.Disk;
+import org.kvorum.api.env.SmallFiles;
+import org.kvorum.api.member.Corruption;
+import org.kvorum.api.member.StartException;
+import org.kvorum.server.settings.ServerSettings;
+import org.kvorum.text.FileFailure;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The file {@code member/kvorum/finding}. It keeps a finding that only other members could reveal, such as a WAL that
+ * was rolled back: the files look intact, so the next start would forget it, and vote. The file is quarantined with the
+ * data that it is about. All methods block.
+ */
+public record FindingFile(Disk disk, ServerSettings options) {
+    private static final Logger LOG = LoggerFactory.getLogger(FindingFile.class);
+
+    public Path path() {
+        return options.ownDirectory().resolve("finding");
+    }
+
+    /**
+     * Returns the finding. One that cannot be decoded counts as a corrupt WAL.
+     *
+     * @throws StartException if the file cannot be read
+     */
+    public Optional<Corruption> read() {
+        try {
+            if (!disk.exists(path())) {
+                return Optional.empty();
+            }
+            var words = SmallFiles.read(disk, path()).strip().split(" ", 2);
+            var part = Stream.of(Corruption.Part.values())
+                    .filter(each -> each.name().equals(words[0]))
+                    .findFirst()
+                    .orElse(Corruption.Part.LOG);
+            return Optional.of(new Corruption(part, words[words.length - 1] + " (recorded in " + path() + ")"));
+        } catch (IOException e) {
+            throw new StartException("cannot read " + path() + ": " + FileFailure.reason(e), e);
+        }
+    }
+
+    /** Makes a finding durable. A failure is logged; this process still acts on the finding. */
+    public void write(Corruption corruption) {
+        try {
+            SmallFiles.replace(disk, path(), corruption.part() + " " + corruption.finding() + "\n");
+            disk.syncDirectory(options.ownDirectory());
+        } catch (IOException e) {
+            LOG.atError()
+                    .addKeyValue("path", path())
+                    .addKeyValue("finding", corruption.finding())
+                    .addKeyValue("error", FileFailure.reason(e))
+                    .log("cannot record a finding; do not restart this member before it is repaired");
+        }
+    }
+
+    /** Deletes the finding, because an operator has chosen this data. */
+    public void delete() throws IOException {
+        if (disk.exists(path())) {
+            disk.delete(path());
+            disk.syncDirectory(options.ownDirectory());
+        }
+    }
+}

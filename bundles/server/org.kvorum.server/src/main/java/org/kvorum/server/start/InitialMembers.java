@@ -1,0 +1,146 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.server.start;
+
+import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.TreeSet;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.cluster.InitialCluster;
+import org.kvorum.api.member.MemberInfo;
+import org.kvorum.api.member.Setting;
+import org.kvorum.api.member.StartException;
+import org.kvorum.api.repair.RecoveryOutcome;
+import org.kvorum.raft.BootstrapEntries;
+import org.kvorum.raft.ConfChange;
+import org.kvorum.raft.HardState;
+import org.kvorum.server.settings.ServerSettings;
+
+/** Finds the cluster of a member without a log, from the flags and from the other members. */
+public final class InitialMembers {
+    private final MemberParts parts;
+    private final ServerSettings options;
+    private final InitialCluster cluster;
+    private final MemberInfo own;
+
+    /**
+     * The place of a new member.
+     *
+     * @param bootstrap the first entries of its log
+     * @param remotes the members of the existing cluster that it joins; otherwise empty
+     */
+    record Result(long memberId, long clusterId, BootstrapEntries bootstrap, List<MemberInfo> remotes) {}
+
+    /** Reads the flags; throws {@link StartException} if they contradict each other. */
+    private InitialMembers(MemberParts parts, ServerSettings options) {
+        this.parts = parts;
+        this.options = options;
+        this.cluster = initialCluster();
+        this.own = ownMember();
+    }
+
+    /** Returns the initial members in the settings; throws {@link StartException} if this member is not one of them. */
+    public static InitialCluster initialMembers(MemberParts parts, ServerSettings options) {
+        return new InitialMembers(parts, options).cluster;
+    }
+
+    /**
+     * Returns the place of this member. Blocks.
+     *
+     * @param recovered what the repair has found out; {@code null} to ask the other members as etcd does
+     * @throws StartException if this member must not start
+     */
+    static Result place(MemberParts parts, ServerSettings options, @Nullable RecoveryOutcome recovered)
+            throws IOException {
+        if (recovered instanceof RecoveryOutcome.Join join) {
+            return new Result(join.memberId(), join.clusterId(), BootstrapEntries.NONE, join.members());
+        }
+        if (recovered instanceof RecoveryOutcome.Restart) {
+            throw new NoDataException();
+        }
+        var initial = new InitialMembers(parts, options);
+        if (recovered instanceof RecoveryOutcome.Found found) {
+            return initial.found(found.term(), found.clusterId());
+        }
+        if (!options.get(Setting.INITIAL_CLUSTER_STATE).equals("new")) {
+            return initial.join();
+        }
+        initial.refuseIfBootstrapped();
+        return initial.found(0, initial.cluster.clusterId());
+    }
+
+    /** Returns the place of an initial member that does not vote up to the term. */
+    private Result found(long term, long clusterId) {
+        var initialMembers = new ArrayList<ConfChange>();
+        cluster.members()
+                .forEach(member -> initialMembers.add(parts.memberships().bootstrapChange(member)));
+        var bootstrap = BootstrapEntries.of(initialMembers);
+        var state = bootstrap.hardState();
+        if (state.term() < term) {
+            bootstrap = new BootstrapEntries(bootstrap.entries(), new HardState(term, own.id(), state.commit()));
+        }
+        return new Result(own.id(), clusterId, bootstrap, List.of());
+    }
+
+    /** Refuses to start a member that has lost its data under its old id: it could vote twice in the same term. */
+    private void refuseIfBootstrapped() throws IOException {
+        if (cluster.members().size() == 1) {
+            return;
+        }
+        try (var client = parts.transports().securedBy(options.config()).openClient(parts.environment())) {
+            var existing = new RemoteCluster(client, cluster, own).ask(RemoteCluster.INITIAL_MEMBER_TIMEOUT);
+            boolean bootstrapped = existing.stream()
+                    .flatMap(list -> list.members().stream())
+                    .anyMatch(member ->
+                            member.id() == own.id() && !member.clientUrls().isEmpty());
+            if (bootstrapped) {
+                throw new StartException("member " + Long.toHexString(own.id()) + " has already been bootstrapped: "
+                        + "its cluster runs and knows it, but " + options.dataDirectory() + " has no data of it;"
+                        + " restore the directory, or remove the member, add it again and start it with"
+                        + " --initial-cluster-state=existing");
+            }
+        }
+    }
+
+    private Result join() throws IOException {
+        try (var client = parts.transports().securedBy(options.config()).openClient(parts.environment())) {
+            var remote = new RemoteCluster(client, cluster, own);
+            if (remote.urls().isEmpty()) {
+                throw new StartException("could not retrieve cluster information from the given URLs: --initial-cluster"
+                        + " names only this member; to join an existing cluster it has to name that cluster's members"
+                        + " too, as member add prints them");
+            }
+            var existing = remote.ask(RemoteCluster.JOINER_TIMEOUT)
+                    .orElseThrow(() -> new StartException(
+                            "cannot fetch cluster info from peer urls: none of the members in --initial-cluster answers at "
+                                    + String.join(", ", remote.urls())));
+            remote.checkVersions();
+            return new Result(remote.ownId(existing), existing.clusterId(), BootstrapEntries.NONE, existing.members());
+        }
+    }
+
+    private InitialCluster initialCluster() {
+        try {
+            return parts.memberships()
+                    .initial(options.get(Setting.INITIAL_CLUSTER), options.get(Setting.INITIAL_CLUSTER_TOKEN));
+        } catch (IllegalArgumentException e) {
+            throw new StartException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    private MemberInfo ownMember() {
+        var self = cluster.members().stream()
+                .filter(member -> member.name().equals(options.name()))
+                .findFirst()
+                .orElseThrow(() -> new StartException("couldn't find local name \"" + options.name()
+                        + "\" in the initial cluster configuration \""
+                        + options.get(Setting.INITIAL_CLUSTER) + "\""));
+        var advertised = new TreeSet<>(options.get(Setting.INITIAL_ADVERTISE_PEER_URLS));
+        if (!ResolvedUrls.same(advertised, self.peerUrls())) {
+            throw new StartException("--initial-cluster has " + options.name() + "="
+                    + String.join(",", self.peerUrls()) + " but --initial-advertise-peer-urls is "
+                    + String.join(",", advertised) + "; they must be the same, or resolve to the same addresses");
+        }
+        return self;
+    }
+}

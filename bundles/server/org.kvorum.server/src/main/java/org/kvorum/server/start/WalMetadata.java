@@ -1,0 +1,36 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.server.start;
+
+import static org.kvorum.bytes.WireReader.VARINT;
+
+import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.WireReader;
+import org.kvorum.bytes.WireWriter;
+import org.kvorum.proto.etcdserverpb.Metadata;
+
+/**
+ * The ids of a member and its cluster. The first record of the log contains them, encoded as etcd's
+ * {@code etcdserverpb.Metadata}.
+ */
+public record WalMetadata(long memberId, long clusterId) {
+    public Bytes encode() {
+        return new WireWriter(24)
+                .varintPresent(Metadata.NODEID_FIELD_NUMBER, memberId)
+                .varintPresent(Metadata.CLUSTERID_FIELD_NUMBER, clusterId)
+                .toBytes();
+    }
+
+    public static WalMetadata decode(Bytes metadata) {
+        long memberId = 0;
+        long clusterId = 0;
+        var in = new WireReader(metadata);
+        while (in.next()) {
+            switch (in.tag()) {
+                case VARINT + Metadata.NODEID_FIELD_NUMBER -> memberId = in.varint();
+                case VARINT + Metadata.CLUSTERID_FIELD_NUMBER -> clusterId = in.varint();
+                default -> in.skip();
+            }
+        }
+        return new WalMetadata(memberId, clusterId);
+    }
+}

@@ -1,0 +1,92 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.server.state;
+
+import java.nio.ByteBuffer;
+import java.util.concurrent.CompletableFuture;
+import org.kvorum.api.cluster.Membership;
+import org.kvorum.api.snapshot.SnapshotContent;
+import org.kvorum.api.snapshot.SnapshotFormat;
+import org.kvorum.api.storage.Backend;
+import org.kvorum.api.storage.Bucket;
+import org.kvorum.api.storage.StoreView;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.raft.ConfState;
+
+/** Creates snapshots of the whole database, for backups and for members that are far behind. */
+public record DatabaseSnapshots(StateLoops loops, Backend backend, Membership membership, SnapshotFormat format) {
+
+    /**
+     * The database after a log entry.
+     *
+     * @param at the entry
+     * @param confState the members at that entry
+     * @param legacyStore the members in the format that older versions read
+     * @param snapshot the bytes; must be closed
+     */
+    public record Snapshot(ConsistentIndex at, ConfState confState, Bytes legacyStore, SnapshotContent snapshot) {}
+
+    /** Creates a snapshot of the state at the moment when the apply loop runs the request; any thread. */
+    public CompletableFuture<Snapshot> take() {
+        return take(() -> {});
+    }
+
+    /** Like {@link #take()}, and runs a task on the apply loop at that moment. */
+    public CompletableFuture<Snapshot> take(Runnable atThatMoment) {
+        var taken = new CompletableFuture<Snapshot>();
+        loops.apply().execute(() -> {
+            // Read all of this on the apply loop, so that the index, the members and the records are consistent.
+            atThatMoment.run();
+            var confState = membership.confState();
+            var legacyStore = membership.legacyStore();
+            var view = backend.view();
+            loops.blocking().execute(() -> {
+                try {
+                    // Not on the apply loop, where corruption in the store would stop the member.
+                    var at = ConsistentIndex.of(view);
+                    taken.complete(new Snapshot(
+                            at, confState, legacyStore, new OwningSnapshot(format.snapshot(view, Bucket.all()), view)));
+                } catch (RuntimeException e) {
+                    view.close();
+                    taken.completeExceptionally(e);
+                }
+            });
+        });
+        return taken;
+    }
+
+    /** Closes the view together with the snapshot. */
+    private static final class OwningSnapshot implements SnapshotContent {
+        private final SnapshotContent snapshot;
+        private final StoreView view;
+        private boolean closed;
+
+        OwningSnapshot(SnapshotContent snapshot, StoreView view) {
+            this.snapshot = snapshot;
+            this.view = view;
+        }
+
+        @Override
+        public long sizeBytes() {
+            return snapshot.sizeBytes();
+        }
+
+        @Override
+        public int read(ByteBuffer target) {
+            return snapshot.read(target);
+        }
+
+        @Override
+        public void rewind() {
+            snapshot.rewind();
+        }
+
+        @Override
+        public void close() {
+            if (!closed) {
+                closed = true;
+                snapshot.close();
+                view.close();
+            }
+        }
+    }
+}

@@ -1,0 +1,207 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.server.state;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.HexFormat;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.kvorum.api.env.Disk;
+import org.kvorum.api.snapshot.SnapshotException;
+import org.kvorum.api.snapshot.SnapshotFormat;
+import org.kvorum.api.storage.Bucket;
+import org.kvorum.api.storage.Store;
+import org.kvorum.api.storage.WriteBatch;
+import org.kvorum.bytes.Bytes;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The database files that leaders have sent. Each file name contains the log index of the state in it. Also makes
+ * stores of them. All methods block.
+ *
+ * @param engineStores returns the stores of the engine in use
+ */
+public record ReceivedDatabases(Disk disk, Path directory, SnapshotFormat format, Supplier<EngineStores> engineStores) {
+    private static final Logger LOG = LoggerFactory.getLogger(ReceivedDatabases.class);
+
+    private static final String SUFFIX = ".snap.db";
+    private static final int NAME_LENGTH = 16 + SUFFIX.length();
+    private static final long RECORDS_A_LINE = 1_000_000;
+    private static final Bytes STORAGE_VERSION = Bytes.utf8("storageVersion");
+
+    /** Other buckets, such as the counters of a backend, describe the sender's file. */
+    private static final Set<Bucket> BUCKETS = Set.copyOf(Bucket.all());
+
+    /**
+     * Checks a file that has just arrived. After the log has its snapshot record, it cannot be refused any more. While
+     * an etcd applies its log again after a start, it may send a database that is ahead of the snapshot.
+     *
+     * @param index the log index of the snapshot
+     */
+    public static void check(SnapshotFormat format, Disk disk, Path file, long index) throws IOException {
+        var meta = format.check(disk, file).meta();
+        requireIndex(
+                ConsistentIndex.number(meta.get(ConsistentIndex.INDEX)),
+                meta.containsKey(STORAGE_VERSION),
+                index,
+                file);
+    }
+
+    /** See {@link #check(SnapshotFormat, Disk, Path, long)}. */
+    public void check(Path file, long index) throws IOException {
+        check(format, disk, file, index);
+    }
+
+    boolean exists(long index) throws IOException {
+        return disk.exists(path(index));
+    }
+
+    /**
+     * Makes a store of the file for a log index: the engine adopts the file if it can, otherwise a new store is filled.
+     * The data is on disk when this returns, if the engine is durable. Pass the name to {@link EngineStores#takeOver}
+     * or {@link EngineStores#keepOnly} before the state changes.
+     */
+    EngineStores.Named load(ConsistentIndex at) throws IOException {
+        var path = path(at.index());
+        if (!disk.exists(path)) {
+            throw new SnapshotException("failed to find database snapshot file (snap: snapshot file doesn't exist): "
+                    + path + "; remove this member from the cluster and add it again");
+        }
+        LOG.atInfo().addKeyValue("path", path.toString()).log("applying snapshot: reading the received database");
+        var stores = engineStores.get();
+        var adopted = stores.adopt(path);
+        if (adopted.isEmpty()) {
+            return new EngineStores.Named(fill(stores, at, path), stores.name(at.index()));
+        }
+        var store = adopted.get().store();
+        try {
+            adjust(store, at, path);
+        } catch (IOException | RuntimeException | Error e) {
+            store.close();
+            throw e;
+        }
+        LOG.atInfo().addKeyValue("path", path.toString()).log("adopted the received database");
+        return adopted.get();
+    }
+
+    /**
+     * Gives an adopted file the index of the snapshot, and deletes what describes the sender's store. This is one
+     * transaction, after which the file is still a valid received database.
+     */
+    private static void adjust(Store store, ConsistentIndex at, Path path) throws SnapshotException {
+        var changes = new WriteBatch();
+        try (var view = store.view();
+                var foreign = view.cursor(Bucket.LOCAL, Bytes.EMPTY, Bytes.EMPTY)) {
+            var found = ConsistentIndex.of(view);
+            requireIndex(found.index(), view.get(Bucket.META, STORAGE_VERSION) != null, at.index(), path);
+            if (!found.equals(at)) {
+                at.writeTo(changes);
+            }
+            while (foreign.next()) {
+                changes.delete(Bucket.LOCAL, foreign.key().compact());
+            }
+        }
+        if (0 < changes.size()) {
+            store.write(changes);
+        }
+    }
+
+    /**
+     * Refuses a file with the state at another index.
+     *
+     * @param exact whether the sender stores the index of every entry, as etcd does from 3.6 on
+     */
+    private static void requireIndex(long found, boolean exact, long index, Path path) throws SnapshotException {
+        if (index < found || (exact && index != found)) {
+            throw new SnapshotException(
+                    "the database in " + path + " holds the state at log index " + found + ", not at " + index);
+        }
+    }
+
+    private Store fill(EngineStores stores, ConsistentIndex at, Path path) throws IOException {
+        var store = stores.create(at.index());
+        boolean whole = false;
+        try {
+            var filling = new Filling(store);
+            long records = format.read(disk, path, filling::add);
+            filling.finish(at, path);
+            whole = true;
+            LOG.atInfo()
+                    .addKeyValue("path", path.toString())
+                    .addKeyValue("records", records)
+                    .log("read the received database");
+            return store;
+        } finally {
+            if (!whole) {
+                store.close();
+                stores.delete(at.index());
+            }
+        }
+    }
+
+    /** Deletes the files up to the index. Call this when a newer state is on disk. */
+    public void deleteUpTo(long index) throws IOException {
+        for (var name : disk.list(directory)) {
+            if (isName(name) && name.compareTo(name(index)) <= 0) {
+                disk.delete(directory.resolve(name));
+            }
+        }
+    }
+
+    private Path path(long index) {
+        return directory.resolve(name(index));
+    }
+
+    /** Returns the name of the file for a log index. */
+    public static String name(long index) {
+        return HexFormat.of().toHexDigits(index) + SUFFIX;
+    }
+
+    /** Returns whether the name is that of a received database. */
+    static boolean isName(String name) {
+        return name.length() == NAME_LENGTH && name.endsWith(SUFFIX);
+    }
+
+    /** Writes records to the store, and the consistent index last, because it marks the store as complete. */
+    private static final class Filling {
+        private final Store store;
+        private long found;
+        private boolean exact;
+        private long records;
+
+        Filling(Store store) {
+            this.store = store;
+        }
+
+        void add(WriteBatch batch) {
+            var kept = new WriteBatch();
+            for (var write : batch.writes()) {
+                var value = write.value();
+                exact |= write.bucket().equals(Bucket.META) && write.key().equals(STORAGE_VERSION);
+                if (write.bucket().equals(Bucket.META) && ConsistentIndex.KEYS.contains(write.key())) {
+                    if (write.key().equals(ConsistentIndex.INDEX) && value != null) {
+                        found = value.longAt(0);
+                    }
+                } else if (value != null && BUCKETS.contains(write.bucket())) {
+                    kept.put(write.bucket(), write.key(), value);
+                }
+            }
+            if (0 < kept.size()) {
+                store.write(kept);
+            }
+            long before = records / RECORDS_A_LINE;
+            records += batch.size();
+            if (before < records / RECORDS_A_LINE) {
+                LOG.atInfo().addKeyValue("records", records).log("reading the received database");
+            }
+        }
+
+        void finish(ConsistentIndex at, Path path) throws SnapshotException {
+            requireIndex(found, exact, at.index(), path);
+            var last = new WriteBatch();
+            at.writeTo(last);
+            store.write(last);
+        }
+    }
+}

@@ -1,0 +1,78 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.server;
+
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.kvorum.api.auth.Caller;
+import org.kvorum.api.wal.Wal;
+import org.kvorum.api.wal.WalFactory;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.command.PutRequest;
+import org.kvorum.server.start.MemberParts;
+
+/** A member whose disk does not answer. */
+final class HangingDiskTest {
+    @TempDir
+    @SuppressWarnings("NullAway.Init")
+    private Path directory;
+
+    /** The disks by the order in which the members were started. */
+    private final List<Disk> disks = List.of(new Disk(), new Disk(), new Disk());
+
+    private int started;
+
+    @Test
+    void aLeaderWithAHangingDiskIsReplaced() throws Exception {
+        try (var cluster = new LocalCluster(directory).with(this::withDisk)) {
+            cluster.found("a", "b", "c");
+            var leader = cluster.leader();
+            var follower = cluster.follower();
+            var disk = disks.get(cluster.members().indexOf(leader));
+            disk.hangs = new CountDownLatch(1);
+            try {
+                LocalCluster.put(follower, "first", "the followers have it on disk");
+                var second = new PutRequest(Bytes.utf8("second"), Bytes.EMPTY, 0, false, false, false);
+                var unused = follower.propose(second, Caller.process());
+
+                LocalCluster.await(() -> follower.leader() != 0 && follower.leader() != leader.memberId());
+                LocalCluster.put(follower, "third", "another leader takes it");
+            } finally {
+                disk.hangs.countDown();
+            }
+            LocalCluster.awaitKeys(leader, 3);
+        }
+    }
+
+    private MemberParts withDisk(MemberParts parts) {
+        return parts.with(disks.get(started++).around(WalFactory.class, parts.wals()));
+    }
+
+    private static final class Disk {
+        /** The end of the time in which nothing is written. */
+        volatile CountDownLatch hangs = new CountDownLatch(0);
+
+        /** Returns the part, and all that it creates, with this disk. */
+        <T> T around(Class<T> type, T part) {
+            return type.cast(
+                    Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
+                        if (method.getName().equals("append")) {
+                            hangs.await();
+                        }
+                        try {
+                            var result = method.invoke(part, arguments);
+                            if (result instanceof WalFactory factory) {
+                                return around(WalFactory.class, factory);
+                            }
+                            return result instanceof Wal wal ? around(Wal.class, wal) : result;
+                        } catch (InvocationTargetException e) {
+                            throw e.getCause();
+                        }
+                    }));
+        }
+    }
+}

@@ -1,0 +1,277 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.server;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.BindException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BooleanSupplier;
+import java.util.function.UnaryOperator;
+import org.kvorum.api.auth.Caller;
+import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.kv.RangeResult;
+import org.kvorum.api.member.ApplyResult;
+import org.kvorum.api.member.KvorumMember;
+import org.kvorum.api.member.MemberChange;
+import org.kvorum.api.member.MemberSettings;
+import org.kvorum.api.member.RequestException;
+import org.kvorum.api.storage.StorageEngine;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.command.PutRequest;
+import org.kvorum.command.RangeRequest;
+import org.kvorum.env.system.SystemEnvironment;
+import org.kvorum.metrics.SeriesRegistry;
+import org.kvorum.server.start.MemberParts;
+
+/** A cluster of members with real parts, connected over the loopback interface. */
+public final class LocalCluster implements AutoCloseable {
+    private static final long TIMEOUT_SECONDS = 120;
+
+    private static final AtomicInteger NEXT_PORT =
+            new AtomicInteger(ThreadLocalRandom.current().nextInt(20_000));
+
+    private final Path directory;
+    private final Map<String, String> settings = new HashMap<>(Map.ofEntries(
+            Map.entry("election-timeout", "1000"),
+            Map.entry("initial-cluster-token", "t"),
+            Map.entry("unsafe-no-fsync", "true"),
+            Map.entry("bcrypt-cost", "4"),
+            Map.entry("strict-reconfig-check", "false"),
+            Map.entry("downgrade-check-time", "100000000"),
+            Map.entry("discovery-mode", "static"),
+            Map.entry("storage-engine", "memory")));
+
+    /** Peer URLs by name, in the order in which the members were named. */
+    private final Map<String, String> urls = new LinkedHashMap<>();
+
+    private final Map<String, Node> nodes = new LinkedHashMap<>();
+    private StorageEngine[] moreEngines = {};
+    private UnaryOperator<MemberParts> exchange = UnaryOperator.identity();
+
+    /** A running member. */
+    public record Node(
+            KvorumMember member,
+            CompletableFuture<Void> ready,
+            CompletableFuture<Throwable> ended,
+            Runnable handOver,
+            Runnable stop) {}
+
+    public LocalCluster(Path directory) {
+        this.directory = directory;
+    }
+
+    /** Adds storage engines to xodus and memory. */
+    public LocalCluster withEngines(StorageEngine... engines) {
+        moreEngines = engines.clone();
+        return this;
+    }
+
+    /** Replaces parts of members that start after this call. */
+    public LocalCluster with(UnaryOperator<MemberParts> parts) {
+        exchange = parts;
+        return this;
+    }
+
+    /** Changes a setting of members that start after this call. */
+    public LocalCluster with(String flag, String value) {
+        settings.put(flag, value);
+        return this;
+    }
+
+    /** Starts a new cluster with these members. */
+    public LocalCluster found(String... names) throws Exception {
+        for (var name : names) {
+            url(name);
+        }
+        for (var name : names) {
+            start(name, "new");
+        }
+        for (var name : names) {
+            member(name).joined().get();
+        }
+        return this;
+    }
+
+    /** Starts one member of a new cluster, but not the other one. So it has no leader and does not become ready. */
+    KvorumMember foundWithout(String missing, String name) throws Exception {
+        url(missing);
+        url(name);
+        start(name, "new");
+        return member(name);
+    }
+
+    /** Starts a member of a {@code new} or {@code existing} cluster without waiting until it is ready. */
+    public Node begin(String name, String state) throws IOException {
+        url(name);
+        start(name, state);
+        return node(name);
+    }
+
+    /** Starts a member that was added to the cluster. */
+    public KvorumMember join(String name) throws Exception {
+        start(name, "existing");
+        node(name).ready().get();
+        return member(name);
+    }
+
+    /** Returns the peer URL of a member. The first call selects a free port. */
+    public String url(String name) throws IOException {
+        if (!urls.containsKey(name)) {
+            urls.put(name, "http://127.0.0.1:" + freePort());
+        }
+        return urls.get(name);
+    }
+
+    /**
+     * Returns a free port below the range for outgoing connections, so that none of these can take it before the member
+     * does. Returns each port only once, because other members may be about to listen.
+     */
+    private static int freePort() throws IOException {
+        while (true) {
+            int port = 12_000 + NEXT_PORT.getAndIncrement() % 20_000;
+            try (var socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
+                return socket.getLocalPort();
+            } catch (BindException taken) {
+                // Try the next port.
+            }
+        }
+    }
+
+    /** Removes a member from the list, because members that join later must not name it. */
+    public void forget(String name) {
+        urls.remove(name);
+        node(name).stop().run();
+        nodes.remove(name);
+    }
+
+    /** Stops a member. {@link #restart} starts it again. */
+    public void stop(String name) {
+        node(name).stop().run();
+        nodes.remove(name);
+    }
+
+    /** Restarts a stopped member. */
+    public KvorumMember restart(String name) throws Exception {
+        return join(name);
+    }
+
+    public Node node(String name) {
+        return Objects.requireNonNull(nodes.get(name), name);
+    }
+
+    public KvorumMember member(String name) {
+        return node(name).member();
+    }
+
+    public List<KvorumMember> members() {
+        return nodes.values().stream().map(Node::member).toList();
+    }
+
+    /** Waits until all members know the same leader, and returns it. */
+    public KvorumMember leader() {
+        await(() -> members().stream().filter(KvorumMember::isLeader).count() == 1
+                && members().stream().map(KvorumMember::leader).distinct().count() == 1);
+        return members().stream().filter(KvorumMember::isLeader).findFirst().orElseThrow();
+    }
+
+    /** Returns a member that is not the leader. */
+    public KvorumMember follower() {
+        long leader = leader().memberId();
+        return members().stream()
+                .filter(member -> member.memberId() != leader)
+                .findFirst()
+                .orElseThrow();
+    }
+
+    public static void put(KvorumMember member, String key, String value) throws Exception {
+        var put = new PutRequest(Bytes.utf8(key), Bytes.utf8(value), 0, false, false, false);
+        assertThat(get(member.propose(put, Caller.process()))).isInstanceOf(ApplyResult.Kv.class);
+    }
+
+    /** Returns the number of keys in the member's own state. */
+    public static long keys(KvorumMember member) throws Exception {
+        var zero = Bytes.of((byte) 0);
+        var all = new RangeRequest(zero, zero, 0, 0, 0, 0, true, false, true, 0, 0, 0, 0);
+        return ((RangeResult.Rows) get(member.keys().range(all, Caller.process()))).count();
+    }
+
+    /** Waits until the member's own state has this number of keys. */
+    public static void awaitKeys(KvorumMember member, long count) throws Exception {
+        for (int i = 0; i < TIMEOUT_SECONDS * 200 && keys(member) != count; i++) {
+            LockSupport.parkNanos(5_000_000);
+        }
+        assertThat(keys(member)).isEqualTo(count);
+    }
+
+    public static <T> T get(CompletableFuture<T> future) throws Exception {
+        return future.get();
+    }
+
+    /** Promotes a learner as soon as it has caught up. */
+    public static MemberChange promote(KvorumMember asked, long id) throws Exception {
+        for (int i = 0; ; i++) {
+            try {
+                return get(asked.cluster().promoteMember(id, Caller.process()));
+            } catch (ExecutionException e) {
+                boolean tooEarly = e.getCause() instanceof RequestException refused
+                        && refused.error() == ErrorCode.LEARNER_NOT_READY;
+                if (!tooEarly || i == TIMEOUT_SECONDS * 50) {
+                    throw e;
+                }
+                LockSupport.parkNanos(20_000_000);
+            }
+        }
+    }
+
+    public static void await(BooleanSupplier condition) {
+        boolean fulfilled = condition.getAsBoolean();
+        for (int i = 0; i < TIMEOUT_SECONDS * 200 && !fulfilled; i++) {
+            LockSupport.parkNanos(5_000_000);
+            fulfilled = condition.getAsBoolean();
+        }
+        assertThat(fulfilled).isTrue();
+    }
+
+    /** Returns the settings of a member of a {@code new} or {@code existing} cluster. */
+    public MemberSettings config(String name, String state) throws IOException {
+        var own = new HashMap<>(settings);
+        var initialMembers = new ArrayList<String>();
+        urls.forEach((each, url) -> initialMembers.add(each + "=" + url));
+        own.put("name", name);
+        own.put("data-dir", directory.resolve(name).toString());
+        own.put("listen-peer-urls", url(name));
+        own.put("initial-advertise-peer-urls", url(name));
+        own.put("initial-cluster", String.join(",", initialMembers));
+        own.put("initial-cluster-state", state);
+        return new MemberSettings(own);
+    }
+
+    private void start(String name, String state) throws IOException {
+        var environment = new SystemEnvironment();
+        var metrics = new SeriesRegistry(environment);
+        var engine = RealParts.engine(String.valueOf(settings.get("storage-engine")));
+        var parts = exchange.apply(RealParts.of(engine, environment, metrics, moreEngines));
+        var ended = new CompletableFuture<Throwable>();
+        var started = RunningMember.start(parts, config(name, state), ended::complete);
+        nodes.put(name, new Node(started, started.ready(), ended, started::handOver, started::close));
+    }
+
+    @Override
+    public void close() {
+        nodes.values().forEach(node -> node.stop().run());
+    }
+}

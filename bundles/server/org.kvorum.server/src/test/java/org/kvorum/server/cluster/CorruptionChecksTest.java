@@ -1,0 +1,118 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.server.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.kvorum.server.LocalCluster.get;
+import static org.kvorum.server.LocalCluster.put;
+
+import java.nio.file.Path;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.kvorum.api.auth.Caller;
+import org.kvorum.api.member.StartException;
+import org.kvorum.api.storage.Bucket;
+import org.kvorum.api.storage.StorageEngine;
+import org.kvorum.api.storage.StoreOptions;
+import org.kvorum.api.storage.WriteBatch;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.command.AlarmRequest;
+import org.kvorum.command.CompactionRequest;
+import org.kvorum.env.system.SystemEnvironment;
+import org.kvorum.server.LocalCluster;
+import org.kvorum.server.RealParts;
+
+/** One of three members has a corrupt value on its disk. The checks detect this with every durable engine. */
+class CorruptionChecksTest {
+    @TempDir
+    @SuppressWarnings("NullAway.Init")
+    private Path directory;
+
+    @ParameterizedTest
+    @CsvSource({"xodus, kvorum/xodus", "bbolt, snap"})
+    void comparisonOfKeysFindsTheMember(String engine, String store) throws Exception {
+        try (var cluster = clusterWithCorruption(engine, store, true)) {
+            awaitAlarm(cluster);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"xodus, kvorum/xodus", "bbolt, snap"})
+    void comparisonOfCompactionsFindsTheMember(String engine, String store) throws Exception {
+        try (var cluster = clusterWithCorruption(engine, store, false)) {
+            var compaction =
+                    new CompactionRequest(cluster.leader().keys().store().revision(), true);
+            get(cluster.leader().propose(compaction, Caller.process()));
+            awaitAlarm(cluster);
+        }
+    }
+
+    @Test
+    void memberWithOtherKeysDoesNotStart() throws Exception {
+        try (var cluster = clusterWithCorruption("xodus", "kvorum/xodus", false)) {
+            cluster.stop("c");
+            cluster.with("feature-gates", "InitialCorruptCheck=true");
+            assertThatThrownBy(() -> cluster.restart("c"))
+                    .isInstanceOf(StartException.class)
+                    .hasMessageContaining("found data inconsistency with peers");
+            cluster.stop("b");
+            assertThat(cluster.restart("b").keys().store().revision()).isEqualTo(11);
+        }
+    }
+
+    /** Bootstraps a cluster in which the member {@code c} has another value than the others. */
+    private LocalCluster clusterWithCorruption(String engine, String store, boolean comparesKeys) throws Exception {
+        var cluster = new LocalCluster(directory)
+                .with("storage-engine", engine)
+                .with("corrupt-check-time", comparesKeys ? "100000000" : "0")
+                .with("feature-gates", "CompactHashCheck=" + !comparesKeys)
+                .with("compact-hash-check-time", "100000000");
+        cluster.found("a", "b", "c");
+        for (int i = 0; i < 10; i++) {
+            put(cluster.leader(), "key" + i, "value");
+        }
+        LocalCluster.await(() -> cluster.members().stream()
+                .allMatch(member -> member.keys().store().revision() == 11));
+        assertThat(cluster.leader().maintenance().alarms(AlarmRequest.NONE)).isEmpty();
+        cluster.stop("c");
+        corruption(RealParts.engine(engine), directory.resolve("c/member").resolve(store));
+        cluster.restart("c");
+        return cluster;
+    }
+
+    /** Replaces the value of the first key, without a trace in the log. */
+    private static void corruption(StorageEngine engine, Path store) {
+        var disk = new SystemEnvironment().disk();
+        try (var opened = engine.on(disk).open(new StoreOptions(store, 1 << 20, true))) {
+            var batch = new WriteBatch();
+            try (var view = opened.view();
+                    var cursor = view.cursor(Bucket.KEY, Bytes.EMPTY, Bytes.EMPTY)) {
+                assertThat(cursor.next()).isTrue();
+                var value = cursor.value().toByteArray();
+                value[value.length - 1] ^= 1;
+                batch.put(Bucket.KEY, cursor.key(), Bytes.wrap(value));
+            }
+            opened.write(batch);
+        }
+    }
+
+    /**
+     * Waits for the alarm of the member {@code c}. The leader takes its own data for right. So if {@code c} has become
+     * the leader, which a busy machine can cause, the alarm names another member.
+     */
+    private static void awaitAlarm(LocalCluster cluster) {
+        var corrupt = cluster.member("c");
+        boolean led = corrupt.isLeader();
+        LocalCluster.await(
+                () -> !cluster.leader().maintenance().alarms(AlarmRequest.NONE).isEmpty());
+        led |= corrupt.isLeader();
+        var alarm = new AlarmRequest(0, corrupt.memberId(), AlarmRequest.CORRUPT);
+        if (led) {
+            assertThat(cluster.leader().maintenance().alarms(AlarmRequest.NONE)).doesNotContain(alarm);
+        } else {
+            assertThat(cluster.leader().maintenance().alarms(AlarmRequest.NONE)).containsExactly(alarm);
+        }
+    }
+}

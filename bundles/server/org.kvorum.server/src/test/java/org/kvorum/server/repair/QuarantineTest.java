@@ -1,0 +1,53 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.server.repair;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.kvorum.api.member.MemberSettings;
+import org.kvorum.env.system.SystemEnvironment;
+import org.kvorum.server.settings.ServerSettings;
+
+final class QuarantineTest {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void theDirectoriesOfTheLauncherStay(boolean all, @TempDir Path directory) throws IOException {
+        var settings = new MemberSettings(Map.of("data-dir", directory.toString()));
+        var own = settings.ownDirectory();
+        for (var name : List.of("config", "cache-flat-1", "xodus")) {
+            Files.writeString(Files.createDirectories(own.resolve(name)).resolve("file"), name);
+        }
+        var files = new Quarantine(new SystemEnvironment(), new ServerSettings(settings));
+
+        var dir = all ? MemberSettings.ownDirectory(files.moveAll(false)) : files.moveStore(0, false);
+
+        assertThat(dir.resolve("xodus/file")).hasContent("xodus");
+        assertThat(own.resolve("xodus")).doesNotExist();
+        assertThat(own.resolve("config/file")).hasContent("config");
+        assertThat(own.resolve("cache-flat-1/file")).hasContent("cache-flat-1");
+    }
+
+    @Test
+    void doubtfulDataIsNeverDeleted(@TempDir Path directory) throws IOException {
+        var settings = new MemberSettings(Map.of("data-dir", directory.toString()));
+        var files = new Quarantine(new SystemEnvironment(), new ServerSettings(settings));
+        var sets = new ArrayList<Path>();
+
+        for (int i = 0; i < 4; i++) {
+            Files.writeString(Files.createDirectories(settings.ownDirectory()).resolve("file"), "data");
+            sets.add(files.moveAll(i == 0));
+        }
+
+        assertThat(sets).map(Files::exists).containsExactly(true, false, true, true);
+        assertThat(files.doubtful()).containsExactly(sets.get(0));
+    }
+}

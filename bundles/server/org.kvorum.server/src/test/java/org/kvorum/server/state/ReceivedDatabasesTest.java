@@ -1,0 +1,136 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.server.state;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.kvorum.api.env.Disk;
+import org.kvorum.api.snapshot.SnapshotException;
+import org.kvorum.api.storage.Bucket;
+import org.kvorum.api.storage.CorruptStoreException;
+import org.kvorum.api.storage.Hints;
+import org.kvorum.api.storage.Store;
+import org.kvorum.api.storage.StoreOptions;
+import org.kvorum.api.storage.WriteBatch;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.env.system.SystemEnvironment;
+import org.kvorum.storage.bbolt.BboltEngine;
+import org.kvorum.storage.bbolt.BboltFormat;
+
+/** The adoption of a received database by the engine bbolt. */
+class ReceivedDatabasesTest {
+    private static final ConsistentIndex AT = new ConsistentIndex(20, 3);
+    private static final Bytes KEY = Bytes.utf8("key");
+    private static final Bytes VALUE = Bytes.utf8("received");
+
+    @TempDir
+    private Path member;
+
+    private final Disk disk = new SystemEnvironment().disk();
+
+    @Test
+    void theFileBecomesTheDatabaseWhileTheOldOneIsRead() throws IOException {
+        var stores = stores();
+        try (var old = stores.openNewest().store()) {
+            old.write(new WriteBatch().put(Bucket.KEY, KEY, Bytes.utf8("old")));
+            var file = receive(AT, new WriteBatch());
+            var content = Files.readAllBytes(file);
+            var loaded = received().load(AT);
+            try (var store = loaded.store()) {
+                assertThat(file).as("a start may still be refused").hasBinaryContent(content);
+                stores.takeOver(loaded.name());
+                assertThat(file).doesNotExist();
+                assertThat(member.resolve("snap/db")).hasBinaryContent(content);
+                assertThat(get(old, Bucket.KEY)).isEqualTo(Bytes.utf8("old"));
+                store.write(new WriteBatch().put(Bucket.LEASE, KEY, VALUE));
+            }
+        }
+        try (var store = stores.openNewest().store()) {
+            assertThat(get(store, Bucket.KEY)).isEqualTo(VALUE);
+            assertThat(get(store, Bucket.LEASE)).isEqualTo(VALUE);
+        }
+    }
+
+    /** etcd 3.5 does not store the index of every entry. Its file may once have been a store of Kvorum. */
+    @Test
+    void theFileGetsTheIndexOfTheSnapshotAndLosesTheRecordsAboutItsSender() throws IOException {
+        receive(new ConsistentIndex(18, 2), new WriteBatch().put(Bucket.LOCAL, KEY, VALUE));
+        received().load(AT).store().close();
+        // as after a crash
+        try (var store = received().load(AT).store()) {
+            assertThat(ConsistentIndex.of(store)).isEqualTo(AT);
+            assertThat(get(store, Bucket.LOCAL)).isNull();
+            assertThat(get(store, Bucket.KEY)).isEqualTo(VALUE);
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {19, 21})
+    void aFileWithAnotherIndexIsRefusedAndClosed(long index) throws Exception {
+        var exact = new WriteBatch().put(Bucket.META, Bytes.utf8("storageVersion"), Bytes.utf8("3.6.0"));
+        var file = receive(new ConsistentIndex(index, 3), exact);
+        // when it arrives, so that the log gets no snapshot record that no start could follow
+        assertThatThrownBy(() -> received().check(file, AT.index())).isInstanceOf(SnapshotException.class);
+        received().check(file, index);
+        assertThatThrownBy(() -> received().load(AT)).hasMessageContaining("at log index " + index + ", not at 20");
+        disk.lock(file).close();
+    }
+
+    @Test
+    void aChangedValueIsFound() throws IOException {
+        var file = receive(AT, new WriteBatch());
+        var content = Files.readString(file, StandardCharsets.ISO_8859_1);
+        Files.writeString(file, content.replace("received", "deceived"), StandardCharsets.ISO_8859_1);
+        assertThatThrownBy(() -> received().load(AT))
+                .isInstanceOf(CorruptStoreException.class)
+                .hasMessageContainingAll(file.toString(), "checksum");
+    }
+
+    @Test
+    void theStoreOfAnEarlierEngineSwitchDoesNotReplaceIt() throws IOException {
+        var stores = stores();
+        stores.create(10).close();
+        receive(AT, new WriteBatch());
+        var loaded = received().load(AT);
+        loaded.store().close();
+        stores.takeOver(loaded.name());
+        stores.settle();
+        try (var store = stores.openNewest().store()) {
+            assertThat(ConsistentIndex.of(store)).isEqualTo(AT);
+        }
+    }
+
+    private EngineStores stores() {
+        return new EngineStores(disk, new BboltEngine(), member.resolve("kvorum"), 1 << 20, 1 << 20, false, Hints.NONE);
+    }
+
+    private ReceivedDatabases received() {
+        return new ReceivedDatabases(disk, member.resolve("snap"), new BboltFormat(), this::stores);
+    }
+
+    /** Writes the file for the snapshot, with a key and these records. */
+    private Path receive(ConsistentIndex stored, WriteBatch records) throws IOException {
+        var sender = member.resolve("sender");
+        try (var store = new BboltEngine().on(disk).open(new StoreOptions(sender, 1 << 20, false))) {
+            stored.writeTo(records);
+            store.write(records.put(Bucket.KEY, KEY, VALUE));
+        }
+        var snap = Files.createDirectories(member.resolve("snap"));
+        return Files.move(sender.resolve("db"), snap.resolve(ReceivedDatabases.name(AT.index())));
+    }
+
+    private static @Nullable Bytes get(Store store, Bucket bucket) {
+        try (var view = store.view()) {
+            return view.get(bucket, KEY);
+        }
+    }
+}

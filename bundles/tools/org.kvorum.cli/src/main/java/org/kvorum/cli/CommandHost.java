@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.cli;
+
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import org.osgi.annotation.versioning.ConsumerType;
+
+/** The operating system as commands see it, without streams and connections. */
+@ConsumerType
+public interface CommandHost {
+    /** Returns the environment variables; empty for a shell, which takes no {@code ETCDCTL_*}. */
+    Map<String, String> variables();
+
+    /** Returns the wall-clock time, for log lines. */
+    Instant now();
+
+    /** Returns a monotonic time in nanoseconds. */
+    long nanoTime();
+
+    /** Returns the way to run programs; empty if commands must not run any. */
+    Optional<Programs> programs();
+
+    /** Returns whether the output is a terminal, which can show a progress bar. */
+    boolean isTerminal();
+
+    /** Asks for a password at the terminal without echo; empty if there is no terminal. */
+    Optional<String> askPassword(String prompt);
+}

@@ -1,0 +1,182 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.cli;
+
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.kvorum.cli.command.CommandHandler;
+import org.kvorum.cli.command.GoStatus;
+import org.kvorum.cli.command.Invocation;
+import org.kvorum.cli.command.Manual;
+import org.kvorum.cli.command.Subcommand;
+import org.kvorum.cli.flags.Flag;
+import org.kvorum.cli.flags.FlagException;
+import org.kvorum.cli.flags.GlobalFlags;
+import org.kvorum.cli.flags.ParsedWords;
+import org.kvorum.cli.flags.WordReader;
+import org.kvorum.cli.help.CommandResolver;
+import org.kvorum.cli.help.CtlCommands;
+import org.kvorum.cli.help.Help;
+import org.kvorum.cli.help.Program;
+import org.kvorum.cli.text.BufferedOutput;
+import org.kvorum.cli.text.Suggestions;
+
+/** All commands. Immutable and thread-safe: several command lines may run at once. */
+public final class Commands {
+    private final String program;
+    private final Program commands;
+    private final List<Flag> global;
+    private final Help help;
+
+    private Commands(String program, Program commands, List<Flag> global) {
+        this.commands = commands;
+        this.program = program;
+        this.global = global;
+        this.help = new Help(program, commands, global);
+    }
+
+    /** Returns the commands of a program, which has global flags for its connections. */
+    public static Commands ofProgram(String name) {
+        return of(name, CtlCommands.program(), GlobalFlags.ofProgram());
+    }
+
+    /**
+     * Returns the commands of another program.
+     *
+     * @param global the flags that each of them takes
+     */
+    public static Commands of(String name, Program commands, List<Flag> global) {
+        return new Commands(name, commands, global);
+    }
+
+    /**
+     * Returns the commands of a shell inside a member. Command lines begin with the command, and the global flags do
+     * not concern connections.
+     */
+    public static Commands ofShell() {
+        return new Commands("", CtlCommands.program(), GlobalFlags.ofShell());
+    }
+
+    /**
+     * Runs a command line and waits until it has ended.
+     *
+     * @param words without the name of the program
+     * @return the exit code, the same as etcdctl's; errors have been printed
+     */
+    public int run(List<String> words, Execution execution) {
+        CommandResolver route = CommandResolver.of(commands, words, global);
+        try {
+            return run(route, execution);
+        } catch (CommandFailure failure) {
+            if (!failure.text().isEmpty()) {
+                boolean usage = failure.code() == CommandFailure.BAD_ARGUMENTS;
+                new BufferedOutput(execution.streams().errors())
+                        .line("Error: " + failure.text() + (program.isEmpty() ? "" : GoStatus.advice(failure.text())))
+                        .text(usage ? help.hint(route.path()) : "")
+                        .flush();
+            }
+            return failure.code();
+        }
+    }
+
+    private int run(CommandResolver route, Execution execution) {
+        List<Subcommand> path = route.path();
+        List<Flag> inherited = new ArrayList<>(global);
+        path.forEach(command -> inherited.addAll(command.shared()));
+        List<Flag> flags = new ArrayList<>(inherited);
+        path.forEach(command -> flags.addAll(command.flags()));
+        flags.add(Help.flag());
+        Optional<CommandHandler> subcommand =
+                path.isEmpty() ? Optional.empty() : path.get(path.size() - 1).subcommand();
+        if (subcommand.isEmpty()) {
+            refuseIfElsewhere(route.wanted(global));
+        }
+        ParsedWords words = read(route, flags);
+        if (subcommand.isEmpty() && !words.arguments().isEmpty()) {
+            throw help.unknown(path, words.arguments().get(0));
+        }
+        if (subcommand.isEmpty() || words.values().is("help")) {
+            new BufferedOutput(execution.streams().output()).text(help.of(path)).flush();
+            return 0;
+        }
+        try (var call = new Invocation(program, execution, words, route.rest(), inherited)) {
+            return subcommand.get().run(call);
+        }
+    }
+
+    private void refuseIfElsewhere(String command) {
+        String other = commands.elsewhere().get(command);
+        if (other != null) {
+            throw new CommandFailure(
+                    CommandFailure.ERROR,
+                    command + " works on files, without a server: run '" + other + " " + command
+                            + "' with the same arguments");
+        }
+    }
+
+    private ParsedWords read(CommandResolver route, List<Flag> flags) {
+        try {
+            return new WordReader(flags).read(route.rest());
+        } catch (FlagException wrong) {
+            throw new CommandFailure(
+                    CommandFailure.ERROR,
+                    wrong.text() + "\n" + help.hint(route.path()).stripTrailing());
+        }
+    }
+
+    /** Returns {@code ", did you mean X?"} with the names that are nearest to a word; empty if none is near. */
+    public static String suggestion(String word, Collection<String> names) {
+        return Suggestions.of(word, names, "");
+    }
+
+    /** Returns every command that can be run, sorted by name. */
+    public List<CommandInfo> list() {
+        return commands.names().stream()
+                .flatMap(name -> commands.named(name).stream())
+                .flatMap(command -> infos(command, ""))
+                .toList();
+    }
+
+    private static Stream<CommandInfo> infos(Subcommand command, String before) {
+        if (command.subcommand().isEmpty()) {
+            return command.children().stream().flatMap(child -> infos(child, before + command.name() + " "));
+        }
+        List<OptionInfo> options = Stream.concat(command.flags().stream(), command.shared().stream())
+                .map(flag -> new OptionInfo(flag.names(), flag.value(), flag.usage()))
+                .toList();
+        Manual manual = command.manual();
+        return Stream.of(new CommandInfo(
+                before + command.name(),
+                (before + command.name() + " " + manual.arguments()).strip(),
+                manual.summary(),
+                manual.examples(),
+                options));
+    }
+
+    /**
+     * Returns completions of the last word, sorted: names of commands, or flags if it begins with a dash.
+     *
+     * @param words as typed so far; the last may be empty
+     */
+    public List<String> candidates(List<String> words) {
+        String last = words.isEmpty() ? "" : words.get(words.size() - 1);
+        CommandResolver route = CommandResolver.of(commands, words.subList(0, Math.max(0, words.size() - 1)), global);
+        List<Subcommand> path = route.path();
+        Stream<String> names;
+        if (last.startsWith("-")) {
+            names = Stream.concat(
+                            global.stream(),
+                            path.stream()
+                                    .flatMap(command ->
+                                            Stream.concat(command.shared().stream(), command.flags().stream())))
+                    .map(flag -> "--" + flag.name());
+        } else if (path.isEmpty()) {
+            names = commands.names().stream();
+        } else {
+            names = path.get(path.size() - 1).children().stream().map(Subcommand::name);
+        }
+        return names.filter(name -> name.startsWith(last)).sorted().toList();
+    }
+}

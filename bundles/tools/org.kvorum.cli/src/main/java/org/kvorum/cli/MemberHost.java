@@ -1,0 +1,45 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.cli;
+
+import java.time.Instant;
+import java.util.Map;
+import java.util.Optional;
+import java.util.function.Function;
+import org.kvorum.api.env.Environment;
+
+/**
+ * The host of a command that runs inside a member: it has the member's clocks, and no variables, programs or terminal.
+ *
+ * @param passwords asks for a password with a prompt; returns empty if nobody can be asked
+ */
+public record MemberHost(Environment environment, Function<String, Optional<String>> passwords) implements CommandHost {
+    @Override
+    public Map<String, String> variables() {
+        return Map.of();
+    }
+
+    @Override
+    public Instant now() {
+        return environment.clock().instant();
+    }
+
+    @Override
+    public long nanoTime() {
+        return environment.ticker().nanos();
+    }
+
+    @Override
+    public Optional<Programs> programs() {
+        return Optional.empty();
+    }
+
+    @Override
+    public boolean isTerminal() {
+        return false;
+    }
+
+    @Override
+    public Optional<String> askPassword(String prompt) {
+        return passwords.apply(prompt);
+    }
+}

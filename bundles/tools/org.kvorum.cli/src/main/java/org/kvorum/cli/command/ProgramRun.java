@@ -1,0 +1,46 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.cli.command;
+
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import org.kvorum.cli.CommandFailure;
+import org.kvorum.cli.Programs;
+
+/** Runs a program of the operating system, and reports failures in the words of Go. */
+public final class ProgramRun {
+    private ProgramRun() {}
+
+    /** Fails if there is a program and the host runs none. */
+    public static void check(List<String> program, Invocation call) {
+        if (!program.isEmpty() && call.execution().host().programs().isEmpty()) {
+            throw new CommandFailure(CommandFailure.BAD_FEATURE, "a shell inside a member runs no programs");
+        }
+    }
+
+    /** Runs a program, and fails with its exit status unless that is 0. */
+    public static void run(Programs programs, List<String> words, Map<String, String> variables) {
+        int status;
+        try {
+            status = programs.run(words, variables);
+        } catch (IOException failure) {
+            throw new CommandFailure(CommandFailure.ERROR, String.valueOf(failure.getMessage()));
+        } catch (InterruptedException interrupted) {
+            Thread.currentThread().interrupt();
+            throw new CommandFailure(CommandFailure.INTERRUPTED, "signal: interrupt");
+        }
+        if (status != 0) {
+            throw new CommandFailure(status, "exit status " + status);
+        }
+    }
+
+    /** Runs a program, and returns the text of its failure; empty if it succeeds. */
+    public static String failure(Programs programs, List<String> words, Map<String, String> variables) {
+        try {
+            run(programs, words, variables);
+            return "";
+        } catch (CommandFailure failure) {
+            return failure.text();
+        }
+    }
+}

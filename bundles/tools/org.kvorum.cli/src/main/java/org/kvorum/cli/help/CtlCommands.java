@@ -1,0 +1,91 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.cli.help;
+
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.kvorum.cli.command.Subcommand;
+import org.kvorum.cli.subcommand.auth.AuthCommand;
+import org.kvorum.cli.subcommand.auth.RoleCommand;
+import org.kvorum.cli.subcommand.auth.UserCommand;
+import org.kvorum.cli.subcommand.check.CheckCommand;
+import org.kvorum.cli.subcommand.concurrency.ElectCommand;
+import org.kvorum.cli.subcommand.concurrency.LockCommand;
+import org.kvorum.cli.subcommand.doctor.DoctorCommand;
+import org.kvorum.cli.subcommand.endpoint.EndpointCommand;
+import org.kvorum.cli.subcommand.history.DiffCommand;
+import org.kvorum.cli.subcommand.history.HistoryCommand;
+import org.kvorum.cli.subcommand.history.UndoCommand;
+import org.kvorum.cli.subcommand.kv.CompactionCommand;
+import org.kvorum.cli.subcommand.kv.DelCommand;
+import org.kvorum.cli.subcommand.kv.GetCommand;
+import org.kvorum.cli.subcommand.kv.PutCommand;
+import org.kvorum.cli.subcommand.kv.TxnCommand;
+import org.kvorum.cli.subcommand.lease.LeaseCommand;
+import org.kvorum.cli.subcommand.maintenance.AlarmCommand;
+import org.kvorum.cli.subcommand.maintenance.DefragCommand;
+import org.kvorum.cli.subcommand.maintenance.DowngradeCommand;
+import org.kvorum.cli.subcommand.maintenance.SnapshotCommand;
+import org.kvorum.cli.subcommand.member.MemberCommand;
+import org.kvorum.cli.subcommand.member.MoveLeaderCommand;
+import org.kvorum.cli.subcommand.mirror.MakeMirrorCommand;
+import org.kvorum.cli.subcommand.watch.WatchCommand;
+
+/** The commands of kvorumctl and of the shell. */
+public final class CtlCommands {
+    private static final List<String> EXAMPLES = """
+            kvorumctl put greeting hello                       # write a key
+            kvorumctl get greeting                             # read it
+            kvorumctl watch conf/ --prefix                     # print every change below conf/
+            kvorumctl --endpoints localhost:2379 member list   # ask another server
+            """.lines().toList();
+
+    private CtlCommands() {}
+
+    /** Returns them. */
+    public static Program program() {
+        var sections = new ArrayList<Program.Section>();
+        for (var group : Group.values()) {
+            sections.add(new Program.Section(group.title(), group.names()));
+        }
+        return new Program(
+                "Reads, writes and watches keys, and manages the cluster. Works with Kvorum and etcd.",
+                EXAMPLES,
+                sections,
+                CtlCommands::make,
+                Map.of("snapshot restore", "kvorumutl", "snapshot status", "kvorumutl"));
+    }
+
+    private static Subcommand make(String name) {
+        return switch (name) {
+            case "alarm" -> AlarmCommand.command();
+            case "auth" -> AuthCommand.command();
+            case "check" -> CheckCommand.command();
+            case "compaction" -> CompactionCommand.command();
+            case "defrag" -> DefragCommand.command();
+            case "del" -> DelCommand.command();
+            case "diff" -> DiffCommand.command();
+            case "doctor" -> DoctorCommand.command();
+            case "downgrade" -> DowngradeCommand.command();
+            case "elect" -> ElectCommand.command();
+            case "endpoint" -> EndpointCommand.command();
+            case "get" -> GetCommand.command();
+            case "history" -> HistoryCommand.command();
+            case "lease" -> LeaseCommand.command();
+            case "lock" -> LockCommand.command();
+            case "make-mirror" -> MakeMirrorCommand.command();
+            case "member" -> MemberCommand.command();
+            case "move-leader" -> MoveLeaderCommand.command();
+            case "options" -> OptionsCommand.command();
+            case "put" -> PutCommand.command();
+            case "role" -> RoleCommand.command();
+            case "snapshot" -> SnapshotCommand.command();
+            case "txn" -> TxnCommand.command();
+            case "undo" -> UndoCommand.command();
+            case "user" -> UserCommand.command();
+            case "version" -> VersionCommand.command();
+            case "watch" -> WatchCommand.command();
+            default -> throw new IllegalArgumentException(name);
+        };
+    }
+}

@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.cli.help;
+
+import org.kvorum.cli.command.CommandHandler;
+import org.kvorum.cli.command.Invocation;
+import org.kvorum.cli.command.Manual;
+import org.kvorum.cli.command.Subcommand;
+import org.kvorum.cli.flags.FlagTable;
+
+final class OptionsCommand implements CommandHandler {
+    static Subcommand command() {
+        return Subcommand.of(
+                Manual.of("options", "", "List the flags that every command takes")
+                        .examples("kvorumctl options"),
+                new OptionsCommand());
+    }
+
+    @Override
+    public int run(Invocation call) {
+        call.output()
+                .line(
+                        "Every command takes these flags. Each can be set by an environment variable as well: --dial-timeout")
+                .line("by ETCDCTL_DIAL_TIMEOUT.\n")
+                .text(String.join("\n", FlagTable.of(call.inherited())).indent(2))
+                .flush();
+        return 0;
+    }
+}

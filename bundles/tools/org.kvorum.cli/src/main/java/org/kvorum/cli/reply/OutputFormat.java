@@ -1,0 +1,79 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.cli.reply;
+
+import java.util.Locale;
+import org.kvorum.cli.CommandFailure;
+import org.kvorum.cli.text.BufferedOutput;
+import org.kvorum.cli.text.GoJson;
+import org.kvorum.cli.text.GoQuote;
+
+/** The output formats. */
+public enum OutputFormat {
+    /** For people; the default. */
+    SIMPLE {
+        @Override
+        void print(Reply reply, Style style, BufferedOutput output) {
+            reply.simple(new SimplePrinter(output, style));
+        }
+    },
+    /** One field on each line. */
+    FIELDS {
+        @Override
+        void print(Reply reply, Style style, BufferedOutput output) {
+            reply.fields(new Fields(output, style.hex()));
+        }
+    },
+    /** One line of JSON. */
+    JSON {
+        @Override
+        void print(Reply reply, Style style, BufferedOutput output) {
+            output.line(GoJson.of(reply.json(style.hex())));
+        }
+    },
+    /** The encoded protobuf message. */
+    PROTOBUF {
+        @Override
+        void print(Reply reply, Style style, BufferedOutput output) {
+            output.bytes(reply.protobuf().toByteString());
+        }
+    },
+    /** A table with a frame. */
+    TABLE {
+        @Override
+        void print(Reply reply, Style style, BufferedOutput output) {
+            output.text(reply.table().framed());
+        }
+    };
+
+    abstract void print(Reply reply, Style style, BufferedOutput output);
+
+    /** Prints a reply and flushes it. Holds the lock of the output, so that replies of several threads do not mix. */
+    public final void show(Reply reply, Style style, BufferedOutput output) {
+        synchronized (output) {
+            print(reply, style, output);
+            output.flush();
+        }
+    }
+
+    /** Returns the format of the name. */
+    public static OutputFormat named(String name) {
+        return switch (name) {
+            case "simple" -> SIMPLE;
+            case "fields" -> FIELDS;
+            case "json" -> JSON;
+            case "protobuf" -> PROTOBUF;
+            case "table" -> TABLE;
+            default ->
+                throw new CommandFailure(
+                        CommandFailure.BAD_FEATURE,
+                        "-w takes simple, json, table, fields or protobuf, not " + GoQuote.quote(name));
+        };
+    }
+
+    /** Returns the failure for a reply that does not support the format. */
+    static CommandFailure unsupported(OutputFormat format) {
+        return new CommandFailure(
+                CommandFailure.BAD_FEATURE,
+                "this command does not support -w " + format.name().toLowerCase(Locale.ROOT));
+    }
+}

@@ -1,0 +1,109 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.cli.subcommand.auth;
+
+import java.util.List;
+import org.kvorum.api.member.ApiMethod;
+import org.kvorum.cli.CommandFailure;
+import org.kvorum.cli.command.Invocation;
+import org.kvorum.cli.command.Manual;
+import org.kvorum.cli.command.Subcommand;
+import org.kvorum.cli.reply.LinesReply;
+import org.kvorum.proto.etcdserverpb.AuthDisableRequest;
+import org.kvorum.proto.etcdserverpb.AuthDisableResponse;
+import org.kvorum.proto.etcdserverpb.AuthEnableRequest;
+import org.kvorum.proto.etcdserverpb.AuthEnableResponse;
+import org.kvorum.proto.etcdserverpb.AuthRoleAddRequest;
+import org.kvorum.proto.etcdserverpb.AuthRoleAddResponse;
+import org.kvorum.proto.etcdserverpb.AuthStatusRequest;
+import org.kvorum.proto.etcdserverpb.AuthStatusResponse;
+import org.kvorum.proto.etcdserverpb.AuthUserGrantRoleRequest;
+import org.kvorum.proto.etcdserverpb.AuthUserGrantRoleResponse;
+
+/** {@code auth}. */
+public final class AuthCommand {
+    private static final String ROOT = "root";
+
+    private AuthCommand() {}
+
+    /** Returns the command. */
+    public static Subcommand command() {
+        return Subcommand.family(
+                Manual.of("auth", "", "Turn authentication on and off"),
+                Subcommand.of(
+                        Manual.of("enable", "", "Require a user for every request")
+                                .details(
+                                        "There must be a user 'root'. It gets the role 'root' if it does not have it yet.")
+                                .examples("""
+                                        kvorumctl auth enable
+                                        kvorumctl user add root:secret && kvorumctl auth enable
+                                        """),
+                        AuthCommand::enable),
+                Subcommand.of(
+                        Manual.of("disable", "", "Let everybody read and write everything")
+                                .examples("""
+                                kvorumctl --user root:secret auth disable
+                                kvorumctl --user root auth disable          # asks for the password
+                                """),
+                        AuthCommand::disable),
+                Subcommand.of(
+                        Manual.of("status", "", "Show whether authentication is on")
+                                .examples("""
+                                kvorumctl auth status
+                                kvorumctl auth status -w json
+                                """),
+                        AuthCommand::status));
+    }
+
+    private static int status(Invocation call) {
+        call.refuseArguments();
+        AuthStatusResponse status = call.client()
+                .ask(ApiMethod.AUTH_STATUS, AuthStatusResponse.parser(), AuthStatusRequest.getDefaultInstance());
+        call.show(new LinesReply(
+                status,
+                List.of(
+                        "Authentication Status: " + status.getEnabled(),
+                        "AuthRevision: " + Long.toUnsignedString(status.getAuthRevision()))));
+        return 0;
+    }
+
+    private static int disable(Invocation call) {
+        call.refuseArguments();
+        call.client()
+                .ask(ApiMethod.AUTH_DISABLE, AuthDisableResponse.parser(), AuthDisableRequest.getDefaultInstance());
+        call.output().line("Authentication Disabled").flush();
+        return 0;
+    }
+
+    /**
+     * Enables authentication. If the server refuses because the user root lacks the role root, grants the role and
+     * tries again.
+     */
+    private static int enable(Invocation call) {
+        call.refuseArguments();
+        try {
+            call.client()
+                    .ask(ApiMethod.AUTH_ENABLE, AuthEnableResponse.parser(), AuthEnableRequest.getDefaultInstance());
+        } catch (CommandFailure refused) {
+            if (!refused.text().equals("etcdserver: root user does not have root role")) {
+                throw refused;
+            }
+            call.client()
+                    .ask(
+                            ApiMethod.ROLE_ADD,
+                            AuthRoleAddResponse.parser(),
+                            AuthRoleAddRequest.newBuilder().setName(ROOT).build());
+            call.client()
+                    .ask(
+                            ApiMethod.USER_GRANT_ROLE,
+                            AuthUserGrantRoleResponse.parser(),
+                            AuthUserGrantRoleRequest.newBuilder()
+                                    .setUser(ROOT)
+                                    .setRole(ROOT)
+                                    .build());
+            call.client()
+                    .ask(ApiMethod.AUTH_ENABLE, AuthEnableResponse.parser(), AuthEnableRequest.getDefaultInstance());
+        }
+        call.output().line("Authentication Enabled").flush();
+        return 0;
+    }
+}

@@ -1,0 +1,212 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.cli.subcommand.auth;
+
+import static org.kvorum.cli.flags.Flag.flag;
+
+import com.google.protobuf.ByteString;
+import java.util.List;
+import java.util.Locale;
+import org.kvorum.api.member.ApiMethod;
+import org.kvorum.cli.CommandFailure;
+import org.kvorum.cli.Values;
+import org.kvorum.cli.command.Invocation;
+import org.kvorum.cli.command.Manual;
+import org.kvorum.cli.command.Subcommand;
+import org.kvorum.cli.flags.Flag;
+import org.kvorum.cli.flags.KeySpan;
+import org.kvorum.cli.reply.ConfirmationReply;
+import org.kvorum.cli.reply.RoleListReply;
+import org.kvorum.cli.reply.RoleReply;
+import org.kvorum.cli.text.GoQuote;
+import org.kvorum.cli.text.Utf8;
+import org.kvorum.proto.authpb.Permission;
+import org.kvorum.proto.etcdserverpb.AuthRoleAddRequest;
+import org.kvorum.proto.etcdserverpb.AuthRoleAddResponse;
+import org.kvorum.proto.etcdserverpb.AuthRoleDeleteRequest;
+import org.kvorum.proto.etcdserverpb.AuthRoleDeleteResponse;
+import org.kvorum.proto.etcdserverpb.AuthRoleGetRequest;
+import org.kvorum.proto.etcdserverpb.AuthRoleGetResponse;
+import org.kvorum.proto.etcdserverpb.AuthRoleGrantPermissionRequest;
+import org.kvorum.proto.etcdserverpb.AuthRoleGrantPermissionResponse;
+import org.kvorum.proto.etcdserverpb.AuthRoleListRequest;
+import org.kvorum.proto.etcdserverpb.AuthRoleListResponse;
+import org.kvorum.proto.etcdserverpb.AuthRoleRevokePermissionRequest;
+import org.kvorum.proto.etcdserverpb.AuthRoleRevokePermissionResponse;
+
+/** {@code role}. */
+public final class RoleCommand {
+    private static final Flag PREFIX = flag("prefix", "all keys that begin with KEY");
+    private static final Flag FROM_KEY = flag("from-key", "KEY and all keys behind it");
+
+    private RoleCommand() {}
+
+    /** Returns the command. */
+    public static Subcommand command() {
+        return Subcommand.family(
+                Manual.of("role", "", "Create roles, and grant them keys"),
+                Subcommand.of(
+                        Manual.of("add", "ROLE", "Create a role").examples("kvorumctl role add ops"), RoleCommand::add),
+                Subcommand.of(
+                        Manual.of(
+                                        "grant-permission",
+                                        "ROLE read|write|readwrite KEY [RANGE_END]",
+                                        "Let a role use keys")
+                                .examples("""
+                                        kvorumctl role grant-permission ops readwrite conf/ --prefix
+                                        kvorumctl role grant-permission guest read greeting
+                                        """),
+                        RoleCommand::grant,
+                        PREFIX,
+                        FROM_KEY),
+                Subcommand.of(
+                        Manual.of("revoke-permission", "ROLE KEY [RANGE_END]", "Take keys from a role")
+                                .details("KEY and RANGE_END have to be those that were granted.")
+                                .examples("""
+                                        kvorumctl role revoke-permission ops conf/ --prefix
+                                        kvorumctl role revoke-permission guest greeting
+                                        """),
+                        RoleCommand::revoke,
+                        PREFIX,
+                        FROM_KEY),
+                Subcommand.of(
+                        Manual.of("get", "ROLE", "Show the permissions of a role")
+                                .examples("kvorumctl role get ops"),
+                        RoleCommand::get),
+                Subcommand.of(
+                        Manual.of("list", "", "List all roles").examples("kvorumctl role list"), RoleCommand::list),
+                Subcommand.of(
+                        Manual.of("delete", "ROLE", "Delete a role").examples("kvorumctl role delete ops"),
+                        RoleCommand::delete));
+    }
+
+    private static int add(Invocation call) {
+        String name = call.only("ROLE");
+        var request = AuthRoleAddRequest.newBuilder().setName(name).build();
+        call.show(ConfirmationReply.of(
+                call.client()
+                        .askPatiently(CommandFailure.ERROR, ApiMethod.ROLE_ADD, AuthRoleAddResponse.parser(), request),
+                "Role " + name + " created"));
+        return 0;
+    }
+
+    private static int delete(Invocation call) {
+        String name = call.only("ROLE");
+        var request = AuthRoleDeleteRequest.newBuilder().setRole(name).build();
+        call.show(ConfirmationReply.of(
+                call.client()
+                        .askPatiently(
+                                CommandFailure.ERROR, ApiMethod.ROLE_DELETE, AuthRoleDeleteResponse.parser(), request),
+                "Role " + name + " deleted"));
+        return 0;
+    }
+
+    private static int get(Invocation call) {
+        show(call, call.only("ROLE"));
+        return 0;
+    }
+
+    /** Prints the permissions of a role. */
+    static void show(Invocation call, String name) {
+        var request = AuthRoleGetRequest.newBuilder().setRole(name).build();
+        call.show(new RoleReply(
+                name,
+                call.client()
+                        .askPatiently(
+                                CommandFailure.ERROR, ApiMethod.ROLE_GET, AuthRoleGetResponse.parser(), request)));
+    }
+
+    private static int list(Invocation call) {
+        call.refuseArguments();
+        call.show(new RoleListReply(call.client()
+                .askPatiently(
+                        CommandFailure.ERROR,
+                        ApiMethod.ROLE_LIST,
+                        AuthRoleListResponse.parser(),
+                        AuthRoleListRequest.getDefaultInstance())));
+        return 0;
+    }
+
+    private static int grant(Invocation call) {
+        List<String> words = call.arguments();
+        call.requireAtLeast(List.of("ROLE", "read, write or readwrite", "KEY"));
+        var permission = Permission.newBuilder().setPermType(type(words.get(1)));
+        KeySpan span = span(words.subList(2, words.size()), call.values());
+        permission.setKey(span.key()).setRangeEnd(span.end());
+        var request = AuthRoleGrantPermissionRequest.newBuilder()
+                .setName(words.get(0))
+                .setPerm(permission)
+                .build();
+        call.show(ConfirmationReply.of(
+                call.client()
+                        .askPatiently(
+                                CommandFailure.ERROR,
+                                ApiMethod.ROLE_GRANT_PERMISSION,
+                                AuthRoleGrantPermissionResponse.parser(),
+                                request),
+                "Role " + words.get(0) + " updated"));
+        return 0;
+    }
+
+    private static Permission.Type type(String word) {
+        return switch (word.toUpperCase(Locale.ROOT)) {
+            case "READ" -> Permission.Type.READ;
+            case "WRITE" -> Permission.Type.WRITE;
+            case "READWRITE" -> Permission.Type.READWRITE;
+            default ->
+                throw CommandFailure.badArguments(
+                        "a permission is read, write or readwrite, not " + GoQuote.quote(word));
+        };
+    }
+
+    private static int revoke(Invocation call) {
+        List<String> words = call.arguments();
+        call.requireAtLeast(List.of("ROLE", "KEY"));
+        KeySpan span = span(words.subList(1, words.size()), call.values());
+        var request = AuthRoleRevokePermissionRequest.newBuilder()
+                .setRole(words.get(0))
+                .setKey(span.key())
+                .setRangeEnd(span.end())
+                .build();
+        call.show(ConfirmationReply.of(
+                call.client()
+                        .askPatiently(
+                                CommandFailure.ERROR,
+                                ApiMethod.ROLE_REVOKE_PERMISSION,
+                                AuthRoleRevokePermissionResponse.parser(),
+                                request),
+                revoked(words.get(0), words.get(1), span.end())));
+        return 0;
+    }
+
+    private static String revoked(String role, String key, ByteString end) {
+        if (end.isEmpty()) {
+            return "Permission of key " + key + " is revoked from role " + role;
+        }
+        String until = end.equals(KeySpan.ZERO) ? "<open ended>" : end.toStringUtf8() + ")";
+        return "Permission of range [" + key + ", " + until + " is revoked from role " + role;
+    }
+
+    /** Returns the keys of a permission. */
+    private static KeySpan span(List<String> words, Values flags) {
+        boolean prefix = flags.is("prefix");
+        boolean fromKey = flags.is("from-key");
+        if (prefix && fromKey && (words.size() == 1 || words.get(0).isEmpty())) {
+            throw CommandFailure.badArguments("--prefix and --from-key exclude each other");
+        }
+        ByteString key = Utf8.bytes(words.get(0));
+        if (key.isEmpty()) {
+            return new KeySpan(KeySpan.ZERO, prefix || fromKey ? KeySpan.ZERO : ByteString.EMPTY);
+        }
+        if (words.size() > 1) {
+            if (prefix || fromKey) {
+                throw CommandFailure.badArguments(
+                        "RANGE_END and --" + (prefix ? "prefix" : "from-key") + " exclude each other");
+            }
+            return new KeySpan(key, Utf8.bytes(words.get(1)));
+        }
+        if (prefix) {
+            return KeySpan.below(key);
+        }
+        return new KeySpan(key, fromKey ? KeySpan.ZERO : ByteString.EMPTY);
+    }
+}

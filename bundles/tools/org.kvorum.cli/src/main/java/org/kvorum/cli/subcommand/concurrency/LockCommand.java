@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.cli.subcommand.concurrency;
+
+import static org.kvorum.cli.flags.Flag.number;
+
+import java.util.List;
+import java.util.Map;
+import org.kvorum.api.client.KvorumException;
+import org.kvorum.cli.CommandFailure;
+import org.kvorum.cli.Programs;
+import org.kvorum.cli.command.BlockingClient;
+import org.kvorum.cli.command.CommandHandler;
+import org.kvorum.cli.command.Invocation;
+import org.kvorum.cli.command.Manual;
+import org.kvorum.cli.command.ProgramRun;
+import org.kvorum.cli.command.Subcommand;
+import org.kvorum.cli.reply.GetReply;
+import org.kvorum.proto.etcdserverpb.RangeResponse;
+
+/** {@code lock}. */
+public final class LockCommand implements CommandHandler {
+    private static final long DEFAULT_TTL = 60;
+
+    /** Returns the command. */
+    public static Subcommand command() {
+        return Subcommand.of(
+                Manual.of("lock", "LOCK [-- PROGRAM ARGUMENT...]", "Hold a lock, perhaps while a program runs")
+                        .details("""
+                                Waits for the lock, prints its key, and holds it until interrupted. With a PROGRAM it holds the
+                                lock while the program runs, and exits with its status. The program finds the key of the lock
+                                in ETCD_LOCK_KEY and its revision in ETCD_LOCK_REV.
+                                """)
+                        .examples("""
+                                kvorumctl lock nightly
+                                kvorumctl lock nightly -- ./backup.sh --full   # never on two machines at once
+                                """),
+                new LockCommand(),
+                number("ttl", 10, "release the lock this long after the client has crashed")
+                        .taking("SECONDS"));
+    }
+
+    @Override
+    public int run(Invocation call) {
+        call.requireAtLeast(List.of("LOCK"));
+        List<String> program = call.arguments().subList(1, call.arguments().size());
+        ProgramRun.check(program, call);
+        long ttl = call.values().number("ttl");
+        try (var candidate = new QueueEntry(call, call.arguments().get(0), "", ttl > 0 ? ttl : DEFAULT_TTL)) {
+            RangeResponse own = candidate.awaitTurn();
+            if (own.getKvsCount() == 0) {
+                throw new CommandFailure(CommandFailure.ERROR, "the lease expired before the lock was acquired");
+            }
+            if (program.isEmpty()) {
+                call.show(new GetReply(own));
+                candidate.hold("session expired");
+            } else {
+                runProgram(call, program, candidate, own);
+            }
+        } catch (KvorumException refusal) {
+            throw BlockingClient.failure(CommandFailure.ERROR, "", refusal);
+        }
+        return 0;
+    }
+
+    private static void runProgram(Invocation call, List<String> program, QueueEntry candidate, RangeResponse own) {
+        Programs programs = call.execution().host().programs().orElseThrow();
+        Map<String, String> variables = Map.of(
+                "ETCD_LOCK_KEY", candidate.key(),
+                "ETCD_LOCK_REV", Long.toString(own.getHeader().getRevision()));
+        try {
+            ProgramRun.run(programs, program, variables);
+        } finally {
+            candidate.leave();
+        }
+    }
+}

@@ -1,0 +1,85 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.cli.subcommand.doctor;
+
+import org.kvorum.cli.CommandFailure;
+import org.kvorum.cli.command.Invocation;
+import org.kvorum.cli.command.Manual;
+import org.kvorum.cli.command.Subcommand;
+import org.kvorum.cli.flags.Flag;
+import org.kvorum.cli.reply.DiagnosisReply;
+import org.kvorum.cli.reply.OutputFormat;
+import org.kvorum.client.diagnosis.Diagnosis;
+import org.kvorum.client.diagnosis.Verdict;
+
+/** {@code doctor}. */
+public final class DoctorCommand {
+    /** The exit codes of verdicts are above those of errors, which every command has. */
+    private static final int DEGRADED = 10;
+
+    private static final int UNAVAILABLE = 11;
+    private static final int MAJORITY_LOST = 12;
+
+    private DoctorCommand() {}
+
+    /** Returns the command. */
+    public static Subcommand command() {
+        return Subcommand.of(
+                Manual.of("doctor", "", "Say what is wrong with the cluster, and what to do")
+                        .details("""
+                                Asks every member, also without a majority, and changes nothing. Checks members,
+                                repairs, disks, network, clocks, certificates, versions and space.
+
+                                Exit codes: 0 healthy, 10 works but needs attention, 11 cannot take writes, 12 the
+                                majority is lost, 2 no endpoint has told the members.
+
+                                If the majority is lost for good, --recover names the survivor with the most data,
+                                asks for your yes, saves a snapshot, prints the steps, and checks the result. It is
+                                refused while a majority answers.
+                                """)
+                        .examples("""
+                                kvorumctl doctor
+                                kvorumctl doctor --hashes -w json
+                                """),
+                DoctorCommand::run,
+                Flag.flag("hashes", "also compare the data of the voters; each reads all of it"),
+                Flag.flag("recover", "lead through the recovery from a lost majority"),
+                Flag.text("snapshot", "", "where --recover saves the snapshot (default: survivor-ID-REVISION.db)")
+                        .taking("FILE"));
+    }
+
+    private static int run(Invocation call) {
+        call.refuseArguments();
+        boolean recover = call.values().is("recover");
+        if (!recover && call.values().isGiven("snapshot")) {
+            throw CommandFailure.badArguments("--snapshot needs --recover");
+        }
+        if (recover && call.format() != OutputFormat.SIMPLE) {
+            throw CommandFailure.badArguments("--recover talks to a person, and takes no -w");
+        }
+        try (var requests = ParallelRequests.of(call)) {
+            var examination = new Examination(call.client().endpoints(), requests, call::stop);
+            var diagnosis = Diagnosis.of(examination.facts(call.values().is("hashes")));
+            call.show(new DiagnosisReply(diagnosis));
+            if (recover) {
+                new QuorumRecovery(call, examination).run(diagnosis);
+                return 0;
+            }
+            int code = code(diagnosis.verdict());
+            // A shell has no exit codes; its scripts look for errors.
+            if (code != 0 && call.isInShell()) {
+                throw new CommandFailure(code, "the cluster is not healthy");
+            }
+            return code;
+        }
+    }
+
+    private static int code(Verdict verdict) {
+        return switch (verdict) {
+            case HEALTHY -> 0;
+            case DEGRADED -> DEGRADED;
+            case UNAVAILABLE -> UNAVAILABLE;
+            case MAJORITY_LOST -> MAJORITY_LOST;
+            case UNKNOWN -> CommandFailure.BAD_CONNECTION;
+        };
+    }
+}

@@ -1,0 +1,184 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.cli.subcommand.doctor;
+
+import java.time.Duration;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import org.kvorum.api.member.Inspection;
+import org.kvorum.cli.CommandFailure;
+import org.kvorum.cli.command.GoStatus;
+import org.kvorum.cli.command.Invocation;
+import org.kvorum.cli.command.Lines;
+import org.kvorum.cli.subcommand.maintenance.SnapshotDownload;
+import org.kvorum.cli.text.Paragraph;
+import org.kvorum.client.diagnosis.Diagnosis;
+import org.kvorum.client.diagnosis.MemberState;
+import org.kvorum.client.diagnosis.Observation;
+import org.kvorum.client.diagnosis.SurvivingMember;
+
+/** Leads a person through the recovery from a lost majority. It changes nothing on a member itself. */
+record QuorumRecovery(Invocation call, Examination examination) {
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
+
+    /**
+     * Asks for consent, saves a snapshot, prints the steps, and waits for their result.
+     *
+     * @throws CommandFailure if the recovery is refused, declined or interrupted, or has another result
+     */
+    void run(Diagnosis diagnosis) {
+        var proposed = survivorOf(diagnosis);
+        confirm(proposed, others(diagnosis, proposed));
+        // The person may have thought for long.
+        var current = Diagnosis.of(examination.facts(false));
+        var survivor = survivorOf(current);
+        if (survivor.member().id() != proposed.member().id()) {
+            throw refusal("the survivor with the most data is now "
+                    + survivor.member().name() + "; run the command again");
+        }
+        var others = others(current, survivor);
+        printSteps(survivor.member().name(), others, saveSnapshot(survivor));
+        if (call.isInShell()) {
+            say(
+                    "",
+                    "This shell ends with its member. After the start, check with 'doctor' that "
+                            + survivor.member().name() + " is healthy and the only member. Then:");
+        } else {
+            verify(survivor, awaitLeader(survivor));
+        }
+        printNextSteps(survivor.member().name());
+    }
+
+    private static SurvivingMember survivorOf(Diagnosis diagnosis) {
+        return switch (diagnosis.verdict()) {
+            case HEALTHY, DEGRADED, UNAVAILABLE -> throw refusal("a majority answers, or a member knows a leader");
+            case UNKNOWN -> throw refusal("the members are not known");
+            case MAJORITY_LOST ->
+                diagnosis.survivor().orElseThrow(() -> refusal("no member that answers can be used; restore a backup"));
+        };
+    }
+
+    private static CommandFailure refusal(String reason) {
+        return new CommandFailure(CommandFailure.ERROR, "no recovery: " + reason);
+    }
+
+    private static String others(Diagnosis diagnosis, SurvivingMember survivor) {
+        return diagnosis.members().stream()
+                .filter(member -> member.id() != survivor.member().id())
+                .map(MemberState::name)
+                .collect(Collectors.joining(", "));
+    }
+
+    private void confirm(SurvivingMember survivor, String others) {
+        say("", "");
+        say(
+                "",
+                "The recovery makes " + survivor.member().name() + " a cluster of its own, and removes " + others
+                        + " for good. The writes that it lacks are lost. Go on only"
+                        + " if the missing members cannot come back: if"
+                        + " they are just cut off from here, they may still serve"
+                        + " clients, and there would be two clusters.");
+        call.output().text("Type yes to go on: ").flush();
+        var answer = new Lines(call.input()).last().strip();
+        say("", "");
+        if (!answer.equals("yes")) {
+            throw refusal("the answer was not yes");
+        }
+    }
+
+    /** Returns whether there is a snapshot. Without one, the recovery continues: the person can copy the files. */
+    private boolean saveSnapshot(SurvivingMember survivor) {
+        var seen = survivor.observation();
+        if (!seen.refusal().isEmpty()
+                || !seen.inspection().map(Inspection::joined).orElse(true)) {
+            say("", "No snapshot was saved: " + survivor.member().name() + " serves none until it has a majority.");
+            return false;
+        }
+        var given = call.values().text("snapshot");
+        var file = given.isEmpty()
+                ? "survivor-" + Long.toHexString(seen.id()) + "-"
+                        + seen.status().revision() + ".db"
+                : given;
+        try {
+            var unused = new SnapshotDownload(call, file).from(seen.endpoint());
+            say("", "A snapshot of " + survivor.member().name() + " is in " + file + ".");
+            return true;
+        } catch (CommandFailure failure) {
+            if (call.stopped()) {
+                throw failure;
+            }
+            say("", "No snapshot was saved: " + failure.text() + ".");
+            return false;
+        }
+    }
+
+    private void printSteps(String name, String others, boolean saved) {
+        say("", "Now do this:");
+        say(
+                "  1. ",
+                "Stop " + others + " where they still run, and see that nothing starts them again. Move their data"
+                        + " directories aside: they must never run on that data again.");
+        say("  2. ", "Stop " + name + (saved ? "." : ", and copy its data directory to a safe place."));
+        say(
+                "  3. ",
+                "Start " + name
+                        + " with its usual flags and --force-new-cluster (as a"
+                        + " variable: ETCD_FORCE_NEW_CLUSTER=true).");
+    }
+
+    private Observation awaitLeader(SurvivingMember survivor) {
+        var endpoint = survivor.observation().endpoint();
+        say("", "Waiting for " + survivor.member().name() + " at " + endpoint + ". Ctrl-C ends only the waiting.");
+        while (!call.stop(POLL_INTERVAL)) {
+            var seen = EndpointProbe.of(examination.requests(), endpoint, Optional.empty())
+                    .observation()
+                    .filter(now -> now.hasLeader()
+                            && !now.members().isEmpty()
+                            && now.status().appliedIndex() >= now.status().committedIndex());
+            if (seen.isPresent()) {
+                return seen.get();
+            }
+        }
+        throw new CommandFailure(CommandFailure.INTERRUPTED, GoStatus.CANCELED);
+    }
+
+    private void verify(SurvivingMember survivor, Observation now) {
+        var name = survivor.member().name();
+        long revision = survivor.observation().status().revision();
+        if (now.id() != survivor.member().id() || now.status().revision() < revision) {
+            throw new CommandFailure(
+                    CommandFailure.ERROR,
+                    "the server at " + now.endpoint() + " does not have the data of " + name
+                            + ": it is member " + Long.toHexString(now.id()) + " at revision "
+                            + now.status().revision()
+                            + "; stop it, and check its data directory");
+        }
+        if (now.members().size() > 1) {
+            throw refusal(name
+                    + " has a leader again, together with other members; do not"
+                    + " use --force-new-cluster, and run 'doctor'");
+        }
+        say("", "");
+        say(
+                "",
+                "Recovered: " + name + " leads a cluster of its own, at revision "
+                        + now.status().revision() + ". Next:");
+    }
+
+    private void printNextSteps(String name) {
+        say(
+                "  4. ",
+                "Take --force-new-cluster out of the flags of " + name
+                        + " now. At a later start it would remove the other members again.");
+        say(
+                "  5. ",
+                "Bring back one member at a time: run 'member add NAME --peer-urls URL --learner', start it with an"
+                        + " empty data directory and the flags that this prints, and run 'member promote ID'. Even with"
+                        + " --auto-repair, an empty member joins by itself only if --members-file names it.");
+        say("  6. ", "Restart the clients that watch or cache keys: they may have seen revisions that are lost.");
+    }
+
+    private void say(String lead, String text) {
+        Paragraph.of(lead, text).forEach(call.output()::line);
+        call.output().flush();
+    }
+}

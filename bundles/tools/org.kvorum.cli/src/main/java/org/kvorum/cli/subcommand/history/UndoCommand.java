@@ -1,0 +1,185 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.cli.subcommand.history;
+
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.Optional;
+import java.util.OptionalLong;
+import org.kvorum.api.client.KvorumException;
+import org.kvorum.cli.CommandFailure;
+import org.kvorum.cli.command.CommandHandler;
+import org.kvorum.cli.command.GoStatus;
+import org.kvorum.cli.command.Invocation;
+import org.kvorum.cli.command.Lines;
+import org.kvorum.cli.command.Manual;
+import org.kvorum.cli.command.Subcommand;
+import org.kvorum.cli.flags.Flag;
+import org.kvorum.cli.flags.KeySpan;
+import org.kvorum.cli.reply.OutputFormat;
+import org.kvorum.cli.subcommand.history.KeysAt.Source;
+import org.kvorum.cli.subcommand.history.UndoWriter.Outcome;
+import org.kvorum.cli.text.Utf8;
+import org.kvorum.text.TimeArguments;
+
+/**
+ * {@code undo}. It compares the old revision with the current one once, and saves the plan while it shows it. So it
+ * writes what it has shown, whatever is compacted meanwhile, and needs no memory for the plan.
+ */
+public final class UndoCommand {
+    /** The exit code if some keys were not written. Like those of {@code doctor}, it is above the codes of errors. */
+    private static final int INCOMPLETE = 10;
+
+    private final Invocation call;
+    private final HistoryReader past;
+    private final LeaseLookup leases;
+    private final UndoPolicy policy;
+    private final UndoReport report;
+
+    private UndoCommand(Invocation call, KeySpan span) {
+        var flags = call.values();
+        this.call = call;
+        long since = flags.isGiven("unchanged-since")
+                ? HistorySupport.revision("--unchanged-since", flags.number("unchanged-since"))
+                : Long.MAX_VALUE;
+        this.past = new HistoryReader(call, span);
+        this.leases = new LeaseLookup(call.client());
+        this.policy = new UndoPolicy(flags.is("only-deleted"), flags.is("without-lease"), since, leases::lives);
+        this.report = new UndoReport(call, flags.is("dry-run"));
+    }
+
+    /** Returns the command. */
+    public static Subcommand command() {
+        return Subcommand.of(
+                Manual.of("undo", "", "Bring the keys of a prefix back to an earlier moment")
+                        .details("""
+                                Lists the keys to put back, to change and to delete, asks, and writes them as new
+                                revisions. A key that somebody changes meanwhile is not written: the exit code is 10.
+                                A compacted revision is read from the member's backup, if it has one.
+
+                                TIME is like 2026-03-01T14:05:00Z, a local time like '2026-03-01 14:05', or 10m for
+                                ten minutes ago. A key gets its old lease; if that is gone, the key is skipped.
+                                """)
+                        .examples("""
+                                kvorumctl undo --prefix conf/ --to-revision 3 --dry-run
+                                kvorumctl undo --prefix conf/ --to-revision 3 --only-deleted --yes
+                                """),
+                HistorySupport.of(UndoCommand::run),
+                Flag.text("prefix", "", "the keys that begin with this").taking("KEY"),
+                Flag.flag("all-keys", "every key, in the place of --prefix"),
+                Flag.text("to", "", "go back to this time").taking("TIME"),
+                Flag.number("to-revision", 0, "go back to this revision").taking("REVISION"),
+                Flag.number("unchanged-since", 0, "leave keys that were written after this revision")
+                        .taking("REVISION"),
+                Flag.flag("only-deleted", "only put back deleted keys; change and delete none"),
+                Flag.flag("without-lease", "write keys whose lease is gone; they never expire"),
+                Flag.flag("dry-run", "list all keys, and write nothing"),
+                Flag.flag("yes", "do not ask"));
+    }
+
+    private static int run(Invocation call) {
+        call.refuseArguments();
+        var flags = call.values();
+        // An empty prefix is more often a variable without a value than a wish.
+        if (flags.text("prefix").isEmpty() != flags.is("all-keys")) {
+            throw CommandFailure.badArguments("give either a --prefix that is not empty, or --all-keys");
+        }
+        if (flags.isGiven("to") == flags.isGiven("to-revision")) {
+            throw CommandFailure.badArguments("give either --to or --to-revision");
+        }
+        Optional<Instant> time = flags.isGiven("to") ? Optional.of(time(call)) : Optional.empty();
+        long revision = time.isPresent() ? 0 : HistorySupport.revision("--to-revision", flags.number("to-revision"));
+        if (call.format() != OutputFormat.SIMPLE) {
+            throw CommandFailure.badArguments("undo talks to a person, and takes no -w; diff takes -w json");
+        }
+        new UndoCommand(call, KeySpan.below(Utf8.bytes(flags.text("prefix")))).undo(time, revision);
+        return 0;
+    }
+
+    private static Instant time(Invocation call) {
+        var now = call.execution().host().now();
+        try {
+            var time = TimeArguments.parse(call.values().text("to"), now, ZoneId.systemDefault());
+            UndoSteps.requirePast(time, now, "--to: ");
+            return time;
+        } catch (IllegalArgumentException wrong) {
+            throw CommandFailure.badArguments("--to: " + wrong.getMessage());
+        }
+    }
+
+    /** Goes back to the time, or without one to the revision. */
+    private void undo(Optional<Instant> time, long revision) {
+        var times = past.times();
+        var old = time.map(new TimeSearch(past, times, report::say)::keysAt)
+                .orElseGet(() -> past.at(revision, Source.EITHER));
+        var way = UndoSteps.backTo(old, past, policy);
+        var target = ValueFormatter.revision(old.revision(), times, time);
+        report.say("From revision " + way.currentRevision() + " back to " + target + ":");
+        var steps = way.steps();
+        if (call.values().is("dry-run")) {
+            steps.forEach(report::planned);
+            report.endOfPlan();
+            return;
+        }
+        // A time may mean another revision later, or at another member.
+        var again = "run the command again with --to-revision " + old.revision();
+        try (var plan = SavedPlan.of(
+                steps.peek(report::planned).filter(UndoStep::writes).map(UndoStep::difference))) {
+            report.endOfPlan();
+            if (0 < report.writes()) {
+                confirm();
+                write(plan, again + " --unchanged-since " + Math.min(policy.unchangedSince(), way.currentRevision()));
+            }
+        } catch (IOException | UncheckedIOException e) {
+            throw new CommandFailure(CommandFailure.IO, "cannot use a temporary file: " + e.getMessage());
+        }
+        if (0 < report.unwritten()) {
+            var fresh = call.values().isGiven("unchanged-since") ? again + " and no --unchanged-since" : again;
+            throw new CommandFailure(
+                    INCOMPLETE,
+                    "not written: " + ValueFormatter.keys(report.unwritten()) + "; to decide again, " + fresh);
+        }
+    }
+
+    private void confirm() {
+        if (!call.values().is("yes")) {
+            call.output()
+                    .text("Type yes to write " + ValueFormatter.keys(report.writes()) + ": ")
+                    .flush();
+            var answer = new Lines(call.input()).last().strip();
+            report.say("");
+            if (!answer.equals("yes")) {
+                throw new CommandFailure(CommandFailure.ERROR, "nothing was written: the answer was not yes");
+            }
+        }
+    }
+
+    private void write(SavedPlan plan, String again) throws IOException {
+        report.say("Writing. To continue after an interruption, " + again + ".");
+        call.client().cancelOnStop();
+        OptionalLong before;
+        try (var bar = report.beginWriting()) {
+            var writer =
+                    new UndoWriter(call.client(), policy, leases, (step, outcome) -> report.ended(step, outcome, bar));
+            plan.forEach(writer::add);
+            writer.flush();
+            before = writer.revisionBefore();
+        } catch (KvorumException refusal) {
+            throw stopped(GoStatus.told(refusal), again);
+        } catch (CommandFailure failure) {
+            throw stopped(failure.text(), again);
+        }
+        report.say("Undone: " + ValueFormatter.keys(report.count(Outcome.DONE)) + ".");
+        before.ifPresent(revision -> report.say(
+                "To take this back, undo with --to-revision " + revision + "; later changes of others go back too."));
+    }
+
+    /** The transaction that was on its way may have been written too. */
+    private CommandFailure stopped(String reason, String again) {
+        return new CommandFailure(
+                call.stopped() ? CommandHandler.INTERRUPTED_BY_SIGNAL : CommandFailure.ERROR,
+                "stopped after at least " + report.count(Outcome.DONE) + " of " + ValueFormatter.keys(report.writes())
+                        + " (" + reason + "); to continue, " + again);
+    }
+}

@@ -1,0 +1,58 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.cli.subcommand.kv;
+
+import static org.kvorum.cli.flags.Flag.flag;
+
+import org.kvorum.api.member.ApiMethod;
+import org.kvorum.cli.CommandFailure;
+import org.kvorum.cli.command.CommandHandler;
+import org.kvorum.cli.command.Invocation;
+import org.kvorum.cli.command.Manual;
+import org.kvorum.cli.command.Subcommand;
+import org.kvorum.cli.text.GoNumber;
+import org.kvorum.cli.text.GoQuote;
+import org.kvorum.cli.text.GoSyntaxException;
+import org.kvorum.proto.etcdserverpb.CompactionRequest;
+import org.kvorum.proto.etcdserverpb.CompactionResponse;
+
+/** {@code compaction}. */
+public final class CompactionCommand implements CommandHandler {
+    /** Returns the command. */
+    public static Subcommand command() {
+        return Subcommand.of(
+                Manual.of("compaction", "REVISION", "Forget the history before a revision")
+                        .details("""
+                                The current values stay; reads and watches at an older revision fail from then on.
+                                Disk space is free for new data afterwards, and 'defrag' makes the files smaller.
+                                """)
+                        .examples("""
+                                kvorumctl compaction 4
+                                kvorumctl compaction 5 --physical
+                                """),
+                new CompactionCommand(),
+                flag("physical", "wait until the old values are deleted from the storage"));
+    }
+
+    @Override
+    public int run(Invocation call) {
+        long revision = revision(call.only("REVISION"));
+        call.client()
+                .ask(
+                        ApiMethod.COMPACT,
+                        CompactionResponse.parser(),
+                        CompactionRequest.newBuilder()
+                                .setRevision(revision)
+                                .setPhysical(call.values().is("physical"))
+                                .build());
+        call.output().line("compacted revision " + revision).flush();
+        return 0;
+    }
+
+    private static long revision(String text) {
+        try {
+            return GoNumber.parseInt(text, 10);
+        } catch (GoSyntaxException wrong) {
+            throw new CommandFailure(CommandFailure.ERROR, "REVISION is a whole number, not " + GoQuote.quote(text));
+        }
+    }
+}

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.cli.subcommand.maintenance;
+
+import java.time.Duration;
+import org.kvorum.api.client.KvorumException;
+import org.kvorum.api.member.ApiMethod;
+import org.kvorum.cli.CommandFailure;
+import org.kvorum.cli.command.CommandHandler;
+import org.kvorum.cli.command.EndpointSelection;
+import org.kvorum.cli.command.GoStatus;
+import org.kvorum.cli.command.Invocation;
+import org.kvorum.cli.command.Manual;
+import org.kvorum.cli.command.Subcommand;
+import org.kvorum.proto.etcdserverpb.DefragmentRequest;
+import org.kvorum.proto.etcdserverpb.DefragmentResponse;
+import org.kvorum.text.GoDuration;
+
+/** {@code defrag}. */
+public final class DefragCommand implements CommandHandler {
+    /** Returns the command. */
+    public static Subcommand command() {
+        return Subcommand.of(
+                        Manual.of("defrag", "", "Make the files of the storage smaller")
+                                .details("""
+                                        Gives the space of deleted data back to the file system. An etcd answers no requests
+                                        meanwhile, a Kvorum does.
+                                        """)
+                                .examples("""
+                                        kvorumctl defrag             # the members of --endpoints
+                                        kvorumctl defrag --cluster   # all members, one after the other
+                                        """),
+                        new DefragCommand())
+                .shared(EndpointSelection.CLUSTER);
+    }
+
+    @Override
+    public int run(Invocation call) {
+        int code = 0;
+        for (String endpoint : EndpointSelection.of(call)) {
+            long start = call.nanoTime();
+            try {
+                call.client()
+                        .askOne(
+                                endpoint,
+                                ApiMethod.DEFRAGMENT,
+                                DefragmentResponse.parser(),
+                                DefragmentRequest.getDefaultInstance());
+                call.output()
+                        .line("Finished defragmenting etcd member[" + endpoint + "]. took " + took(call, start))
+                        .flush();
+            } catch (KvorumException refusal) {
+                code = CommandFailure.ERROR;
+                call.errors()
+                        .line("Failed to defragment etcd member[" + endpoint + "]. took " + took(call, start) + ". ("
+                                + GoStatus.told(refusal) + ")")
+                        .flush();
+            }
+        }
+        return code;
+    }
+
+    private static String took(Invocation call, long start) {
+        return GoDuration.format(Duration.ofNanos(call.nanoTime() - start));
+    }
+}

@@ -1,0 +1,150 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.cli.subcommand.member;
+
+import static org.kvorum.cli.flags.Flag.flag;
+import static org.kvorum.cli.flags.Flag.text;
+
+import java.util.List;
+import java.util.Optional;
+import org.kvorum.api.member.ApiMethod;
+import org.kvorum.cli.CommandFailure;
+import org.kvorum.cli.command.Invocation;
+import org.kvorum.cli.command.Manual;
+import org.kvorum.cli.command.Subcommand;
+import org.kvorum.cli.flags.Consistency;
+import org.kvorum.cli.flags.Ids;
+import org.kvorum.cli.reply.MemberListReply;
+import org.kvorum.cli.reply.MembersReply;
+import org.kvorum.cli.text.Hex;
+import org.kvorum.proto.etcdserverpb.MemberListRequest;
+import org.kvorum.proto.etcdserverpb.MemberListResponse;
+import org.kvorum.proto.etcdserverpb.MemberPromoteRequest;
+import org.kvorum.proto.etcdserverpb.MemberPromoteResponse;
+import org.kvorum.proto.etcdserverpb.MemberRemoveRequest;
+import org.kvorum.proto.etcdserverpb.MemberRemoveResponse;
+import org.kvorum.proto.etcdserverpb.MemberUpdateRequest;
+import org.kvorum.proto.etcdserverpb.MemberUpdateResponse;
+import org.kvorum.proto.etcdserverpb.ResponseHeader;
+
+/** {@code member}. */
+public final class MemberCommand {
+    private MemberCommand() {}
+
+    /** Returns the command. */
+    public static Subcommand command() {
+        return Subcommand.family(
+                Manual.of("member", "", "List, add and remove members of the cluster"),
+                Subcommand.of(
+                        Manual.of("list", "", "List all members")
+                                .details(
+                                        "Without -w it prints ID, status, name, peer URLs, client URLs, and whether it is a learner.")
+                                .examples("""
+                                        kvorumctl member list
+                                        kvorumctl member list -w table
+                                        """),
+                        MemberCommand::list,
+                        text("consistency", "l", "l: linearizable; s: serializable, works without a leader")
+                                .taking("l|s")),
+                Subcommand.of(
+                        Manual.of("add", "NAME", "Add a member").details("""
+                                        Prints the environment variables with which the new member has to be started. A learner has
+                                        no vote, so it cannot endanger the cluster while it catches up.
+                                        """).examples("""
+                                        kvorumctl member add n4 --peer-urls http://10.0.0.4:2380 --learner
+                                        kvorumctl member add n5 --peer-urls http://10.0.0.5:2380
+                                        """),
+                        new MemberAdd(),
+                        text("peer-urls", "", "where the other members reach it")
+                                .taking("URL,..."),
+                        flag("learner", "add it without a vote")),
+                Subcommand.of(
+                        Manual.of("promote", "ID", "Give a learner its vote")
+                                .examples("kvorumctl member promote 8e9e05c52164694d"),
+                        MemberCommand::promote),
+                Subcommand.of(
+                        Manual.of("update", "ID", "Change the peer URLs of a member")
+                                .examples("kvorumctl member update 8e9e05c52164694d --peer-urls http://10.0.0.9:2380"),
+                        MemberCommand::update,
+                        text("peer-urls", "", "where the other members reach it")
+                                .taking("URL,...")),
+                Subcommand.of(
+                        Manual.of("remove", "ID", "Remove a member")
+                                .examples("kvorumctl member remove 8e9e05c52164694d"),
+                        MemberCommand::remove));
+    }
+
+    private static int list(Invocation call) {
+        var request = MemberListRequest.newBuilder()
+                .setLinearizable(!Consistency.serializable(call.values()))
+                .build();
+        call.show(new MemberListReply(call.client().ask(ApiMethod.MEMBER_LIST, MemberListResponse.parser(), request)));
+        return 0;
+    }
+
+    private static int remove(Invocation call) {
+        long id = id(call);
+        MemberRemoveResponse response = call.client()
+                .ask(
+                        ApiMethod.MEMBER_REMOVE,
+                        MemberRemoveResponse.parser(),
+                        MemberRemoveRequest.newBuilder().setID(id).build());
+        call.show(new MembersReply(
+                response,
+                response.getHeader(),
+                Optional.empty(),
+                response.getMembersList(),
+                told(id, "removed from", response.getHeader())));
+        return 0;
+    }
+
+    private static int promote(Invocation call) {
+        long id = id(call);
+        MemberPromoteResponse response = call.client()
+                .ask(
+                        ApiMethod.MEMBER_PROMOTE,
+                        MemberPromoteResponse.parser(),
+                        MemberPromoteRequest.newBuilder().setID(id).build());
+        call.show(new MembersReply(
+                response,
+                response.getHeader(),
+                Optional.empty(),
+                response.getMembersList(),
+                told(id, "promoted in", response.getHeader())));
+        return 0;
+    }
+
+    private static int update(Invocation call) {
+        long id = id(call);
+        MemberUpdateResponse response = call.client()
+                .ask(
+                        ApiMethod.MEMBER_UPDATE,
+                        MemberUpdateResponse.parser(),
+                        MemberUpdateRequest.newBuilder()
+                                .setID(id)
+                                .addAllPeerURLs(peerUrls(call))
+                                .build());
+        call.show(new MembersReply(
+                response,
+                response.getHeader(),
+                Optional.empty(),
+                response.getMembersList(),
+                told(id, "updated in", response.getHeader())));
+        return 0;
+    }
+
+    private static long id(Invocation call) {
+        return Ids.member(call.only("ID"));
+    }
+
+    static List<String> peerUrls(Invocation call) {
+        String urls = call.values().text("peer-urls");
+        if (urls.isEmpty()) {
+            throw CommandFailure.badArguments("--peer-urls is missing");
+        }
+        return List.of(urls.split(",", -1));
+    }
+
+    static String told(long id, String what, ResponseHeader header) {
+        return "Member " + Hex.blank(id) + " " + what + " cluster " + Hex.blank(header.getClusterId());
+    }
+}

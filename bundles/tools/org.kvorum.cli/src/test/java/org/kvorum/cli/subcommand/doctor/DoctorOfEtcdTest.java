@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.cli.subcommand.doctor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** With three members of each release of etcd that is there. */
+@EnabledIfEnvironmentVariable(
+        named = "KVORUM_ETCDS",
+        matches = ".+",
+        disabledReason = "needs etcd: set KVORUM_ETCDS to the directory that itests/mixed/build-etcd prints")
+final class DoctorOfEtcdTest {
+    private final List<Process> processes = new ArrayList<>();
+
+    @TempDir
+    private Path directory;
+
+    static List<Path> programs() throws IOException {
+        try (var directories = Files.list(Path.of(System.getenv("KVORUM_ETCDS")))) {
+            return directories
+                    .map(dir -> dir.resolve("etcd"))
+                    .filter(Files::isRegularFile)
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    @AfterEach
+    void stop() throws InterruptedException {
+        for (var process : processes) {
+            process.destroyForcibly().waitFor();
+        }
+    }
+
+    /** Returns the client URL of the first member. */
+    private String start(Path program) throws IOException {
+        var sockets = new ArrayList<ServerSocket>();
+        for (int i = 0; i < 6; i++) {
+            sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
+        }
+        var urls = sockets.stream()
+                .map(socket -> "http://127.0.0.1:" + socket.getLocalPort())
+                .toList();
+        for (var socket : sockets) {
+            socket.close();
+        }
+        for (int i = 0; i < 3; i++) {
+            processes.add(new ProcessBuilder(
+                            program.toString(),
+                            "--name=e" + i,
+                            "--initial-cluster=e0=" + urls.get(0) + ",e1=" + urls.get(1) + ",e2=" + urls.get(2),
+                            "--listen-peer-urls=" + urls.get(i),
+                            "--initial-advertise-peer-urls=" + urls.get(i),
+                            "--listen-client-urls=" + urls.get(3 + i),
+                            "--advertise-client-urls=" + urls.get(3 + i),
+                            "--quota-backend-bytes=100000")
+                    .directory(directory.toFile())
+                    .redirectErrorStream(true)
+                    .redirectOutput(directory.resolve("e" + i + ".log").toFile())
+                    .start());
+        }
+        return urls.get(3);
+    }
+
+    @ParameterizedTest
+    @MethodSource("programs")
+    void findsAnAlarmAndALostMajority(Path program) throws Exception {
+        var ctl = new Ctl(start(program));
+        ctl.runUntil("OK", "put", "kept", "yes");
+        ctl.runUntil("It tolerates 1 failure now", "doctor", "--hashes");
+        assertThat(ctl.output()).doesNotContain("CRITICAL", "auto-repair", "(access", "(clock");
+
+        ctl.runUntil("database space exceeded", "put", "large", "x".repeat(200_000));
+        assertThat(ctl.runUntil("The alarm NOSPACE of e0 is active", "doctor")).isEqualTo(11);
+
+        processes.get(1).destroyForcibly();
+        processes.get(2).destroyForcibly();
+        assertThat(ctl.runUntil("The survivor with the most data is e0", "doctor"))
+                .isEqualTo(12);
+    }
+}

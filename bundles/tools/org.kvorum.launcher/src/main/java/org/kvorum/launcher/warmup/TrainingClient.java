@@ -1,0 +1,169 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.launcher.warmup;
+
+import java.io.IOException;
+import java.net.Socket;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.cert.X509Certificate;
+import javax.net.SocketFactory;
+import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
+import javax.net.ssl.X509TrustManager;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.WireWriter;
+import org.kvorum.text.HostPort;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Sends the requests of a {@link TrainingRun}, one after the other. The field numbers are those of etcd's
+ * {@code rpc.proto}.
+ *
+ * @param url a client URL of a member
+ * @param times how often requests are repeated
+ */
+record TrainingClient(URI url, int times) {
+    private static final Logger LOG = LoggerFactory.getLogger(TrainingClient.class);
+    private static final Bytes VALUE = Bytes.utf8("v".repeat(256));
+    private static final long LEASE = 1;
+    private static final long RETRY_MILLIS = 50;
+
+    /** Waits until a request succeeds. On a busy machine, a member listens before its cluster is ready. */
+    TrainingClient whenReady() throws InterruptedException {
+        while (true) {
+            try (var calls = new GrpcCalls(connect())) {
+                calls.call("KV/Range", keyed(0));
+                return this;
+            } catch (IOException e) {
+                Thread.sleep(RETRY_MILLIS);
+            }
+        }
+    }
+
+    /** Writes keys and reads them again. */
+    void putAndGet() throws IOException {
+        try (var calls = new GrpcCalls(connect())) {
+            repeat(i -> {
+                calls.call("KV/Put", keyed(i).bytes(2, VALUE));
+                calls.call("KV/Range", keyed(i));
+            });
+        }
+    }
+
+    /** Reads keys. After a restart, they come from the storage engine. */
+    void get() throws IOException {
+        try (var calls = new GrpcCalls(connect())) {
+            repeat(i -> calls.call("KV/Range", keyed(i)));
+        }
+    }
+
+    /** Changes watched keys with transactions and keeps a lease alive; then calls the other common methods once. */
+    void updateWatchedKeys() throws IOException {
+        try (var calls = new GrpcCalls(connect())) {
+            calls.ask(
+                    calls.open("Watch/Watch"),
+                    message().bytes(1, allKeys().bool(6, true).toBytes()));
+            calls.call("Lease/LeaseGrant", message().varint(1, 600).varint(2, LEASE));
+            int keepAlive = calls.open("Lease/LeaseKeepAlive");
+            repeat(i -> {
+                calls.call("KV/Txn", update(i / 4));
+                calls.ask(keepAlive, message().varint(1, LEASE));
+            });
+            calls.call("KV/Range", allKeys());
+            calls.call("KV/DeleteRange", keyed(0));
+            calls.call("Lease/LeaseRevoke", message().varint(1, LEASE));
+            calls.call("Maintenance/Status", message());
+            calls.call("Cluster/MemberList", message());
+        }
+    }
+
+    private interface Requests {
+        void send(int round) throws IOException;
+    }
+
+    /** {@code lib/archive.sh} counts the calls of methods between these two log lines. */
+    private void repeat(Requests requests) throws IOException {
+        LOG.info("common requests begin");
+        for (int round = 0; round < times; round++) {
+            requests.send(round);
+        }
+        LOG.info("common requests end");
+    }
+
+    /** Returns a transaction that writes a key if its revision is greater than 0, and reads it otherwise. */
+    private static WireWriter update(int key) {
+        var put = keyed(key).bytes(2, VALUE).toBytes();
+        return message()
+                .message(1, compare -> compare.varint(1, 1)
+                        .varint(2, 2)
+                        .string(3, key(key))
+                        .varintPresent(6, 0))
+                .message(2, success -> success.bytes(2, put))
+                .message(3, failure -> failure.bytes(1, keyed(key).toBytes()));
+    }
+
+    private static WireWriter allKeys() {
+        return message().string(1, "keys/").string(2, "keys0");
+    }
+
+    private static WireWriter keyed(int key) {
+        return message().string(1, key(key));
+    }
+
+    private static String key(int number) {
+        return "keys/" + number;
+    }
+
+    private static WireWriter message() {
+        return new WireWriter(2 * VALUE.length());
+    }
+
+    /** Asks for the member's health, and reads a key through the JSON gateway. */
+    void http() throws IOException {
+        http("GET /health", "");
+        http("POST /v3/kv/range", "{\"key\":\"aw==\"}");
+    }
+
+    private void http(String target, String body) throws IOException {
+        try (var socket = connect()) {
+            var request = target + " HTTP/1.1\r\nHost: localhost\r\nConnection: close\r\nContent-Length: "
+                    + body.length() + "\r\n\r\n" + body;
+            socket.getOutputStream().write(request.getBytes(StandardCharsets.US_ASCII));
+            var unused = socket.getInputStream().readAllBytes();
+        }
+    }
+
+    private Socket connect() throws IOException {
+        var address = HostPort.parse(url.getAuthority());
+        var sockets = url.getScheme().equals("https") ? TrustAll.sockets() : SocketFactory.getDefault();
+        var socket = sockets.createSocket(address.host(), address.port());
+        socket.setTcpNoDelay(true);
+        return socket;
+    }
+
+    /** Accepts the certificate that the member has just created for itself. */
+    private static final class TrustAll implements X509TrustManager {
+        static SocketFactory sockets() throws IOException {
+            try {
+                var context = SSLContext.getInstance("TLS");
+                context.init(null, new TrustManager[] {new TrustAll()}, null);
+                return context.getSocketFactory();
+            } catch (GeneralSecurityException e) {
+                throw new IOException(e);
+            }
+        }
+
+        @Override
+        public void checkClientTrusted(X509Certificate[] chain, String kind) {}
+
+        @Override
+        public void checkServerTrusted(X509Certificate[] chain, String kind) {}
+
+        @Override
+        public X509Certificate[] getAcceptedIssuers() {
+            return new X509Certificate[0];
+        }
+    }
+}

@@ -1,0 +1,188 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.launcher.warmup;
+
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.net.URI;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.kvorum.api.member.Setting;
+import org.kvorum.config.MemberDefinitions;
+import org.kvorum.launcher.framework.LifecycleListener;
+import org.kvorum.launcher.framework.Readiness;
+import org.osgi.framework.BundleContext;
+import org.slf4j.LoggerFactory;
+
+/**
+ * A trial run from which the JDK learns what a member needs: members in an empty directory serve requests of each
+ * common kind, and the process exits. {@code lib/archive.sh} starts it, and takes the archive that the JDK writes.
+ *
+ * <p>The first start waits for a short training run with a single member. A training also has clusters and repeats the
+ * common requests, because the script finds the hot methods by their calls. It writes the {@link EarlyClasses}.
+ */
+public final class TrainingRun implements LifecycleListener {
+    /**
+     * Half of systemd's start timeout, because the first start waits for the training run. A busy machine needs most of
+     * it.
+     */
+    private static final int TIMEOUT_SECONDS = 45;
+
+    /** No start waits for a training, and it may have a low priority. */
+    private static final int TRAINING_TIMEOUT_SECONDS = 600;
+
+    private static final String SINGLE = "single";
+
+    private final Path directory;
+    private final int times;
+    private final boolean training;
+    private final Set<Integer> ports = new HashSet<>();
+    private final URI singleUrl;
+
+    /**
+     * Creates a training run that has all its files in a directory.
+     *
+     * @param times how often each common request is sent; more than once makes this a training
+     */
+    public TrainingRun(Path directory, int times) throws IOException {
+        this.directory = directory;
+        this.times = times;
+        this.training = times > 1;
+        this.singleUrl = freeUrl("http");
+    }
+
+    /** Returns the command line of the member that the process starts with. */
+    public List<String> arguments() throws IOException {
+        var flags = flags(SINGLE, singleUrl, freeUrl("http"));
+        // do not use the operator's configurations, which may define more members
+        flags.put(
+                Setting.CONFIG_DIR.flag(),
+                Files.createDirectories(directory.resolve("conf")).toString());
+        return flags.entrySet().stream()
+                .map(flag -> "--" + flag.getKey() + "=" + flag.getValue())
+                .toList();
+    }
+
+    private Map<String, String> flags(String name, URI clientUrl, URI peerUrl) {
+        var flags = new HashMap<String, String>();
+        flags.put(Setting.NAME.flag(), name);
+        flags.put(Setting.DATA_DIR.flag(), directory.resolve(name).toString());
+        flags.put(Setting.LISTEN_CLIENT_URLS.flag(), clientUrl.toString());
+        flags.put(Setting.ADVERTISE_CLIENT_URLS.flag(), clientUrl.toString());
+        flags.put(Setting.LISTEN_PEER_URLS.flag(), peerUrl.toString());
+        flags.put(Setting.INITIAL_ADVERTISE_PEER_URLS.flag(), peerUrl.toString());
+        flags.put(Setting.INITIAL_CLUSTER.flag(), name + "=" + peerUrl);
+        flags.put(Setting.AUTO_TLS.flag(), String.valueOf(clientUrl.getScheme().equals("https")));
+        flags.put(
+                Setting.PEER_AUTO_TLS.flag(), String.valueOf(peerUrl.getScheme().equals("https")));
+        // an election on a busy machine would make requests fail
+        flags.put(Setting.ELECTION_TIMEOUT.flag(), "5000");
+        return flags;
+    }
+
+    private URI freeUrl(String scheme) throws IOException {
+        while (true) {
+            try (var socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+                if (ports.add(socket.getLocalPort())) {
+                    return URI.create(scheme + "://127.0.0.1:" + socket.getLocalPort());
+                }
+            }
+        }
+    }
+
+    /** Stops the process if the training run does not end in time. */
+    public void watch() {
+        int seconds = training ? TRAINING_TIMEOUT_SECONDS : TIMEOUT_SECONDS;
+        var watchdog = new Thread(
+                () -> {
+                    try {
+                        new CountDownLatch(1).await(seconds, TimeUnit.SECONDS);
+                    } catch (InterruptedException e) {
+                        Thread.currentThread().interrupt();
+                    }
+                    fail(new IOException("not finished after " + seconds + " seconds"));
+                },
+                "kvorum-training");
+        watchdog.setDaemon(true);
+        watchdog.start();
+    }
+
+    private static void fail(Exception reason) {
+        LoggerFactory.getLogger(TrainingRun.class).error("the training run has failed", reason);
+        Runtime.getRuntime().halt(1);
+    }
+
+    @Override
+    public void beforePlatform(BundleContext context) {
+        try {
+            var single = client(context, SINGLE, singleUrl);
+            single.putAndGet();
+            single.updateWatchedKeys();
+            if (training) {
+                restart(context, "http").get();
+                cluster(context, "http");
+                // The classes for TLS, the gateway and the platform come later: many members never need them.
+                EarlyClasses.write(directory.resolve("initialized"), directory.resolve("early-classes"));
+                cluster(context, "https");
+            }
+            var secure = restart(context, "https");
+            secure.get();
+            secure.http();
+        } catch (IOException | InterruptedException | RuntimeException e) {
+            fail(e);
+        }
+    }
+
+    private static MemberDefinitions members(BundleContext context) {
+        return context.getService(context.getServiceReference(MemberDefinitions.class));
+    }
+
+    private TrainingClient client(BundleContext context, String member, URI url) throws InterruptedException {
+        // Send nothing before the member listens: another server may have taken the port.
+        Readiness.await(context, member);
+        return new TrainingClient(url, times).whenReady();
+    }
+
+    /** Sends requests to a leader and to a follower. */
+    private void cluster(BundleContext context, String peerScheme) throws IOException, InterruptedException {
+        var names = List.of(peerScheme + "1", peerScheme + "2");
+        var clientUrls = List.of(freeUrl("http"), freeUrl("http"));
+        var peerUrls = List.of(freeUrl(peerScheme), freeUrl(peerScheme));
+        for (int i = 0; i < names.size(); i++) {
+            var flags = flags(names.get(i), clientUrls.get(i), peerUrls.get(i));
+            flags.put(
+                    Setting.INITIAL_CLUSTER.flag(),
+                    names.get(0) + "=" + peerUrls.get(0) + "," + names.get(1) + "=" + peerUrls.get(1));
+            members(context).define(flags);
+        }
+        for (int i = 0; i < names.size(); i++) {
+            client(context, names.get(i), clientUrls.get(i)).putAndGet();
+        }
+        names.forEach(members(context)::withdraw);
+    }
+
+    private TrainingClient restart(BundleContext context, String scheme) throws IOException, InterruptedException {
+        var url = freeUrl(scheme);
+        members(context).withdraw(SINGLE);
+        members(context).define(flags(SINGLE, url, freeUrl("http")));
+        return client(context, SINGLE, url);
+    }
+
+    /** The archive should contain the classes of the platform bundles too. */
+    @Override
+    public boolean waitsForPlatform() {
+        return true;
+    }
+
+    @Override
+    public void ready() {
+        System.exit(0);
+    }
+}

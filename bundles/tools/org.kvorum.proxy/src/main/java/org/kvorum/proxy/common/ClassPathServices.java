@@ -1,0 +1,20 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.proxy.common;
+
+import java.util.ServiceLoader;
+
+/** Finds the parts of a program on the class path. */
+public final class ClassPathServices {
+    private ClassPathServices() {}
+
+    /**
+     * Returns the first implementation of an interface.
+     *
+     * @throws IllegalStateException if there is none
+     */
+    public static <T> T load(Class<T> port) {
+        return ServiceLoader.load(port)
+                .findFirst()
+                .orElseThrow(() -> new IllegalStateException("nothing on the class path implements " + port.getName()));
+    }
+}

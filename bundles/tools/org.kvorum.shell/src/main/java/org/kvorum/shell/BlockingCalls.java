@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.shell;
+
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/** Blocks until a member has answered. */
+final class BlockingCalls {
+    private static final long TIMEOUT_SECONDS = 10;
+
+    private BlockingCalls() {}
+
+    static <T> T of(CompletableFuture<T> answer) {
+        return of(answer, TIMEOUT_SECONDS);
+    }
+
+    static <T> T of(CompletableFuture<T> answer, long seconds) {
+        try {
+            return answer.get(seconds, TimeUnit.SECONDS);
+        } catch (ExecutionException e) {
+            var cause = e.getCause() == null ? e : e.getCause();
+            throw new ShellException(cause.getMessage() == null ? cause.toString() : cause.getMessage());
+        } catch (TimeoutException e) {
+            throw new ShellException("the member has not answered within " + seconds + " s");
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new ShellException("interrupted");
+        }
+    }
+}

@@ -1,0 +1,71 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.shell;
+
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.util.List;
+import org.apache.felix.service.command.CommandProcessor;
+import org.apache.felix.service.command.Converter;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.cli.Commands;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.ServiceRegistration;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+
+/**
+ * Opens the sessions of Kvorum's own shell, at the terminal and on the socket. Other shells in the framework, such as
+ * that of Karaf, only get the commands. Thread-safe.
+ */
+@Component(service = ShellSessions.class)
+public final class ShellSessions {
+    private final BundleContext context;
+    private final CommandProcessor processor;
+    private final LocalMembers targets;
+    private @Nullable ServiceRegistration<Converter> converter;
+
+    /** Creates the component. */
+    @Activate
+    public ShellSessions(
+            BundleContext context, @Reference CommandProcessor processor, @Reference LocalMembers targets) {
+        this.context = context;
+        this.processor = processor;
+        this.targets = targets;
+    }
+
+    /** Opens a session and greets its user. The session never closes the streams. */
+    synchronized ShellSession open(InputStream in, OutputStream out) {
+        var bundles = new BundleCommands(context);
+        if (converter == null) {
+            // only now, because it is valid for all shells of the framework
+            converter = context.registerService(Converter.class, bundles, null);
+        }
+        var session = new ShellSession(processor, in, out);
+        bundles.addTo(session);
+        session.print(greeting());
+        return session;
+    }
+
+    private String greeting() {
+        var names = targets.settings().names();
+        return "Kvorum " + context.getBundle().getVersion() + ", "
+                + (names.isEmpty()
+                        ? "no member"
+                        : (names.size() == 1 ? "member " : "members ") + String.join(", ", names))
+                + ". Type 'help' for the commands, 'platform' for engines and plugins.";
+    }
+
+    /** Returns the words that can follow these ones in a line. */
+    List<String> candidates(List<String> before, String begun) {
+        return new Candidates(Commands.ofShell(), targets).after(before, begun);
+    }
+
+    @Deactivate
+    synchronized void close() {
+        if (converter != null) {
+            converter.unregister();
+        }
+    }
+}

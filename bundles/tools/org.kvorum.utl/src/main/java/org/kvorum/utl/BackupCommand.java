@@ -1,0 +1,106 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.utl;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.UUID;
+import org.kvorum.api.backup.BackupRepository.Verification;
+import org.kvorum.cli.command.Invocation;
+import org.kvorum.cli.command.Manual;
+import org.kvorum.cli.command.Subcommand;
+import org.kvorum.cli.flags.Flag;
+import org.kvorum.cli.reply.Reply;
+import org.kvorum.cli.reply.SimplePrinter;
+
+/** {@code backup list}, {@code backup verify} and {@code backup exclude}. */
+final class BackupCommand {
+    private BackupCommand() {}
+
+    static Subcommand command() {
+        return Subcommand.family(
+                Manual.of("backup", "", "Inspect and verify a continuous backup"),
+                Subcommand.of(
+                        Manual.of("list", "[TARGET]", "Show which moments can be restored")
+                                .details("Reads only the names of the objects, so it needs no key.")
+                                .examples("kvorumutl backup list --from s3://bucket/prefix"),
+                        Tools.subcommand(BackupCommand::list),
+                        BackupFlags.FROM),
+                Subcommand.of(
+                        Manual.of("verify", "[TARGET]", "Prove a backup by a restore in a scratch directory")
+                                .details("""
+                                        Restores the newest backup, and compares its hash and its revisions with those that the
+                                        member has recorded. Only reads the backup.
+                                        """)
+                                .examples("kvorumutl backup verify --from s3://bucket/prefix --scratch-dir /var/tmp"),
+                        Tools.subcommand(BackupCommand::verify),
+                        BackupFlags.FROM,
+                        BackupFlags.TIMELINE,
+                        BackupFlags.IDENTITY_FILE,
+                        Flag.text(
+                                        "scratch-dir",
+                                        "",
+                                        "directory with room for the database (default: the temporary one)")
+                                .taking("DIRECTORY")),
+                Subcommand.of(
+                        Manual.of("exclude", "[TARGET] SNAPSHOT", "Mark a snapshot so that no restore uses it")
+                                .details(
+                                        "SNAPSHOT is a name from 'backup list'. This adds one object, and deletes none.")
+                                .examples("kvorumutl backup exclude --from s3://bucket/prefix SNAPSHOT"),
+                        Tools.subcommand(BackupCommand::exclude),
+                        BackupFlags.FROM));
+    }
+
+    private static int list(Invocation call, Tools tools) throws IOException {
+        try (var backup = tools.backup(BackupFlags.targetAnd(call).get(0))) {
+            tools.show(new TimelinesReply(backup.timelines()));
+        }
+        return 0;
+    }
+
+    private static int verify(Invocation call, Tools tools) throws IOException {
+        var flags = call.values();
+        var directory = flags.isGiven("scratch-dir") ? flags.text("scratch-dir") : System.getProperty("java.io.tmpdir");
+        var scratch = Path.of(directory, "kvorum-verify-" + UUID.randomUUID());
+        Verification verification;
+        try (var backup = tools.backup(BackupFlags.targetAnd(call).get(0));
+                var progress = new ProgressBar(call)) {
+            verification = backup.verify(flags.text("timeline"), scratch, progress);
+        }
+        tools.show(new VerificationReply(verification));
+        return 0;
+    }
+
+    private static int exclude(Invocation call, Tools tools) throws IOException {
+        var words = BackupFlags.targetAnd(call, "SNAPSHOT");
+        try (var backup = tools.backup(words.get(0))) {
+            backup.exclude(words.get(1));
+        }
+        call.output().line("No restore will use " + words.get(1) + ".").flush();
+        return 0;
+    }
+
+    private record VerificationReply(Verification verification) implements Reply {
+        @Override
+        public void simple(SimplePrinter simple) {
+            var hash = verification.hash().isPresent()
+                    ? "has the recorded hash "
+                            + Integer.toUnsignedString(verification.hash().getAsInt())
+                    : "is whole, but the member has recorded no hash for it";
+            simple.line("The snapshot of " + verification.snapshot().at().text() + " " + hash + ".")
+                    .line("Applied " + verification.entries() + " log entries, up to "
+                            + verification.end().text() + ".")
+                    .line("The backup in timeline " + verification.timeline() + " is verified.");
+        }
+
+        @Override
+        public Object json(boolean hex) {
+            var json = Json.object(
+                    "timeline", verification.timeline(),
+                    "snapshot", verification.snapshot().name(),
+                    "entries", verification.entries(),
+                    "end", Json.of(verification.end()));
+            verification.hash().ifPresent(hash -> json.put("hash", Integer.toUnsignedLong(hash)));
+            return json;
+        }
+    }
+}

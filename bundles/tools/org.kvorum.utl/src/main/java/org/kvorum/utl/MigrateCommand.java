@@ -1,0 +1,52 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.utl;
+
+import java.io.IOException;
+import java.util.regex.Pattern;
+import org.kvorum.cli.CommandFailure;
+import org.kvorum.cli.command.Invocation;
+import org.kvorum.cli.command.Manual;
+import org.kvorum.cli.command.Subcommand;
+import org.kvorum.cli.flags.Flag;
+import org.kvorum.cli.text.GoQuote;
+
+/** {@code migrate}. */
+final class MigrateCommand {
+    private static final Pattern VERSION = Pattern.compile("([0-9]{1,9})\\.([0-9]{1,9})");
+
+    private MigrateCommand() {}
+
+    static Subcommand command() {
+        return Subcommand.of(
+                Manual.of("migrate", "", "Set the storage version of a stopped member, for another release of etcd")
+                        .details("It does not change the version of the cluster: 'kvorumctl downgrade' does.")
+                        .examples("kvorumutl migrate --data-dir m1 --target-version 3.6"),
+                Tools.subcommand(MigrateCommand::run),
+                MemberFlags.DATA_DIR,
+                MemberFlags.WAL_DIR,
+                Flag.text("target-version", "", "version of etcd, at least 3.5").taking("X.Y"),
+                Flag.flag("force", "set a version that this release does not know; not recommended"));
+    }
+
+    private static int run(Invocation call, Tools tools) throws IOException {
+        var flags = call.values();
+        MemberFlags.require(flags, "data-dir", "target-version");
+        var target = flags.text("target-version");
+        var version = VERSION.matcher(target);
+        if (!version.matches()) {
+            throw CommandFailure.badArguments(
+                    "wrong target version format, expected \"X.Y\", got " + GoQuote.quote(target));
+        }
+        int major = Integer.parseInt(version.group(1));
+        int minor = Integer.parseInt(version.group(2));
+        if (major < 3 || (major == 3 && minor < 5)) {
+            throw CommandFailure.badArguments(
+                    "target version " + GoQuote.quote(target) + " not supported. Minimal \"3.5\"");
+        }
+        boolean changed = tools.whenReleased(
+                () -> tools.maintenance().migrate(MemberFlags.stopped(flags), major, minor, flags.is("force")));
+        var message = changed ? "updated storage version" : "storage version up-to-date";
+        call.log().line("info", "", "utl/MigrateCommand.java", message, "storage-version", target);
+        return 0;
+    }
+}

@@ -1,0 +1,182 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.utl;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.Stream;
+import org.kvorum.api.backup.BackupRepository.Plan;
+import org.kvorum.api.backup.Position;
+import org.kvorum.api.backup.RecoveryTarget;
+import org.kvorum.api.member.MemberSettings;
+import org.kvorum.api.member.Setting;
+import org.kvorum.cli.CommandFailure;
+import org.kvorum.cli.Values;
+import org.kvorum.cli.command.Invocation;
+import org.kvorum.cli.command.Manual;
+import org.kvorum.cli.command.Subcommand;
+import org.kvorum.cli.flags.Flag;
+import org.kvorum.cli.flags.Kind;
+import org.kvorum.text.GoDuration;
+import org.kvorum.text.HumanSize;
+import org.kvorum.text.TimeArguments;
+
+/** {@code restore}: any moment of a continuous backup. */
+final class RestoreCommand {
+    private RestoreCommand() {}
+
+    static Subcommand command() {
+        return Subcommand.of(
+                Manual.of("restore", "[TARGET]", "Make the data directory of a new member from a continuous backup")
+                        .details("""
+                                Restores exactly the state of one moment, with leases and users. Only reads the backup. TIME is
+                                a time such as 2026-03-01T14:05:00Z (without a zone: local), or how long ago, such as 10m.
+
+                                Revisions go on far above all that the old cluster had, and the past is marked as compacted, so
+                                that watchers notice. --bump-revision 0 keeps the revision and the history instead.
+
+                                All members of a cluster need the same state: the command prints the flags for the others.
+                                The new cluster has a cluster ID of its own, so it refuses members of the old one.
+                                """)
+                        .examples("""
+                                kvorumutl restore --from s3://bucket/prefix --latest --data-dir m1
+                                kvorumutl restore --from file:///mnt/backup --to 10m --dry-run
+                                """),
+                Tools.subcommand(RestoreCommand::run),
+                MemberFlags.withNewMember(
+                        BackupFlags.FROM,
+                        Flag.flag("latest", "the last moment that was backed up"),
+                        Flag.text("to", "", "the moment at this time").taking("TIME"),
+                        Flag.number("to-revision", 0, "the moment at which this revision was made"),
+                        Flag.number("to-index", 0, "the moment after this entry of the Raft log"),
+                        BackupFlags.TIMELINE,
+                        BackupFlags.IDENTITY_FILE,
+                        Flag.flag("dry-run", "only show what would be restored, and test the key"),
+                        Flag.of(
+                                "bump-revision",
+                                Kind.COUNT,
+                                "0",
+                                "how much to add to the revision (default: see above)"),
+                        Flag.of("mark-compacted", Kind.SWITCH, "true", "cannot be turned off for a raised revision")));
+    }
+
+    private static int run(Invocation call, Tools tools) throws IOException {
+        var flags = call.values();
+        var target = BackupFlags.targetAnd(call).get(0);
+        var now = call.execution().host().now();
+        var moment = moment(flags, now);
+        boolean bumps = !flags.isGiven("bump-revision") || flags.number("bump-revision") != 0;
+        if (flags.isGiven("mark-compacted") && flags.is("mark-compacted") != bumps) {
+            throw CommandFailure.badArguments("the past is marked as compacted unless --bump-revision is 0");
+        }
+        var member = MemberFlags.newMember(flags);
+        tools.maintenance().requireRestorable(member);
+        try (var backup = tools.backup(target)) {
+            var plan = backup.plan(moment, flags.text("timeline"));
+            long bump = flags.isGiven("bump-revision") ? flags.number("bump-revision") : plan.defaultBump();
+            describe(plan, bump, now).forEach(call.output()::line);
+            if (flags.is("dry-run")) {
+                call.output().line("Dry run: nothing was written.").flush();
+                return 0;
+            }
+            call.output().flush();
+            Position reached;
+            List<String> alarms;
+            try (var progress = new ProgressBar(call);
+                    var database = backup.prepare(plan, member.dataDirectory(), progress)) {
+                reached = database.position();
+                alarms = database.install(member, bump);
+            }
+            alarms.forEach(alarm -> call.output().line("Dropped the alarm " + alarm + "."));
+            conclude(plan, reached, bump, member).forEach(call.output()::line);
+        }
+        call.output().flush();
+        return 0;
+    }
+
+    private static RecoveryTarget moment(Values flags, Instant now) {
+        long given = Stream.of(
+                        flags.is("latest"),
+                        flags.isGiven("to"),
+                        flags.isGiven("to-revision"),
+                        flags.isGiven("to-index"))
+                .filter(Boolean::booleanValue)
+                .count();
+        if (given != 1) {
+            throw CommandFailure.badArguments(
+                    "name the moment with one of --latest, --to, --to-revision and --to-index");
+        }
+        if (flags.isGiven("to")) {
+            return new RecoveryTarget.Time(time(flags.text("to"), now));
+        }
+        if (flags.is("latest")) {
+            return new RecoveryTarget.Latest();
+        }
+        var flag = flags.isGiven("to-index") ? "to-index" : "to-revision";
+        if (flags.number(flag) < 1) {
+            throw CommandFailure.badArguments("--" + flag + " must be at least 1");
+        }
+        return flags.isGiven("to-index")
+                ? new RecoveryTarget.Index(flags.number(flag))
+                : new RecoveryTarget.Revision(flags.number(flag));
+    }
+
+    private static Instant time(String text, Instant now) {
+        try {
+            var time = TimeArguments.parse(text, now, ZoneId.systemDefault());
+            if (time.isAfter(now)) {
+                throw new IllegalArgumentException(time + " is in the future; check the time zone, or use --latest");
+            }
+            return time;
+        } catch (IllegalArgumentException e) {
+            throw CommandFailure.badArguments("--to: " + e.getMessage());
+        }
+    }
+
+    private static List<String> describe(Plan plan, long bump, Instant now) {
+        var age = Duration.between(plan.end().time(), now).truncatedTo(ChronoUnit.SECONDS);
+        var lines = new ArrayList<String>();
+        lines.add("Timeline:  " + plan.timeline() + ", of the cluster " + Long.toHexString(plan.clusterId()));
+        lines.add(
+                "Target:    " + plan.end().text() + " (log index " + plan.end().index() + ")");
+        lines.add("Age:       its last write "
+                + (age.isNegative() ? "is in the future; check the clocks" : "was " + GoDuration.format(age) + " ago"));
+        lines.add("Snapshot:     " + plan.snapshot().at().text() + ", and " + plan.chunks() + " chunks of the log");
+
+        lines.add("To read:   " + HumanSize.of(plan.sizeBytes()));
+        lines.add("Revisions: "
+                + (bump == 0
+                        ? "unchanged, with their history"
+                        : "raised by " + bump + "; the past is marked as compacted"));
+
+        return lines;
+    }
+
+    private static List<String> conclude(Plan plan, Position reached, long bump, MemberSettings member) {
+        var lines = new ArrayList<String>();
+        lines.add("Restored " + reached.text() + " (log index " + reached.index() + ") in " + member.dataDirectory()
+                + ".");
+        if (bump != 0) {
+            lines.add("The new cluster begins at revision " + (reached.revision() + bump) + ".");
+        }
+        long members = Stream.of(member.get(Setting.INITIAL_CLUSTER).split(",", -1))
+                .map(pair -> pair.split("=", 2)[0])
+                .distinct()
+                .count();
+        if (members == 1) {
+            lines.add("Next: start the member on this data directory.");
+        } else {
+
+            lines.add(
+                    "Next: restore each other member, with its own name, URLs and directory, and exactly this moment:");
+            lines.add(
+                    "  --timeline " + plan.timeline() + " --to-index " + reached.index() + " --bump-revision " + bump);
+            lines.add("Then start them all. A member with another state gets another cluster ID, and is refused.");
+        }
+        return lines;
+    }
+}

@@ -1,0 +1,74 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.utl;
+
+import java.util.List;
+import java.util.Map;
+import org.kvorum.api.member.KvorumMember;
+import org.kvorum.cli.Commands;
+import org.kvorum.cli.command.Invocation;
+import org.kvorum.cli.command.Manual;
+import org.kvorum.cli.command.Subcommand;
+import org.kvorum.cli.flags.Flag;
+import org.kvorum.cli.flags.Kind;
+import org.kvorum.cli.help.Program;
+
+/** The commands of kvorumutl. */
+final class UtlCommands {
+    private static final List<Flag> GLOBAL = List.of(
+            Flag.text("write-out", "simple", "output: simple, json, table or fields")
+                    .taking("FORMAT")
+                    .or('w'),
+            Flag.of("timeout", Kind.DURATION, "10s", "longest wait until a member has released its files; 0: no limit"),
+            Flag.text("plugins-dir", "", "directory with more storage engines and backup targets, as for a member")
+                    .taking("DIRECTORY"));
+
+    private UtlCommands() {}
+
+    static Commands commands() {
+        return Commands.of("kvorumutl", program(), GLOBAL);
+    }
+
+    static Program program() {
+        return new Program(
+                "Restores backups, and maintains the files of stopped members. Works with Kvorum and etcd.",
+                """
+                kvorumutl restore --from s3://bucket/prefix --latest --data-dir m1   # from a continuous backup
+                kvorumutl snapshot restore backup.db --data-dir m1                   # from a snapshot
+                kvorumutl check --data-dir m1                                        # look for corruption
+                """.lines().toList(),
+                List.of(
+                        new Program.Section("Backups", List.of("restore", "backup", "snapshot")),
+                        new Program.Section("Stopped members", List.of("check", "defrag", "hashkv", "migrate")),
+                        new Program.Section("Tools", List.of("completion", "version", "help"))),
+                UtlCommands::make,
+                Map.of());
+    }
+
+    private static Subcommand make(String name) {
+        return switch (name) {
+            case "backup" -> BackupCommand.command();
+            case "check" -> CheckDataDirCommand.command();
+            case "defrag" -> OfflineDefragCommand.command();
+            case "hashkv" -> HashKvCommand.command();
+            case "migrate" -> MigrateCommand.command();
+            case "restore" -> RestoreCommand.command();
+            case "snapshot" -> OfflineSnapshotCommand.command();
+            case "version" ->
+                Subcommand.of(
+                        Manual.of("version", "", "Show the version")
+                                .details("It is the version of the compatible etcdutl, since scripts expect that.")
+                                .examples("kvorumutl version"),
+                        UtlCommands::version);
+            default -> throw new IllegalArgumentException(name);
+        };
+    }
+
+    private static int version(Invocation call) {
+        var version = KvorumMember.ETCD_VERSION;
+        call.output()
+                .line("etcdutl version: " + version)
+                .line("API version: " + version.substring(0, version.lastIndexOf('.')))
+                .flush();
+        return 0;
+    }
+}

@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.client.spi;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.random.RandomGenerator;
+import org.junit.jupiter.api.Test;
+import org.kvorum.api.client.KvorumException;
+import org.kvorum.api.env.Cancellable;
+import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.client.rpc.Scheduler;
+
+/** Renewals in virtual time. */
+final class LeaseKeeperTest {
+    private static final Duration TTL = Duration.ofSeconds(100);
+
+    private final VirtualTime time = new VirtualTime();
+    private final List<Long> askedAt = new ArrayList<>();
+    private final List<CompletableFuture<Void>> answers = new ArrayList<>();
+    private final LeaseKeeper lease =
+            new LeaseKeeper(1, TTL, 0, this::renew, () -> CompletableFuture.completedFuture(null), time);
+
+    private CompletableFuture<Void> renew(Duration timeout) {
+        var answer = new CompletableFuture<Void>();
+        askedAt.add(TimeUnit.NANOSECONDS.toSeconds(time.nanos()));
+        answers.add(answer);
+        time.schedule(timeout, () -> answer.completeExceptionally(new KvorumException(ErrorCode.DEADLINE_EXCEEDED)));
+        return answer;
+    }
+
+    @Test
+    void asksThreeTimesAndReportsTheLossBeforeTheExpiry() {
+        time.runUntil(94);
+        assertThat(askedAt).containsExactly(33L, 58L, 83L);
+        assertThat(lease.lost()).isNotDone();
+        time.runUntil(96);
+        assertThat(lease.lost()).isDone();
+        time.runUntil(500);
+        assertThat(askedAt).hasSize(3);
+    }
+
+    @Test
+    void countsFromTheRequestAndNotFromItsAnswer() {
+        time.runUntil(57);
+        answers.get(0).complete(null);
+        time.runUntil(33 + 94);
+        assertThat(lease.lost()).isNotDone();
+        time.runUntil(33 + 96);
+        assertThat(lease.lost()).isDone();
+    }
+
+    @Test
+    void aReleasedLeaseIsNeitherRenewedNorLost() {
+        lease.release().join();
+        time.runUntil(500);
+        assertThat(askedAt).isEmpty();
+        assertThat(lease.lost()).isNotDone();
+    }
+
+    private static final class VirtualTime implements Scheduler {
+        private final TreeMap<Long, Runnable> tasks = new TreeMap<>();
+        private long now;
+
+        void runUntil(long seconds) {
+            while (!tasks.isEmpty() && tasks.firstKey() <= TimeUnit.SECONDS.toNanos(seconds)) {
+                now = tasks.firstKey();
+                tasks.pollFirstEntry().getValue().run();
+            }
+            now = TimeUnit.SECONDS.toNanos(seconds);
+        }
+
+        @Override
+        public Cancellable schedule(Duration delay, Runnable task) {
+            long at = now + delay.toNanos();
+            while (tasks.putIfAbsent(at, task) != null) {
+                at++;
+            }
+            long key = at;
+            return () -> tasks.remove(key, task);
+        }
+
+        @Override
+        public void execute(Runnable task) {
+            task.run();
+        }
+
+        @Override
+        public long nanos() {
+            return now;
+        }
+
+        @Override
+        public RandomGenerator random() {
+            return new Random(1);
+        }
+
+        @Override
+        public void close() {}
+    }
+}

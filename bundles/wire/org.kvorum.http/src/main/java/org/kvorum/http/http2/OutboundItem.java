@@ -1,0 +1,124 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.http.http2;
+
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.kv.StatusCode;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.frames.FrameOutput;
+
+/** A part of the output of a call: a message, a part of one, the end of the call, or a message and the end. */
+final class OutboundItem {
+    private static final int NONE = -1;
+    private static final int PREFIX_BYTES = 5;
+
+    final Http2Stream stream;
+    private final Bytes content;
+
+    /** Follows the content; other streams may send the same bytes. */
+    private final Bytes rest;
+
+    private final int prefixBytes;
+    private final int messageLength;
+    private final boolean gzip;
+    private final @Nullable StatusCode code;
+    private final String text;
+    private int written;
+
+    /** The next output of the same call. */
+    @Nullable
+    OutboundItem next;
+
+    private OutboundItem(
+            Http2Stream stream,
+            Bytes content,
+            Bytes rest,
+            int messageLength,
+            boolean gzip,
+            @Nullable StatusCode code,
+            String text) {
+        this.stream = stream;
+        this.content = content;
+        this.rest = rest;
+        this.prefixBytes = messageLength == NONE ? 0 : PREFIX_BYTES;
+        this.messageLength = messageLength;
+        this.gzip = gzip;
+        this.code = code;
+        this.text = text;
+    }
+
+    static OutboundItem message(Http2Stream stream, Bytes head, Bytes rest) {
+        return new OutboundItem(stream, head, rest, head.length() + rest.length(), false, null, "");
+    }
+
+    /** Returns the only message of a successful call, together with its end. */
+    static OutboundItem answer(Http2Stream stream, Bytes message, boolean gzip) {
+        return new OutboundItem(stream, message, Bytes.EMPTY, message.length(), gzip, StatusCode.OK, "");
+    }
+
+    static OutboundItem begin(Http2Stream stream, int messageLength) {
+        return new OutboundItem(stream, Bytes.EMPTY, Bytes.EMPTY, messageLength, false, null, "");
+    }
+
+    static OutboundItem part(Http2Stream stream, Bytes content) {
+        return new OutboundItem(stream, content, Bytes.EMPTY, NONE, false, null, "");
+    }
+
+    static OutboundItem end(Http2Stream stream, StatusCode code, String text) {
+        return new OutboundItem(stream, Bytes.EMPTY, Bytes.EMPTY, NONE, false, code, text);
+    }
+
+    /** Returns how many bytes of content are not written yet. */
+    int remaining() {
+        return prefixBytes + content.length() + rest.length() - written;
+    }
+
+    /** Returns the length of the message that begins with the next byte, 0 if none does. */
+    int messageBytes() {
+        return written == 0 && prefixBytes > 0 ? prefixBytes + messageLength : 0;
+    }
+
+    boolean gzip() {
+        return gzip;
+    }
+
+    /** Returns whether the call ends after the content. */
+    boolean ends() {
+        return code != null;
+    }
+
+    StatusCode code() {
+        return Objects.requireNonNull(code);
+    }
+
+    String text() {
+        return text;
+    }
+
+    /** Writes at most {@code max} bytes of the content. Returns how many. */
+    int write(FrameOutput out, int max) {
+        int start = written;
+        int end = start + Math.min(remaining(), max);
+        if (start == 0 && prefixBytes > 0 && end >= prefixBytes) {
+            out.u8(gzip ? 1 : 0);
+            out.i32(messageLength);
+            written = prefixBytes;
+        }
+        while (written < Math.min(end, prefixBytes)) {
+            out.u8(written == 0 ? (gzip ? 1 : 0) : messageLength >>> (8 * (PREFIX_BYTES - 1 - written)));
+            written++;
+        }
+        copy(out, content, prefixBytes, end);
+        copy(out, rest, prefixBytes + content.length(), end);
+        return end - start;
+    }
+
+    /** Continues to write a part that begins at {@code partStart} of this output, at most up to {@code end}. */
+    private void copy(FrameOutput out, Bytes part, int partStart, int end) {
+        int count = Math.min(end, partStart + part.length()) - written;
+        if (count > 0) {
+            out.bytes(part.backingArray(), part.backingOffset() + written - partStart, count);
+            written += count;
+        }
+    }
+}
