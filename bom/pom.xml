@@ -66,6 +66,11 @@
       </dependency>
       <dependency>
         <groupId>org.kvorum</groupId>
+        <artifactId>org.kvorum.api.client</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.kvorum</groupId>
         <artifactId>org.kvorum.auth</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -112,6 +117,11 @@
       <dependency>
         <groupId>org.kvorum</groupId>
         <artifactId>org.kvorum.command</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.kvorum</groupId>
+        <artifactId>org.kvorum.concurrent</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
@@ -252,6 +262,11 @@
       <dependency>
         <groupId>org.kvorum</groupId>
         <artifactId>org.kvorum.server</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.kvorum</groupId>
+        <artifactId>org.kvorum.settings</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

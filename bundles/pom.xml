@@ -17,6 +17,7 @@
 
   <modules>
     <module>base/org.kvorum.bytes</module>
+    <module>base/org.kvorum.concurrent</module>
     <module>base/org.kvorum.text</module>
     <module>base/org.kvorum.sockets</module>
     <module>base/org.kvorum.tls</module>
@@ -25,6 +26,8 @@
     <module>wraps/org.kvorum.xodus</module>
     <module>core/org.kvorum.proto</module>
     <module>core/org.kvorum.command</module>
+    <module>api/org.kvorum.api.client</module>
+    <module>api/org.kvorum.settings</module>
     <module>api/org.kvorum.api</module>
     <module>wire/org.kvorum.http</module>
     <module>wire/org.kvorum.client</module>

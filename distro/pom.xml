@@ -369,7 +369,7 @@
                 <copy file="${io.github.java-diff-utils:java-diff-utils:jar}" tofile="${kvorum.home}/lib/ctl/java-diff-utils.jar"/>
                 <path id="ctl.classes">
                   <fileset dir="${kvorum.home}" includes="lib/ctl/*.jar"/>
-                  <fileset dir="${kvorum.home}/bundle" includes="gson-*,org.kvorum.api-*,org.kvorum.bytes-*,org.kvorum.client-*,org.kvorum.command-*,org.kvorum.frames-*,org.kvorum.proto-*,org.kvorum.text-*,org.kvorum.tls-*,protobuf-java-${protobuf.version}*,slf4j-api-*"/>
+                  <fileset dir="${kvorum.home}/bundle" includes="gson-*,org.kvorum.api-*,org.kvorum.api.client-*,org.kvorum.concurrent-*,org.kvorum.settings-*,org.kvorum.bytes-*,org.kvorum.client-*,org.kvorum.command-*,org.kvorum.frames-*,org.kvorum.proto-*,org.kvorum.text-*,org.kvorum.tls-*,protobuf-java-${protobuf.version}*,slf4j-api-*"/>
                 </path>
                 <manifestclasspath property="ctl.classes" jarfile="${kvorum.home}/lib/kvorumctl.jar">
                   <classpath refid="ctl.classes"/>

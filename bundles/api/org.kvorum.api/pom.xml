@@ -13,9 +13,17 @@
   <artifactId>org.kvorum.api</artifactId>
 
   <name>org.kvorum.api</name>
-  <description>The ports between the parts</description>
+  <description>The service provider interfaces between the bundles of a member</description>
 
   <dependencies>
+    <dependency>
+      <groupId>org.kvorum</groupId>
+      <artifactId>org.kvorum.api.client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.kvorum</groupId>
+      <artifactId>org.kvorum.settings</artifactId>
+    </dependency>
     <dependency>
       <groupId>org.kvorum</groupId>
       <artifactId>org.kvorum.bytes</artifactId>

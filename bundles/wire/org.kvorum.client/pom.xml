@@ -22,6 +22,10 @@
     </dependency>
     <dependency>
       <groupId>org.kvorum</groupId>
+      <artifactId>org.kvorum.api.client</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.kvorum</groupId>
       <artifactId>org.kvorum.frames</artifactId>
     </dependency>
     <dependency>

@@ -9,12 +9,14 @@
     <feature version="${project.version}">kvorum-libraries</feature>
     <!-- `./mvnw -pl itests/published test -Dkvorum.rewrite` updates this list. -->
     <bundle>mvn:org.kvorum/org.kvorum.api/${project.version}</bundle>
+    <bundle>mvn:org.kvorum/org.kvorum.api.client/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.auth/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.auth.jwt/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.bytes/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.client/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.cluster/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.command/${project.version}</bundle>
+    <bundle>mvn:org.kvorum/org.kvorum.concurrent/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.config/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.discovery.dns/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.discovery.etcd/${project.version}</bundle>
@@ -33,6 +35,7 @@
     <bundle>mvn:org.kvorum/org.kvorum.repair/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.rpc/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.server/${project.version}</bundle>
+    <bundle>mvn:org.kvorum/org.kvorum.settings/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.sockets/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.storage/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.storage.bbolt/${project.version}</bundle>
@@ -82,12 +85,12 @@
   </feature>
   <feature name="kvorum-client" version="${project.version}" description="A client of Kvorum and etcd, also without a member">
     <feature>scr</feature>
-    <bundle>mvn:org.kvorum/org.kvorum.api/${project.version}</bundle>
+    <bundle>mvn:org.kvorum/org.kvorum.api.client/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.bytes/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.client/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.command/${project.version}</bundle>
+    <bundle>mvn:org.kvorum/org.kvorum.concurrent/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.frames/${project.version}</bundle>
-    <bundle>mvn:org.kvorum/org.kvorum.raft/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.text/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.tls/${project.version}</bundle>
   </feature>

@@ -6,7 +6,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
 import org.kvorum.api.auth.AuthStore;
-import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.AuthCommand;

@@ -9,9 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
-import org.kvorum.api.env.EventLoop;
-import org.kvorum.api.env.Futures;
-import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.bytes.Bytes;
@@ -21,6 +19,8 @@ import org.kvorum.checker.history.KeyRange;
 import org.kvorum.checker.history.Outcome;
 import org.kvorum.checker.history.Request;
 import org.kvorum.checker.history.Response;
+import org.kvorum.concurrent.EventLoop;
+import org.kvorum.concurrent.Futures;
 
 /** A client that reads and writes, one request after the other, and records the results. */
 final class Client {

@@ -6,7 +6,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
 import org.kvorum.api.auth.Caller;
-import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.bytes.Bytes;
@@ -14,6 +13,7 @@ import org.kvorum.checker.history.Compare;
 import org.kvorum.checker.history.KeyRange;
 import org.kvorum.checker.history.Request;
 import org.kvorum.command.AlarmRequest;
+import org.kvorum.concurrent.EventLoop;
 import org.kvorum.env.sim.DiskStep;
 import org.kvorum.simulator.Corruption.Kind;
 

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Environment;
-import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.transport.PeerHandler;
 import org.kvorum.api.transport.PeerListener;
 import org.kvorum.api.transport.PeerService;
@@ -14,6 +13,7 @@ import org.kvorum.api.transport.RecoveringPeerHandler;
 import org.kvorum.api.transport.Transport;
 import org.kvorum.api.transport.TransportOptions;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.concurrent.EventLoop;
 import org.kvorum.env.sim.PowerFailure;
 import org.kvorum.raft.Message;
 

@@ -13,7 +13,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.env.EventLoop;
+import org.kvorum.concurrent.EventLoop;
 import org.kvorum.raft.Message;
 
 /**

@@ -11,7 +11,6 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Environment;
-import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.member.MemberStatus;
 import org.kvorum.api.member.RepairReport;
@@ -22,6 +21,7 @@ import org.kvorum.api.transport.PeerUnavailableException;
 import org.kvorum.api.transport.PeerVersions;
 import org.kvorum.api.transport.PromoteReply;
 import org.kvorum.api.transport.TransportOptions;
+import org.kvorum.concurrent.EventLoop;
 import org.kvorum.raft.Message;
 import org.kvorum.raft.RaftCodec;
 

@@ -25,7 +25,7 @@ import org.kvorum.api.backup.store.BackupTarget;
 import org.kvorum.api.backup.store.ObjectStore;
 import org.kvorum.api.backup.store.StoredObject;
 import org.kvorum.api.env.Environment;
-import org.kvorum.api.env.EventLoop;
+import org.kvorum.concurrent.EventLoop;
 
 /**
  * The place for the backups of a run, at {@link #URL}. While it is faulty, it is slow, is away for one member or for

@@ -16,7 +16,6 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.Environment;
-import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.transport.DatabaseSource;
 import org.kvorum.api.transport.PeerCall;
 import org.kvorum.api.transport.PeerClient;
@@ -26,6 +25,7 @@ import org.kvorum.api.transport.SendFailure;
 import org.kvorum.api.transport.Transport;
 import org.kvorum.api.transport.TransportOptions;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.concurrent.EventLoop;
 import org.kvorum.raft.Message;
 import org.kvorum.raft.RaftCodec;
 

@@ -6,7 +6,7 @@ import java.util.Collections;
 import java.util.Locale;
 import java.util.Map;
 import java.util.TreeMap;
-import org.kvorum.api.env.Ticker;
+import org.kvorum.concurrent.Ticker;
 
 /** The amount and the speed of the simulation. */
 public final class Statistics {

@@ -8,8 +8,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
-import org.kvorum.api.env.EventLoop;
-import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.watch.WatchCreate;
 import org.kvorum.api.watch.WatchMessage;
 import org.kvorum.api.watch.WatchSink;
@@ -20,6 +19,7 @@ import org.kvorum.checker.history.KeyRange;
 import org.kvorum.checker.history.Request;
 import org.kvorum.checker.history.Watch;
 import org.kvorum.checker.history.WatchEvent;
+import org.kvorum.concurrent.EventLoop;
 
 /**
  * A client with several watches on one stream. When the stream breaks, it continues them at the same place on another

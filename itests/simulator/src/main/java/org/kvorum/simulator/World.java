@@ -17,7 +17,6 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
-import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MemberInfo;
@@ -32,6 +31,7 @@ import org.kvorum.checker.history.Request;
 import org.kvorum.checker.history.Response;
 import org.kvorum.command.KeyRange;
 import org.kvorum.command.RangeRequest;
+import org.kvorum.concurrent.EventLoop;
 import org.kvorum.env.sim.SimEnvironment;
 
 /** One cluster with its clients and its faults, from its start to the check of its history. */

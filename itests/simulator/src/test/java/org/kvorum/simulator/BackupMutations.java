@@ -19,7 +19,7 @@ import org.kvorum.api.backup.store.BackupTarget;
 import org.kvorum.api.backup.store.ObjectStore;
 import org.kvorum.api.backup.store.StoredObject;
 import org.kvorum.api.env.Environment;
-import org.kvorum.api.env.Ticker;
+import org.kvorum.concurrent.Ticker;
 import org.kvorum.server.start.PartList;
 
 /** Mistakes of the backup's writer, made at its ports. */

@@ -30,12 +30,12 @@ import org.kvorum.api.backup.Timeline;
 import org.kvorum.api.backup.Timeline.Origin;
 import org.kvorum.api.member.BackupStatus;
 import org.kvorum.api.member.KvorumMember;
-import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.MemberStatus;
-import org.kvorum.api.member.Setting;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.CompactionRequest;
 import org.kvorum.raft.Entry;
+import org.kvorum.settings.MemberSettings;
+import org.kvorum.settings.Setting;
 
 /** The writer of the backup does no harm after an operator's mistakes, and says when a restore would fail. */
 final class BackupWriterSimTest {

@@ -65,8 +65,6 @@ import org.kvorum.api.cluster.MembershipFactory;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.DiskFile;
 import org.kvorum.api.env.Environment;
-import org.kvorum.api.env.EventLoop;
-import org.kvorum.api.env.Ticker;
 import org.kvorum.api.kv.CompactedException;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.kv.KvStoreFactory;
@@ -75,9 +73,7 @@ import org.kvorum.api.lease.LessorFactory;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberKeys;
-import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.RepairReport;
-import org.kvorum.api.member.Setting;
 import org.kvorum.api.repair.RecoveringMember;
 import org.kvorum.api.repair.RecoveryOutcome;
 import org.kvorum.api.repair.Repair;
@@ -112,12 +108,16 @@ import org.kvorum.api.watch.WatchStream;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.Envelope;
 import org.kvorum.command.RangeRequest;
+import org.kvorum.concurrent.EventLoop;
+import org.kvorum.concurrent.Ticker;
 import org.kvorum.env.sim.MemoryDisk;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.EntryType;
 import org.kvorum.raft.HardState;
 import org.kvorum.raft.Message;
 import org.kvorum.server.start.MemberParts;
+import org.kvorum.settings.MemberSettings;
+import org.kvorum.settings.Setting;
 
 /** Faults in a store, each of which must be detected. */
 // A mixture is a pure function, and a proxy returns futures as objects.

@@ -2,8 +2,8 @@
 package org.kvorum.configadmin;
 
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.member.Setting;
 import org.kvorum.config.FlagSyntax;
+import org.kvorum.settings.Setting;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.metatype.AttributeDefinition;
 import org.osgi.service.metatype.MetaTypeProvider;

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.console;
 
-import static org.kvorum.api.auth.MethodAccess.EVERYBODY;
-import static org.kvorum.api.auth.MethodAccess.ROOT;
-import static org.kvorum.api.auth.MethodAccess.USERS;
+import static org.kvorum.api.client.rpc.MethodAccess.EVERYBODY;
+import static org.kvorum.api.client.rpc.MethodAccess.ROOT;
+import static org.kvorum.api.client.rpc.MethodAccess.USERS;
 import static org.kvorum.console.request.ConsoleRoute.atOnce;
 
 import com.google.gson.JsonElement;
@@ -11,13 +11,13 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.env.Cancellable;
 import org.kvorum.api.env.Environment;
-import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.web.WebPages;
 import org.kvorum.api.web.WebRequest;
 import org.kvorum.api.web.WebResponse;
+import org.kvorum.concurrent.Cancellable;
+import org.kvorum.concurrent.EventLoop;
 import org.kvorum.console.cluster.BackupView;
 import org.kvorum.console.cluster.ClusterView;
 import org.kvorum.console.cluster.EventLog;

@@ -2,10 +2,10 @@
 package org.kvorum.local;
 
 import java.util.concurrent.CompletableFuture;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.KvorumException;
-import org.kvorum.api.env.Futures;
-import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.member.RequestException;
+import org.kvorum.concurrent.Futures;
 
 /** Converts failures of the member to exceptions of the client API. */
 final class ClientExceptions {

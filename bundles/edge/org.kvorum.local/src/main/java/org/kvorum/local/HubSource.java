@@ -3,11 +3,11 @@ package org.kvorum.local;
 
 import java.util.function.Supplier;
 import org.kvorum.api.auth.Caller;
-import org.kvorum.api.kv.StatusCode;
+import org.kvorum.api.client.StatusCode;
+import org.kvorum.api.client.rpc.RequestStream;
+import org.kvorum.api.client.rpc.ResponseStream;
+import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.api.member.KvorumMember;
-import org.kvorum.api.rpc.RequestStream;
-import org.kvorum.api.rpc.ResponseStream;
-import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.watch.WatchCreate;
 import org.kvorum.api.watch.WatchHub;
 import org.kvorum.api.watch.WatchMessage;

@@ -2,8 +2,8 @@
 package org.kvorum.local;
 
 import org.kvorum.api.auth.Caller;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.KvorumException;
-import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.client.rpc.Scheduler;
 import org.kvorum.client.spi.AbstractClient;

@@ -3,13 +3,13 @@ package org.kvorum.local;
 
 import java.util.List;
 import org.kvorum.api.client.DeleteResult;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.GetResult;
 import org.kvorum.api.client.KvEntry;
 import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.client.OpResult;
 import org.kvorum.api.client.PutResult;
 import org.kvorum.api.client.TxnResult;
-import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.kv.WriteResult;
 import org.kvorum.api.member.ApplyResult;

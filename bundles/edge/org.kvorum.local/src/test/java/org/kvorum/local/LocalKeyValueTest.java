@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.client.Delete;
 import org.kvorum.api.client.DeleteResult;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.Get;
 import org.kvorum.api.client.GetResult;
 import org.kvorum.api.client.KvClient;
@@ -23,7 +24,6 @@ import org.kvorum.api.client.Op;
 import org.kvorum.api.client.Put;
 import org.kvorum.api.client.Txn;
 import org.kvorum.api.client.TxnCondition;
-import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.bytes.Bytes;
 
 final class LocalKeyValueTest {

@@ -9,13 +9,13 @@ import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Environment;
-import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.watch.WatchHub;
 import org.kvorum.api.watch.WatchHubFactory;
 import org.kvorum.api.watch.WatchOptions;
 import org.kvorum.api.watch.WatchSink;
 import org.kvorum.api.watch.WatchStream;
+import org.kvorum.concurrent.EventLoop;
 import org.kvorum.watch.LoopWatchHubFactory;
 
 /**

@@ -3,9 +3,9 @@ package org.kvorum.lock;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.kvorum.api.auth.MethodAccess;
+import org.kvorum.api.client.rpc.ApiMethod;
+import org.kvorum.api.client.rpc.MethodAccess;
 import org.kvorum.api.env.Environment;
-import org.kvorum.api.member.ApiMethod;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.bytes.Bytes;

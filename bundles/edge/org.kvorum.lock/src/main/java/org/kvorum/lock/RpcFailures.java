@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.lock;
 
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.KvorumException;
-import org.kvorum.api.env.Futures;
-import org.kvorum.api.kv.ErrorCode;
-import org.kvorum.api.kv.StatusCode;
+import org.kvorum.api.client.StatusCode;
+import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.api.member.RequestException;
-import org.kvorum.api.rpc.RpcException;
 import org.kvorum.bytes.WireFormatException;
 import org.kvorum.client.rpc.Errors;
+import org.kvorum.concurrent.Futures;
 
 /**
  * Converts failures to gRPC errors. In etcd, these services are clients of the member and keep only the texts of its

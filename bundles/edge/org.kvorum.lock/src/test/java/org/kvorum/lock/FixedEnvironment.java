@@ -8,10 +8,10 @@ import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.Environment;
-import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.env.MemoryBudget;
 import org.kvorum.api.env.Origin;
-import org.kvorum.api.env.Ticker;
+import org.kvorum.concurrent.EventLoop;
+import org.kvorum.concurrent.Ticker;
 import org.kvorum.env.sim.InlineEventLoop;
 
 /** An environment with seeded random numbers, and a time that the test sets. */

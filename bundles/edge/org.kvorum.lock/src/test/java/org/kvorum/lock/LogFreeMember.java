@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
-import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.kv.KvOptions;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.kv.RangeResult;

@@ -3,7 +3,7 @@ package org.kvorum.rpc;
 
 import java.util.concurrent.CompletableFuture;
 import org.kvorum.api.env.Environment;
-import org.kvorum.api.env.EventLoop;
+import org.kvorum.concurrent.EventLoop;
 import org.kvorum.http.EventLoops;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;

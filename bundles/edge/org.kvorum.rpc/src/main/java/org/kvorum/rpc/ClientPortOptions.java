@@ -2,13 +2,13 @@
 package org.kvorum.rpc;
 
 import java.util.List;
-import org.kvorum.api.member.MemberSettings;
-import org.kvorum.api.member.Setting;
 import org.kvorum.http.ListenUrl;
 import org.kvorum.http.ServerOptions;
 import org.kvorum.http.ServerSecurity;
 import org.kvorum.http.call.GrpcLimits;
 import org.kvorum.rpc.call.MemberGate;
+import org.kvorum.settings.MemberSettings;
+import org.kvorum.settings.Setting;
 import org.kvorum.tls.TlsFiles;
 import org.kvorum.tls.TlsProtocols;
 import org.kvorum.tls.TlsProvider;

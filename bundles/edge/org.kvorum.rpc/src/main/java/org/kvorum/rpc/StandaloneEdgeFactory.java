@@ -5,7 +5,6 @@ import java.net.SocketAddress;
 import java.util.List;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.member.KvorumMember;
-import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.rpc.ClientEdgeFactory;
 import org.kvorum.api.rpc.ClientEdgeFactory.Edge;
 import org.kvorum.api.rpc.RpcServiceFactory;
@@ -13,6 +12,7 @@ import org.kvorum.api.telemetry.TelemetryFactory.Telemetry;
 import org.kvorum.http.EventLoops;
 import org.kvorum.http.grpc.Mounts;
 import org.kvorum.rpc.endpoints.PageMounts;
+import org.kvorum.settings.MemberSettings;
 
 /** Opens client edges without OSGi. Each has its own event loops. */
 public final class StandaloneEdgeFactory implements ClientEdgeFactory {

@@ -6,11 +6,11 @@ import io.grpc.netty.NettyChannelBuilder;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Map;
-import org.kvorum.api.member.MemberSettings;
 import org.kvorum.http.EventLoops;
 import org.kvorum.http.grpc.Mounts;
 import org.kvorum.rpc.endpoints.PageMounts;
 import org.kvorum.rpc.fake.FakeMember;
+import org.kvorum.settings.MemberSettings;
 
 /** A client edge on a free loopback port, and a client. */
 final class EdgeFixture implements AutoCloseable {

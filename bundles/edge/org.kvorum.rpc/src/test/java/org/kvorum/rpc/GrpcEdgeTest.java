@@ -25,8 +25,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.kvorum.api.kv.ErrorCode;
-import org.kvorum.api.member.ApiMethod;
+import org.kvorum.api.client.ErrorCode;
+import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.proto.etcdserverpb.*;
 import org.kvorum.rpc.fake.FakeMember;
 

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.auth.Caller;
-import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.command.AlarmRequest;
 import org.kvorum.health.HealthRegistrations;

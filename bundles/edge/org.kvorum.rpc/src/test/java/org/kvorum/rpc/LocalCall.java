@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.kvorum.api.member.ApiMethod;
-import org.kvorum.api.rpc.ResponseStream;
-import org.kvorum.api.rpc.RpcChannel;
-import org.kvorum.api.rpc.RpcException;
+import org.kvorum.api.client.rpc.ApiMethod;
+import org.kvorum.api.client.rpc.ResponseStream;
+import org.kvorum.api.client.rpc.RpcChannel;
+import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.bytes.Bytes;
 
 /** A call in the same process that sends all its requests at once. */

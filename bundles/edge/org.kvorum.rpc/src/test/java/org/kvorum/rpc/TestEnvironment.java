@@ -11,13 +11,13 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
-import org.kvorum.api.env.Cancellable;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.Environment;
-import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.env.MemoryBudget;
 import org.kvorum.api.env.Origin;
-import org.kvorum.api.env.Ticker;
+import org.kvorum.concurrent.Cancellable;
+import org.kvorum.concurrent.EventLoop;
+import org.kvorum.concurrent.Ticker;
 
 /** An environment with real threads and a fixed clock. */
 class TestEnvironment implements Environment {

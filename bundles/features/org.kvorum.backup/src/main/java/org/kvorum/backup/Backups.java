@@ -8,7 +8,6 @@ import org.kvorum.api.backup.BackupException;
 import org.kvorum.api.backup.BackupFactory;
 import org.kvorum.api.backup.BackupRepository;
 import org.kvorum.api.env.Environment;
-import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.offline.OfflineTools;
 import org.kvorum.api.telemetry.Metrics;
@@ -16,6 +15,7 @@ import org.kvorum.backup.format.Catalog;
 import org.kvorum.backup.format.EncryptionKeys;
 import org.kvorum.backup.read.Repository;
 import org.kvorum.backup.write.MemberBackup;
+import org.kvorum.settings.MemberSettings;
 import org.osgi.service.component.annotations.Component;
 
 /** Opens backups, for writing and for reading. */

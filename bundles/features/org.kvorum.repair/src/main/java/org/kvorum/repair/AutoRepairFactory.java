@@ -3,10 +3,10 @@ package org.kvorum.repair;
 
 import org.kvorum.api.cluster.MembershipFactory;
 import org.kvorum.api.env.Environment;
-import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.repair.Repair;
 import org.kvorum.api.repair.RepairFactory;
 import org.kvorum.api.telemetry.Metrics;
+import org.kvorum.settings.MemberSettings;
 import org.osgi.service.component.annotations.Component;
 
 /** Opens the repair of members. */

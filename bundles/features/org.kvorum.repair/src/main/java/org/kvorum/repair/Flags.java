@@ -6,8 +6,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.cluster.InitialCluster;
 import org.kvorum.api.cluster.MembershipFactory;
-import org.kvorum.api.member.MemberSettings;
-import org.kvorum.api.member.Setting;
+import org.kvorum.settings.MemberSettings;
+import org.kvorum.settings.Setting;
 
 /**
  * The cluster that the flags of this member describe.

@@ -10,9 +10,9 @@ import java.util.ArrayList;
 import java.util.List;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.SmallFiles;
-import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.RepairEvent;
 import org.kvorum.api.telemetry.Metrics;
+import org.kvorum.settings.MemberSettings;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

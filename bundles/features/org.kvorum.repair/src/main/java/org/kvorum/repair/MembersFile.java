@@ -8,7 +8,7 @@ import java.util.List;
 import org.kvorum.api.cluster.MembershipFactory;
 import org.kvorum.api.env.SmallFiles;
 import org.kvorum.api.member.MemberInfo;
-import org.kvorum.api.member.Setting;
+import org.kvorum.settings.Setting;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

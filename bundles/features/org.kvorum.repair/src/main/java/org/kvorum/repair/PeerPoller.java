@@ -13,11 +13,11 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.cluster.InitialCluster;
-import org.kvorum.api.env.Futures;
 import org.kvorum.api.member.MemberInfo;
-import org.kvorum.api.member.Setting;
 import org.kvorum.api.repair.RecoveringMember;
 import org.kvorum.api.transport.PeerCall;
+import org.kvorum.concurrent.Futures;
+import org.kvorum.settings.Setting;
 
 /** Finds the other members for a recovering member, and asks them in rounds. Loop of the recovery. */
 final class PeerPoller {

@@ -3,9 +3,9 @@ package org.kvorum.repair;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import org.kvorum.api.env.Futures;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.repair.SupervisedMember;
+import org.kvorum.concurrent.Futures;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

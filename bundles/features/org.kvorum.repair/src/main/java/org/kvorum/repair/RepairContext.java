@@ -3,8 +3,8 @@ package org.kvorum.repair;
 
 import java.time.Instant;
 import org.kvorum.api.env.Environment;
-import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.telemetry.Metrics;
+import org.kvorum.settings.MemberSettings;
 
 /** The things that all parts of a member's repair use. */
 record RepairContext(

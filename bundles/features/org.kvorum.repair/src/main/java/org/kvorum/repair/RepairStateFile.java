@@ -9,7 +9,7 @@ import java.util.function.UnaryOperator;
 import java.util.zip.CRC32C;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.SmallFiles;
-import org.kvorum.api.member.MemberSettings;
+import org.kvorum.settings.MemberSettings;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -4,9 +4,9 @@ package org.kvorum.repair;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.env.MemoryBudget.Share;
-import org.kvorum.api.member.Setting;
 import org.kvorum.api.repair.SupervisedMember;
 import org.kvorum.command.AlarmRequest;
+import org.kvorum.settings.Setting;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

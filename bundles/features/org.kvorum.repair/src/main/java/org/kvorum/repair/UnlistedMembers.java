@@ -7,11 +7,11 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.stream.Stream;
 import org.kvorum.api.auth.Caller;
-import org.kvorum.api.env.EventLoop;
-import org.kvorum.api.env.Futures;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.repair.SupervisedMember;
+import org.kvorum.concurrent.EventLoop;
+import org.kvorum.concurrent.Futures;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

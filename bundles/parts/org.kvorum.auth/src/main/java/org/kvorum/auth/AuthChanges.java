@@ -5,7 +5,7 @@ import java.util.Base64;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.AuthStore;
-import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.AuthCommand;
 import org.kvorum.command.KeyRange;

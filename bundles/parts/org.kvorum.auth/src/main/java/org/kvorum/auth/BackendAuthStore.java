@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.AuthStore;
 import org.kvorum.api.auth.Caller;
-import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.AuthCommand;

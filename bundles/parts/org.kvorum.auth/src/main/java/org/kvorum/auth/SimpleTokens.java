@@ -7,7 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.random.RandomGenerator;
 import org.kvorum.api.auth.Tokens;
-import org.kvorum.api.env.Ticker;
+import org.kvorum.concurrent.Ticker;
 
 /** The registered tokens of a member. Each use of a token extends its life. */
 final class SimpleTokens implements Tokens {

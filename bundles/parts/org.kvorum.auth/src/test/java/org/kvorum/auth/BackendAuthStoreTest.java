@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.kvorum.api.auth.AuthOptions;
 import org.kvorum.api.auth.AuthStore;
 import org.kvorum.api.auth.Caller;
-import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.BackendOptions;
 import org.kvorum.api.storage.StoreOptions;

@@ -4,7 +4,7 @@ package org.kvorum.config;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.kvorum.api.member.Setting;
+import org.kvorum.settings.Setting;
 
 /**
  * Parses arguments in Go's syntax: one dash or two, {@code -f=v} or {@code -f v}, and booleans without a value. The

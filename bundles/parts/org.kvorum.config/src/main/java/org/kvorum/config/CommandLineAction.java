@@ -2,7 +2,7 @@
 package org.kvorum.config;
 
 import java.util.List;
-import org.kvorum.api.member.MemberSettings;
+import org.kvorum.settings.MemberSettings;
 import org.osgi.annotation.versioning.ProviderType;
 
 /** The action that a command line requests. */

@@ -1,21 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.config;
 
-import static org.kvorum.api.member.Setting.ADVERTISE_CLIENT_URLS;
-import static org.kvorum.api.member.Setting.DATA_DIR;
-import static org.kvorum.api.member.Setting.DISCOVERY_ENDPOINTS;
-import static org.kvorum.api.member.Setting.DISCOVERY_MODE;
-import static org.kvorum.api.member.Setting.DISCOVERY_SRV;
-import static org.kvorum.api.member.Setting.DISCOVERY_SRV_NAME;
-import static org.kvorum.api.member.Setting.INITIAL_ADVERTISE_PEER_URLS;
-import static org.kvorum.api.member.Setting.INITIAL_CLUSTER;
-import static org.kvorum.api.member.Setting.LISTEN_CLIENT_URLS;
-import static org.kvorum.api.member.Setting.LISTEN_PEER_URLS;
-import static org.kvorum.api.member.Setting.LOG_FORMAT;
-import static org.kvorum.api.member.Setting.NAME;
-import static org.kvorum.api.member.Setting.RAFT_READ_TIMEOUT;
-import static org.kvorum.api.member.Setting.RAFT_WRITE_TIMEOUT;
-import static org.kvorum.api.member.Setting.WARNING_UNARY_REQUEST_DURATION;
+import static org.kvorum.settings.Setting.ADVERTISE_CLIENT_URLS;
+import static org.kvorum.settings.Setting.DATA_DIR;
+import static org.kvorum.settings.Setting.DISCOVERY_ENDPOINTS;
+import static org.kvorum.settings.Setting.DISCOVERY_MODE;
+import static org.kvorum.settings.Setting.DISCOVERY_SRV;
+import static org.kvorum.settings.Setting.DISCOVERY_SRV_NAME;
+import static org.kvorum.settings.Setting.INITIAL_ADVERTISE_PEER_URLS;
+import static org.kvorum.settings.Setting.INITIAL_CLUSTER;
+import static org.kvorum.settings.Setting.LISTEN_CLIENT_URLS;
+import static org.kvorum.settings.Setting.LISTEN_PEER_URLS;
+import static org.kvorum.settings.Setting.LOG_FORMAT;
+import static org.kvorum.settings.Setting.NAME;
+import static org.kvorum.settings.Setting.RAFT_READ_TIMEOUT;
+import static org.kvorum.settings.Setting.RAFT_WRITE_TIMEOUT;
+import static org.kvorum.settings.Setting.WARNING_UNARY_REQUEST_DURATION;
 
 import java.util.List;
 import java.util.Locale;
@@ -24,8 +24,8 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.kvorum.api.member.MemberSettings;
-import org.kvorum.api.member.Setting;
+import org.kvorum.settings.MemberSettings;
+import org.kvorum.settings.Setting;
 import org.kvorum.text.Url;
 
 /** Defaults that depend on other settings. */

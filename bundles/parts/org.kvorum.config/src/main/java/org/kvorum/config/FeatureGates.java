@@ -4,7 +4,7 @@ package org.kvorum.config;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.kvorum.api.member.FeatureGate;
+import org.kvorum.settings.FeatureGate;
 
 /** The syntax of {@code --feature-gates}. */
 final class FeatureGates {

@@ -2,7 +2,7 @@
 package org.kvorum.config;
 
 import java.util.EnumSet;
-import org.kvorum.api.member.Setting;
+import org.kvorum.settings.Setting;
 
 /** The output of {@code --help}. */
 public final class HelpText {

@@ -5,8 +5,8 @@ import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.kvorum.api.member.MemberSettings;
-import org.kvorum.api.member.Setting;
+import org.kvorum.settings.MemberSettings;
+import org.kvorum.settings.Setting;
 import org.kvorum.text.GoDuration;
 
 /** All settings as typed fields of one log line. It shows operators and tools the actual settings of a member. */

@@ -7,8 +7,8 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.kvorum.api.member.MemberSettings;
-import org.kvorum.api.member.Setting;
+import org.kvorum.settings.MemberSettings;
+import org.kvorum.settings.Setting;
 import org.kvorum.text.FileFailure;
 
 /**

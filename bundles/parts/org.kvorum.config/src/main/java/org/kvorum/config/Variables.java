@@ -5,7 +5,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import org.kvorum.api.member.Setting;
+import org.kvorum.settings.Setting;
 
 /** Reads flags from environment variables: {@code ETCD_DATA_DIR} sets {@code --data-dir}. */
 final class Variables {

@@ -2,7 +2,7 @@
 /**
  * Reads settings like etcd: from flags in Go's syntax, {@code ETCD_*} variables, or a YAML file. The launcher calls
  * this once, before the framework runs; in the framework, the result is available as a
- * {@link org.kvorum.api.member.MemberSettings} service.
+ * {@link org.kvorum.settings.MemberSettings} service.
  */
 // This service is registered in code, where bnd does not find it, but resolvers need the capability.
 @Capability(

@@ -10,7 +10,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.kvorum.api.member.Setting;
+import org.kvorum.settings.Setting;
 
 class CommandLineTest {
     @Test

@@ -8,7 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.kvorum.api.member.MemberSettings;
+import org.kvorum.settings.MemberSettings;
 
 /** A host with the files of a test, and the address 10.1.2.3. */
 record FakeHost(Map<String, String> files) implements HostSystem {

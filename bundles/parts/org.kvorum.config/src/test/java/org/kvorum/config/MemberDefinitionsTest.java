@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.kvorum.api.member.Setting;
+import org.kvorum.settings.Setting;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
 

@@ -8,9 +8,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.kvorum.api.member.FeatureGate;
-import org.kvorum.api.member.MemberSettings;
-import org.kvorum.api.member.Setting;
+import org.kvorum.settings.FeatureGate;
+import org.kvorum.settings.MemberSettings;
+import org.kvorum.settings.Setting;
 
 /** What is derived from the table of flags. {@code -Dkvorum.rewrite} writes the reference page. */
 final class SettingTableTest {

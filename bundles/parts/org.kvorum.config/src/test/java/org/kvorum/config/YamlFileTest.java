@@ -10,7 +10,7 @@ import static org.kvorum.config.FakeHost.yamlOutcome;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
-import org.kvorum.api.member.Setting;
+import org.kvorum.settings.Setting;
 
 class YamlFileTest {
     @Test

@@ -12,8 +12,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.env.Ticker;
-import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.lease.Lessor;
 import org.kvorum.api.lease.LessorOptions;
@@ -21,6 +20,7 @@ import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.Bucket;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.LeaseCheckpoint;
+import org.kvorum.concurrent.Ticker;
 
 /**
  * The leases of a member, protected by one lock. It is held only briefly, except by {@link #promote} and

@@ -3,12 +3,12 @@ package org.kvorum.lease;
 
 import java.util.random.RandomGenerator;
 import org.kvorum.api.env.Environment;
-import org.kvorum.api.env.Ticker;
 import org.kvorum.api.lease.Lessor;
 import org.kvorum.api.lease.LessorFactory;
 import org.kvorum.api.lease.LessorOptions;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.telemetry.Metrics;
+import org.kvorum.concurrent.Ticker;
 import org.osgi.service.component.annotations.Component;
 
 /** Opens lessors that find expired leases with a heap. */

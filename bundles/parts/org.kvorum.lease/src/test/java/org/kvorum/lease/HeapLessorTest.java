@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
-import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.lease.Lessor;
 import org.kvorum.api.lease.Lessor.Grant.Granted;
 import org.kvorum.api.lease.Lessor.Grant.Refused;

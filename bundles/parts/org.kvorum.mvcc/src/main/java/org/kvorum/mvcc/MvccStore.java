@@ -6,12 +6,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.env.EventLoop;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.env.FailPoint;
 import org.kvorum.api.env.FailPoints;
 import org.kvorum.api.kv.CompactResult;
 import org.kvorum.api.kv.CompactedException;
-import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.kv.KeyUsage;
 import org.kvorum.api.kv.KvEvent;
 import org.kvorum.api.kv.KvHash;
@@ -30,6 +29,7 @@ import org.kvorum.command.KeyRange;
 import org.kvorum.command.PutRequest;
 import org.kvorum.command.RangeRequest;
 import org.kvorum.command.TxnRequest;
+import org.kvorum.concurrent.EventLoop;
 
 /** The key-value store: an index in memory, and records in the backend. */
 final class MvccStore implements KvStore {

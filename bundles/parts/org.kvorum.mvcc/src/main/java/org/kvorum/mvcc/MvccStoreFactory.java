@@ -2,7 +2,6 @@
 package org.kvorum.mvcc;
 
 import org.kvorum.api.env.Environment;
-import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.env.FailPoints;
 import org.kvorum.api.kv.KvOptions;
 import org.kvorum.api.kv.KvStore;
@@ -11,6 +10,7 @@ import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.Bucket;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.concurrent.EventLoop;
 import org.osgi.service.component.annotations.Component;
 
 /** Opens {@link MvccStore}s. */

@@ -6,10 +6,10 @@ import java.time.InstantSource;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
-import org.kvorum.api.env.Ticker;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.telemetry.Metrics.Counter.CounterSeries;
 import org.kvorum.api.telemetry.Metrics.Histogram.HistogramSeries;
+import org.kvorum.concurrent.Ticker;
 
 /** The metrics of stores, with etcd's names. Thread-safe. */
 final class StoreSeries {

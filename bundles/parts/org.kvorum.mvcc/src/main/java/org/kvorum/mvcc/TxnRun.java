@@ -4,7 +4,7 @@ package org.kvorum.mvcc;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.kv.KvStore.LeaseBook;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.kv.StoredPairs;

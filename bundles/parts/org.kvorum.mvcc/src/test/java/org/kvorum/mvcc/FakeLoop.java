@@ -3,8 +3,8 @@ package org.kvorum.mvcc;
 
 import java.time.Duration;
 import java.util.ArrayDeque;
-import org.kvorum.api.env.Cancellable;
-import org.kvorum.api.env.EventLoop;
+import org.kvorum.concurrent.Cancellable;
+import org.kvorum.concurrent.EventLoop;
 
 /** A loop that the test runs step by step. Delays are ignored. */
 final class FakeLoop implements EventLoop {

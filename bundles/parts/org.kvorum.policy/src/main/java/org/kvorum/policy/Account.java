@@ -6,12 +6,12 @@ import java.util.HashSet;
 import java.util.Set;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
-import org.kvorum.api.env.Ticker;
-import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.client.ErrorCode;
+import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.api.kv.KeyUsage;
-import org.kvorum.api.member.ApiMethod;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.api.policy.RequestPolicy;
+import org.kvorum.concurrent.Ticker;
 import org.kvorum.text.GoDuration;
 
 /**

@@ -11,13 +11,13 @@ import org.kvorum.api.env.Environment;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.lease.Lessor;
 import org.kvorum.api.member.AdmissionRequest;
-import org.kvorum.api.member.MemberSettings;
-import org.kvorum.api.member.Setting;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.member.Usage;
 import org.kvorum.api.policy.PolicyFactory;
 import org.kvorum.api.policy.RequestPolicy;
 import org.kvorum.api.telemetry.Metrics;
+import org.kvorum.settings.MemberSettings;
+import org.kvorum.settings.Setting;
 import org.kvorum.text.FileFailure;
 import org.osgi.service.component.annotations.Component;
 

@@ -12,13 +12,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.AuthStore;
 import org.kvorum.api.auth.Caller;
-import org.kvorum.api.auth.MethodAccess;
-import org.kvorum.api.env.Ticker;
+import org.kvorum.api.client.rpc.ApiMethod;
+import org.kvorum.api.client.rpc.MethodAccess;
 import org.kvorum.api.kv.KeyUsage;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.lease.Lessor;
 import org.kvorum.api.member.AdmissionRequest;
-import org.kvorum.api.member.ApiMethod;
 import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.api.member.Usage;
@@ -30,6 +29,7 @@ import org.kvorum.command.KeyGroup;
 import org.kvorum.command.KeyRange;
 import org.kvorum.command.PutRequest;
 import org.kvorum.command.RangeRequest;
+import org.kvorum.concurrent.Ticker;
 
 /**
  * Counts the permitted requests of all clients by user and by prefix, and refuses those that exceed a limit. A request

@@ -4,9 +4,9 @@ package org.kvorum.storage;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
-import org.kvorum.api.env.Ticker;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.telemetry.Metrics.Histogram.HistogramSeries;
+import org.kvorum.concurrent.Ticker;
 
 /** The metrics of backends, with etcd's names. Thread-safe. */
 final class BackendSeries {

@@ -10,7 +10,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.env.FailPoint;
 import org.kvorum.api.env.FailPoints;
 import org.kvorum.api.storage.Backend;
@@ -24,6 +23,7 @@ import org.kvorum.api.storage.Store;
 import org.kvorum.api.storage.StoreView;
 import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.concurrent.EventLoop;
 
 /**
  * A backend that buffers writes ({@link WriteBuffers}) and commits them to an engine in batches. Readers see both,

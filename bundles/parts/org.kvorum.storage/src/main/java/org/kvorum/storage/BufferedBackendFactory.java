@@ -3,7 +3,6 @@ package org.kvorum.storage;
 
 import java.util.function.Consumer;
 import org.kvorum.api.env.Environment;
-import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.env.FailPoints;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.BackendFactory;
@@ -11,6 +10,7 @@ import org.kvorum.api.storage.BackendOptions;
 import org.kvorum.api.storage.CorruptStoreException;
 import org.kvorum.api.storage.Store;
 import org.kvorum.api.telemetry.Metrics;
+import org.kvorum.concurrent.EventLoop;
 import org.osgi.service.component.annotations.Component;
 
 /** Opens backends that buffer writes. */

@@ -7,11 +7,11 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.StorageException;
 import org.kvorum.api.storage.Store;
 import org.kvorum.api.storage.WriteBatch;
+import org.kvorum.concurrent.EventLoop;
 
 /**
  * Copies a store in pieces between commits, and applies each commit to the records that are copied already. No queue is

@@ -21,10 +21,10 @@ import io.opentelemetry.sdk.trace.samplers.Sampler;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.member.KvorumMember;
-import org.kvorum.api.member.MemberSettings;
-import org.kvorum.api.member.Setting;
 import org.kvorum.api.telemetry.Tracer;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.settings.MemberSettings;
+import org.kvorum.settings.Setting;
 import org.slf4j.LoggerFactory;
 
 /** Sends spans to a collector by OTLP over gRPC. */

@@ -20,7 +20,6 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.member.MemberInfo;
-import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.MemberStatus;
 import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.telemetry.Metrics;
@@ -37,6 +36,7 @@ import org.kvorum.api.transport.TransportOptions;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.env.system.SystemEnvironment;
 import org.kvorum.raft.Message;
+import org.kvorum.settings.MemberSettings;
 
 /** A member that only records the calls of its transport. */
 final class Node implements PeerHandler, PeerService, AutoCloseable {

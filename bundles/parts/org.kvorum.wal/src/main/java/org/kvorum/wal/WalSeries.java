@@ -3,9 +3,9 @@ package org.kvorum.wal;
 
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
-import org.kvorum.api.env.Ticker;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.telemetry.Metrics.Histogram.HistogramSeries;
+import org.kvorum.concurrent.Ticker;
 
 /** The metrics of logs, with etcd's names. Thread-safe. */
 final class WalSeries {

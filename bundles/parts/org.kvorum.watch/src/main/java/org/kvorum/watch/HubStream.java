@@ -11,13 +11,13 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
-import org.kvorum.api.env.Cancellable;
 import org.kvorum.api.watch.WatchCreate;
 import org.kvorum.api.watch.WatchMessage;
 import org.kvorum.api.watch.WatchSink;
 import org.kvorum.api.watch.WatchStream;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.KeyRange;
+import org.kvorum.concurrent.Cancellable;
 
 /** The watchers of one stream. Public methods only enqueue tasks; all other methods run on the hub's loop. */
 final class HubStream implements WatchStream {

@@ -12,8 +12,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
 import org.kvorum.api.auth.Caller;
-import org.kvorum.api.env.Cancellable;
-import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.kv.CompactedException;
 import org.kvorum.api.kv.KvEvent;
 import org.kvorum.api.kv.KvStore;
@@ -24,6 +22,8 @@ import org.kvorum.api.watch.WatchOptions;
 import org.kvorum.api.watch.WatchSink;
 import org.kvorum.api.watch.WatchStream;
 import org.kvorum.command.KeyRange;
+import org.kvorum.concurrent.Cancellable;
+import org.kvorum.concurrent.EventLoop;
 
 /**
  * All watchers of a member, on one loop.

@@ -2,7 +2,6 @@
 package org.kvorum.watch;
 
 import org.kvorum.api.env.Environment;
-import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.env.MemoryBudget.Share;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.telemetry.Metrics;
@@ -10,6 +9,7 @@ import org.kvorum.api.telemetry.Metrics.Counter.CounterSeries;
 import org.kvorum.api.watch.WatchHub;
 import org.kvorum.api.watch.WatchHubFactory;
 import org.kvorum.api.watch.WatchOptions;
+import org.kvorum.concurrent.EventLoop;
 import org.osgi.service.component.annotations.Component;
 
 /** Opens hubs that run on one loop. */

@@ -5,8 +5,8 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.PriorityQueue;
 import java.util.Queue;
-import org.kvorum.api.env.Cancellable;
-import org.kvorum.api.env.EventLoop;
+import org.kvorum.concurrent.Cancellable;
+import org.kvorum.concurrent.EventLoop;
 
 /** A loop that runs only when the test calls it, with its own clock. */
 final class ManualLoop implements EventLoop {

@@ -8,8 +8,6 @@ import java.util.function.Supplier;
 import org.kvorum.api.env.FailPoint;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.member.ApplyResult;
-import org.kvorum.api.member.FeatureGate;
-import org.kvorum.api.member.Setting;
 import org.kvorum.command.AlarmRequest;
 import org.kvorum.command.ClusterMemberAttrSet;
 import org.kvorum.server.cluster.ClusterVersions;
@@ -28,6 +26,8 @@ import org.kvorum.server.settings.ReleaseVersion;
 import org.kvorum.server.settings.ServerSettings;
 import org.kvorum.server.start.MemberData;
 import org.kvorum.server.start.MemberParts;
+import org.kvorum.settings.FeatureGate;
+import org.kvorum.settings.Setting;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

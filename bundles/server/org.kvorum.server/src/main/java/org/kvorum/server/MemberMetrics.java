@@ -3,11 +3,11 @@ package org.kvorum.server;
 
 import java.util.List;
 import java.util.function.IntSupplier;
-import org.kvorum.api.member.FeatureGate;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.server.settings.ServerSettings;
+import org.kvorum.settings.FeatureGate;
 
 /** Publishes the metrics of a member under etcd's names. Most values are read from the member at each scrape. */
 final class MemberMetrics {

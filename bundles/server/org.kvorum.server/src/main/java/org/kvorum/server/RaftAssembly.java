@@ -2,7 +2,7 @@
 package org.kvorum.server;
 
 import java.util.concurrent.atomic.AtomicLong;
-import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.repair.WriteLatency;
 import org.kvorum.raft.Raft;

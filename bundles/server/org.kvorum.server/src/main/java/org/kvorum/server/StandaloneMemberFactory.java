@@ -9,8 +9,6 @@ import org.kvorum.api.assembly.PartSource;
 import org.kvorum.api.auth.TokenProvider;
 import org.kvorum.api.discovery.Discovery;
 import org.kvorum.api.member.MemberFactory;
-import org.kvorum.api.member.MemberSettings;
-import org.kvorum.api.member.Setting;
 import org.kvorum.api.member.StartedMember;
 import org.kvorum.api.offline.OfflineMaintenance;
 import org.kvorum.api.offline.OfflineTools;
@@ -21,6 +19,8 @@ import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.server.offline.Maintenance;
 import org.kvorum.server.offline.Offline;
 import org.kvorum.server.start.MemberParts;
+import org.kvorum.settings.MemberSettings;
+import org.kvorum.settings.Setting;
 
 /** Starts members without OSGi. */
 public final class StandaloneMemberFactory implements MemberFactory {

@@ -3,8 +3,6 @@ package org.kvorum.server;
 
 import org.kvorum.api.auth.AuthStore;
 import org.kvorum.api.lease.LessorOptions;
-import org.kvorum.api.member.FeatureGate;
-import org.kvorum.api.member.Setting;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.policy.RequestPolicy;
 import org.kvorum.api.storage.Backend;
@@ -26,6 +24,8 @@ import org.kvorum.server.start.MemberParts;
 import org.kvorum.server.start.TrackingEnvironment;
 import org.kvorum.server.state.Persistence;
 import org.kvorum.server.state.StateMachine;
+import org.kvorum.settings.FeatureGate;
+import org.kvorum.settings.Setting;
 import org.slf4j.LoggerFactory;
 
 /** Creates the replicated state of a member, and the objects that guard and watch it. */

@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.kvorum.api.cluster.Membership;
-import org.kvorum.api.member.Setting;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.raft.ConfState;
 import org.kvorum.raft.Snapshot;
@@ -27,6 +26,7 @@ import org.kvorum.server.state.StateLoops;
 import org.kvorum.server.state.StateMachine;
 import org.kvorum.server.state.StorageVersion;
 import org.kvorum.server.state.V2Keys;
+import org.kvorum.settings.Setting;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -15,7 +15,7 @@ import java.nio.file.StandardOpenOption;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.auth.Caller;
-import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.member.MemberCheck;
 import org.kvorum.api.member.MemberFault;
 import org.kvorum.api.storage.CorruptStoreException;

@@ -22,12 +22,11 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import org.kvorum.api.auth.Caller;
-import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MemberChange;
-import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.api.storage.StorageEngine;
 import org.kvorum.bytes.Bytes;
@@ -36,6 +35,7 @@ import org.kvorum.command.RangeRequest;
 import org.kvorum.env.system.SystemEnvironment;
 import org.kvorum.metrics.SeriesRegistry;
 import org.kvorum.server.start.MemberParts;
+import org.kvorum.settings.MemberSettings;
 
 /** A cluster of members with real parts, connected over the loopback interface. */
 public final class LocalCluster implements AutoCloseable {

@@ -15,10 +15,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.discovery.DiscoveredCluster;
 import org.kvorum.api.discovery.Discovery;
 import org.kvorum.api.discovery.DiscoveryRequest;
-import org.kvorum.api.member.Setting;
 import org.kvorum.api.storage.StorageEngine;
 import org.kvorum.api.storage.Store;
 import org.kvorum.api.storage.StoreOptions;
+import org.kvorum.settings.Setting;
 import org.kvorum.storage.memory.MemoryEngine;
 
 /** A member that runs without OSGi. */

@@ -22,13 +22,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.api.auth.Caller;
-import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.kv.WriteResult;
 import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.member.KvorumMember;
-import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.storage.StorageException;
@@ -47,6 +46,7 @@ import org.kvorum.env.system.SystemEnvironment;
 import org.kvorum.metrics.SeriesRegistry;
 import org.kvorum.raft.HardState;
 import org.kvorum.server.settings.ServerSettings;
+import org.kvorum.settings.MemberSettings;
 import org.kvorum.wal.FileWalFactory;
 
 /** A complete member with real parts and a real disk, called without a network. */

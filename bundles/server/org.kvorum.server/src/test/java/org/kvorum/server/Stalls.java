@@ -9,8 +9,8 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.kvorum.api.env.Environment;
-import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.member.KvorumMember;
+import org.kvorum.concurrent.EventLoop;
 
 /** Blocks loops of the members of a {@link LocalCluster}. Close it before the cluster. */
 final class Stalls implements AutoCloseable {

@@ -12,8 +12,8 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.kvorum.api.member.FeatureGate;
-import org.kvorum.api.member.Setting;
+import org.kvorum.settings.FeatureGate;
+import org.kvorum.settings.Setting;
 
 /** Each flag and each feature gate of a member is declared once, and all other code uses that declaration. */
 final class FlagsTest {

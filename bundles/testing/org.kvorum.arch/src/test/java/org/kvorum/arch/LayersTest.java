@@ -28,6 +28,9 @@ final class LayersTest {
             "org.kvorum.frames",
             "org.kvorum.raft",
             "org.kvorum.command",
+            "org.kvorum.concurrent",
+            "org.kvorum.api.client",
+            "org.kvorum.settings",
             "org.kvorum.api");
 
     /** A deterministic state machine must not use clocks, threads, files or sockets. */

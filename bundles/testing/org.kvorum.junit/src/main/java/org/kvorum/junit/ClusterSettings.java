@@ -3,7 +3,7 @@ package org.kvorum.junit;
 
 import java.util.Map;
 import java.util.TreeMap;
-import org.kvorum.api.member.Setting;
+import org.kvorum.settings.Setting;
 
 /**
  * The settings of a test cluster.

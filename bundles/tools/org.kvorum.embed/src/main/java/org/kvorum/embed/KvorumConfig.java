@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import org.kvorum.api.member.Setting;
+import org.kvorum.settings.Setting;
 
 /**
  * The settings of an embedded server, by the names of etcd's flags; the most common ones have methods. Immutable: each

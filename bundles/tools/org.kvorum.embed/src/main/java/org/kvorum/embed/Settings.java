@@ -5,12 +5,12 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
-import org.kvorum.api.member.MemberSettings;
-import org.kvorum.api.member.Setting;
 import org.kvorum.config.CommandLineAction;
 import org.kvorum.config.Notice;
 import org.kvorum.config.SettingsReader;
 import org.kvorum.config.SystemHost;
+import org.kvorum.settings.MemberSettings;
+import org.kvorum.settings.Setting;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

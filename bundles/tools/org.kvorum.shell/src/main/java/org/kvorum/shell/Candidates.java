@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Stream;
-import org.kvorum.api.member.Setting;
 import org.kvorum.cli.Commands;
+import org.kvorum.settings.Setting;
 
 /** Completes command lines for the Tab key. Thread-safe. */
 final class Candidates {

@@ -2,8 +2,8 @@
 package org.kvorum.shell;
 
 import org.kvorum.api.discovery.Discovery;
-import org.kvorum.api.member.MemberSettings;
-import org.kvorum.api.member.Setting;
+import org.kvorum.settings.MemberSettings;
+import org.kvorum.settings.Setting;
 import org.osgi.framework.BundleContext;
 
 /** {@code discovery}: shows the available modes of discovery. */

@@ -5,9 +5,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.member.MemberSettings;
-import org.kvorum.api.member.Setting;
-import org.kvorum.api.rpc.RpcChannel;
+import org.kvorum.api.client.rpc.RpcChannel;
 import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.Connections;
 import org.kvorum.cli.NetworkConnections;
@@ -17,6 +15,8 @@ import org.kvorum.client.rpc.ChannelSource;
 import org.kvorum.client.rpc.Credentials;
 import org.kvorum.client.rpc.RpcClient;
 import org.kvorum.client.rpc.Scheduler;
+import org.kvorum.settings.MemberSettings;
+import org.kvorum.settings.Setting;
 import org.kvorum.tls.TlsFiles;
 
 /**

@@ -12,7 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.function.BiFunction;
-import org.kvorum.api.env.Ticker;
+import org.kvorum.concurrent.Ticker;
 
 /**
  * A shell session on a connection: first the token, then one command on each line until {@code exit} or the end of the

@@ -3,8 +3,8 @@ package org.kvorum.shell;
 
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.member.Setting;
 import org.kvorum.config.MemberDefinitions;
+import org.kvorum.settings.Setting;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;

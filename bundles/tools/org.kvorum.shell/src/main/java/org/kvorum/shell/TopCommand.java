@@ -10,11 +10,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import org.kvorum.api.env.Ticker;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.Usage;
 import org.kvorum.api.telemetry.MetricsSource;
 import org.kvorum.api.telemetry.Sample;
+import org.kvorum.concurrent.Ticker;
 
 /**
  * {@code top}: prints role, sizes, CPU and requests per second of a member at intervals, also by user and by prefix.

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.env.Environment;
-import org.kvorum.api.env.Ticker;
+import org.kvorum.concurrent.Ticker;
 import org.kvorum.config.MemberDefinitions;
 import org.osgi.framework.BundleContext;
 

@@ -3,13 +3,13 @@ package org.kvorum.utl;
 
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.kvorum.api.member.MemberSettings;
-import org.kvorum.api.member.Setting;
 import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.Values;
 import org.kvorum.cli.flags.Flag;
 import org.kvorum.cli.flags.Kind;
 import org.kvorum.cli.text.GoQuote;
+import org.kvorum.settings.MemberSettings;
+import org.kvorum.settings.Setting;
 import org.kvorum.text.Url;
 
 /** The flags that describe a member, and the settings that they give. */

@@ -9,10 +9,10 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
-import org.kvorum.api.member.MemberSettings;
-import org.kvorum.api.member.Setting;
 import org.kvorum.api.offline.OfflineTools;
 import org.kvorum.cli.text.GoQuote;
+import org.kvorum.settings.MemberSettings;
+import org.kvorum.settings.Setting;
 
 /** The data directory of a restore. Unless it is kept, all directories that did not exist before are deleted again. */
 final class NewDirectory implements Closeable {

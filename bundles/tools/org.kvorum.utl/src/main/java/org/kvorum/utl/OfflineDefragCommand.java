@@ -2,10 +2,10 @@
 package org.kvorum.utl;
 
 import java.io.IOException;
-import org.kvorum.api.member.Setting;
 import org.kvorum.cli.command.Invocation;
 import org.kvorum.cli.command.Manual;
 import org.kvorum.cli.command.Subcommand;
+import org.kvorum.settings.Setting;
 
 /** {@code defrag}. */
 final class OfflineDefragCommand {

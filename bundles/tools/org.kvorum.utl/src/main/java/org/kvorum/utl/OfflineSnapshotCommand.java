@@ -5,14 +5,14 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import org.kvorum.api.member.MemberSettings;
-import org.kvorum.api.member.Setting;
 import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.command.Invocation;
 import org.kvorum.cli.command.Manual;
 import org.kvorum.cli.command.Subcommand;
 import org.kvorum.cli.flags.Flag;
 import org.kvorum.cli.flags.Kind;
+import org.kvorum.settings.MemberSettings;
+import org.kvorum.settings.Setting;
 import org.kvorum.text.HumanSize;
 import org.kvorum.utl.RowReply.Figure;
 

@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.client.Client;
 import org.kvorum.api.client.Delete;
 import org.kvorum.api.client.DeleteResult;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.Get;
 import org.kvorum.api.client.KvClient;
 import org.kvorum.api.client.KvEntry;
@@ -38,14 +39,13 @@ import org.kvorum.api.client.Txn;
 import org.kvorum.api.client.TxnCondition;
 import org.kvorum.api.client.TxnResult;
 import org.kvorum.api.client.WatchRequest;
-import org.kvorum.api.env.Futures;
-import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.client.recipe.CompareAndSet;
 import org.kvorum.client.recipe.Election;
 import org.kvorum.client.recipe.PrefixCache;
 import org.kvorum.client.recipe.ServiceDiscovery;
 import org.kvorum.command.KeyRange;
+import org.kvorum.concurrent.Futures;
 
 /** What every {@link Client} does. All tests share one server, and each has its own prefix. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)

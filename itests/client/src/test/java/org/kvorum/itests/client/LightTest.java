@@ -19,7 +19,7 @@ import org.kvorum.tls.TestCertificates;
 /** The client needs only its own few jars, also with TLS. */
 final class LightTest {
     private static final Pattern NEEDED = Pattern.compile(
-            ".*(org\\.kvorum\\.(client|api|bytes|command|frames|raft|text|tls)|slf4j-api)[-/](?!.*test).*");
+            ".*(org\\.kvorum\\.(client|api\\.client|bytes|command|concurrent|frames|text|tls)|slf4j-api)[-/](?!.*test).*");
 
     /** Writes a key. */
     public static final class Program {

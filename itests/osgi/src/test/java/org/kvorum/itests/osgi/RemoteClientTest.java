@@ -14,8 +14,9 @@ final class RemoteClientTest {
     private static final String KEY_VALUE = "org.kvorum.api.client.KvClient";
 
     /** The bundles of Karaf's feature {@code kvorum-client}, and what Karaf has itself. */
-    private static final String NEEDED = "org.kvorum.(api|bytes|client|command|frames|raft|text|tls|logging)"
-            + "|slf4j.api|org.apache.felix.scr|org.osgi..*";
+    private static final String NEEDED =
+            "org.kvorum.(api.client|bytes|client|command|concurrent|frames|text|tls|logging)"
+                    + "|slf4j.api|org.apache.felix.scr|org.osgi..*";
 
     @TempDir
     private Path directory;
@@ -39,7 +40,7 @@ final class RemoteClientTest {
                     .isTrue();
             var reference = application.context().getAllServiceReferences(KEY_VALUE, "(kvorum.client=a)")[0];
             var keys = application.context().getService(reference);
-            var type = application.bundle("org.kvorum.api").loadClass(KEY_VALUE);
+            var type = application.bundle("org.kvorum.api.client").loadClass(KEY_VALUE);
             var put = type.getMethod("put", String.class, String.class).invoke(keys, "greeting", "hello");
 
             assertThat((CompletableFuture<?>) put).succeedsWithin(KvorumFramework.TIMEOUT);

@@ -10,6 +10,7 @@ import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Map;
 import java.util.jar.JarEntry;
 import java.util.jar.JarFile;
@@ -44,7 +45,9 @@ final class TestBundles {
     static Path make(Path directory, String symbolicName, Map<String, String> instructions) throws Exception {
         try (var builder = new Builder()) {
             builder.addClasspath(new File("target/test-classes"));
-            builder.addClasspath(Distribution.bundle("org.kvorum.api").toFile());
+            for (var api : List.of("api", "api.client", "concurrent", "settings")) {
+                builder.addClasspath(Distribution.bundle("org.kvorum." + api).toFile());
+            }
             builder.addClasspath(Distribution.bundle("org.kvorum.bytes").toFile());
             builder.setProperty(Constants.BUNDLE_SYMBOLICNAME, symbolicName);
             builder.setProperty(Constants.IMPORT_PACKAGE, "org.jspecify.annotations;resolution:=optional,*");

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
-import org.kvorum.api.kv.StatusCode;
+import org.kvorum.api.client.StatusCode;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.http.call.CallEvents;
 import org.kvorum.http.call.CallHandler;

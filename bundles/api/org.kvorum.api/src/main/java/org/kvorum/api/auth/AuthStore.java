@@ -4,7 +4,7 @@ package org.kvorum.api.auth;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.command.AuthCommand;
 import org.kvorum.command.KeyPermission;
 import org.kvorum.command.KeyRange;

@@ -3,10 +3,10 @@ package org.kvorum.api.backup;
 
 import org.kvorum.api.assembly.PartSource;
 import org.kvorum.api.env.Environment;
-import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.offline.OfflineTools;
 import org.kvorum.api.telemetry.Metrics;
+import org.kvorum.settings.MemberSettings;
 import org.osgi.annotation.versioning.ProviderType;
 
 /** Opens backups, for writing and for reading. Thread-safe; makes no call to a target. */

@@ -7,8 +7,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.OptionalInt;
 import java.util.Set;
-import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.offline.OfflineTools;
+import org.kvorum.settings.MemberSettings;
 import org.osgi.annotation.versioning.ConsumerType;
 import org.osgi.annotation.versioning.ProviderType;
 

@@ -3,9 +3,9 @@ package org.kvorum.api.discovery;
 
 import java.util.List;
 import java.util.function.ToLongBiFunction;
-import org.kvorum.api.env.EventLoop;
-import org.kvorum.api.member.MemberSettings;
-import org.kvorum.api.member.Setting;
+import org.kvorum.concurrent.EventLoop;
+import org.kvorum.settings.MemberSettings;
+import org.kvorum.settings.Setting;
 
 /**
  * The member that looks for its initial members, and its settings.

@@ -4,6 +4,8 @@ package org.kvorum.api.env;
 import java.time.InstantSource;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import org.kvorum.concurrent.EventLoop;
+import org.kvorum.concurrent.Ticker;
 import org.osgi.annotation.versioning.ProviderType;
 
 /** Access to time, randomness, disk, memory and threads. One instance for each member. */

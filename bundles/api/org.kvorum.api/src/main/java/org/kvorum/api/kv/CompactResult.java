@@ -2,6 +2,7 @@
 package org.kvorum.api.kv;
 
 import java.util.concurrent.CompletableFuture;
+import org.kvorum.api.client.ErrorCode;
 import org.osgi.annotation.versioning.ProviderType;
 
 /** The result of a compaction request. */

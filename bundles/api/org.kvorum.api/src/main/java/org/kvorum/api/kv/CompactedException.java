@@ -2,9 +2,11 @@
 package org.kvorum.api.kv;
 
 import java.io.Serial;
+import org.kvorum.api.client.ErrorCode;
+import org.kvorum.api.client.rpc.RpcException;
 
 /** The requested revisions have been compacted. */
-public final class CompactedException extends RuntimeException {
+public final class CompactedException extends RuntimeException implements RpcException.Source {
     @Serial
     private static final long serialVersionUID = 1;
 
@@ -19,5 +21,10 @@ public final class CompactedException extends RuntimeException {
     /** Returns the compact revision. */
     public long compactRevision() {
         return compactRevision;
+    }
+
+    @Override
+    public RpcException toRpcException() {
+        return RpcException.of(ErrorCode.COMPACTED);
     }
 }

@@ -2,9 +2,9 @@
 package org.kvorum.api.kv;
 
 import org.kvorum.api.env.Environment;
-import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.telemetry.Metrics;
+import org.kvorum.concurrent.EventLoop;
 import org.osgi.annotation.versioning.ProviderType;
 
 /** Opens stores. */

@@ -3,6 +3,7 @@ package org.kvorum.api.kv;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.command.AuthCommand;
 import org.kvorum.command.Command;
 import org.kvorum.command.DeleteRangeRequest;

@@ -3,6 +3,7 @@ package org.kvorum.api.kv;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.bytes.Bytes;
 import org.osgi.annotation.versioning.ProviderType;
 

@@ -3,9 +3,9 @@ package org.kvorum.api.lease;
 
 import java.util.random.RandomGenerator;
 import org.kvorum.api.env.Environment;
-import org.kvorum.api.env.Ticker;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.telemetry.Metrics;
+import org.kvorum.concurrent.Ticker;
 import org.osgi.annotation.versioning.ProviderType;
 
 /** Opens lessors. */

@@ -4,6 +4,7 @@ package org.kvorum.api.member;
 import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.command.AlarmRequest;
 import org.kvorum.command.Command;
 import org.kvorum.command.KeyAccess;

@@ -6,6 +6,7 @@ import static org.kvorum.bytes.WireReader.VARINT;
 
 import java.time.Instant;
 import org.kvorum.api.backup.RecoveryTarget;
+import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;

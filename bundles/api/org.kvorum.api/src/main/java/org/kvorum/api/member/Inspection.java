@@ -4,6 +4,7 @@ package org.kvorum.api.member;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.bytes.Bytes;
 
 /**

@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.kvorum.api.auth.Caller;
-import org.kvorum.api.env.Futures;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.AlarmRequest;
 import org.kvorum.command.RangeRequest;
+import org.kvorum.concurrent.Futures;
 
 /**
  * A health check of a member, as in etcd's {@code /livez} and {@code /readyz}. Every health report uses these checks,

@@ -8,8 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.kvorum.api.auth.Caller;
-import org.kvorum.api.env.Cancellable;
-import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.client.ErrorCode;
+import org.kvorum.concurrent.Cancellable;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**

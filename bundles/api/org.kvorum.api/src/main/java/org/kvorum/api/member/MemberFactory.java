@@ -5,6 +5,7 @@ import java.util.function.Consumer;
 import org.kvorum.api.assembly.PartSource;
 import org.kvorum.api.offline.OfflineMaintenance;
 import org.kvorum.api.offline.OfflineTools;
+import org.kvorum.settings.MemberSettings;
 import org.osgi.annotation.versioning.ProviderType;
 
 /** Starts members where there is no framework. Several members in one process are independent. Thread-safe. */

@@ -3,7 +3,7 @@ package org.kvorum.api.member;
 
 import java.util.concurrent.CompletableFuture;
 import org.kvorum.api.auth.Caller;
-import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.kv.WriteResult;

@@ -3,10 +3,11 @@ package org.kvorum.api.member;
 
 import java.io.Serial;
 import java.util.concurrent.CompletableFuture;
-import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.client.ErrorCode;
+import org.kvorum.api.client.rpc.RpcException;
 
 /** A request that was refused or whose outcome is unknown; the code says which. Has no stack trace. */
-public final class RequestException extends RuntimeException {
+public final class RequestException extends RuntimeException implements RpcException.Source {
     @Serial
     private static final long serialVersionUID = 1;
 
@@ -32,5 +33,10 @@ public final class RequestException extends RuntimeException {
     /** Returns the reason. */
     public ErrorCode error() {
         return error;
+    }
+
+    @Override
+    public RpcException toRpcException() {
+        return new RpcException(error.status(), String.valueOf(getMessage()));
     }
 }

@@ -10,6 +10,7 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.List;
 import org.kvorum.api.env.DiskLockedException;
 import org.kvorum.api.kv.KvHash;
-import org.kvorum.api.member.MemberSettings;
+import org.kvorum.settings.MemberSettings;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**

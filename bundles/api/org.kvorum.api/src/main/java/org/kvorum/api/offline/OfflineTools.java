@@ -4,7 +4,7 @@ package org.kvorum.api.offline;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import org.kvorum.api.member.MemberSettings;
+import org.kvorum.settings.MemberSettings;
 import org.osgi.annotation.versioning.ProviderType;
 
 /** Opens and creates the files of members that do not run. Thread-safe; every call blocks. */

@@ -5,9 +5,9 @@ import org.kvorum.api.auth.AuthStore;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.lease.Lessor;
-import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.telemetry.Metrics;
+import org.kvorum.settings.MemberSettings;
 import org.osgi.annotation.versioning.ProviderType;
 
 /** Opens the policies of members. Thread-safe. */

@@ -5,9 +5,9 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.member.AdmissionRequest;
-import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.api.member.Usage;
+import org.kvorum.settings.MemberSettings;
 import org.osgi.annotation.versioning.ProviderType;
 
 /** The limits and the audit log of one member. Thread-safe; blocks only if the audit policy says so. */

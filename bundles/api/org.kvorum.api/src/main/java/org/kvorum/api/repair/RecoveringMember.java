@@ -9,12 +9,12 @@ import java.util.concurrent.CompletionStage;
 import org.kvorum.api.backup.BackupRepository;
 import org.kvorum.api.backup.Position;
 import org.kvorum.api.cluster.InitialCluster;
-import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.member.Corruption;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.Replacement;
 import org.kvorum.api.transport.PeerCall;
 import org.kvorum.api.transport.PeerClient;
+import org.kvorum.concurrent.EventLoop;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**

@@ -3,8 +3,8 @@ package org.kvorum.api.repair;
 
 import org.kvorum.api.cluster.MembershipFactory;
 import org.kvorum.api.env.Environment;
-import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.telemetry.Metrics;
+import org.kvorum.settings.MemberSettings;
 import org.osgi.annotation.versioning.ProviderType;
 
 /** Opens the repair of members. Thread-safe. */

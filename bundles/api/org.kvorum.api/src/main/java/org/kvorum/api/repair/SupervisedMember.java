@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.kvorum.api.cluster.Membership;
-import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.member.Corruption;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.RestartException;
 import org.kvorum.api.transport.PeerClient;
+import org.kvorum.concurrent.EventLoop;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**

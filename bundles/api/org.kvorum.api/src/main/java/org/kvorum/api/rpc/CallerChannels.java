@@ -2,7 +2,8 @@
 package org.kvorum.api.rpc;
 
 import org.kvorum.api.auth.Caller;
-import org.kvorum.api.kv.StatusCode;
+import org.kvorum.api.client.StatusCode;
+import org.kvorum.api.client.rpc.RpcChannel;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**

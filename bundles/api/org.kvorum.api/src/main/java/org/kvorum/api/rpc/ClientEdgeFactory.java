@@ -5,8 +5,8 @@ import java.net.SocketAddress;
 import java.util.List;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.member.KvorumMember;
-import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.telemetry.TelemetryFactory.Telemetry;
+import org.kvorum.settings.MemberSettings;
 import org.osgi.annotation.versioning.ProviderType;
 
 /** Serves clients where there is no framework. Thread-safe. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.api.rpc;
 
-import org.kvorum.api.auth.MethodAccess;
+import org.kvorum.api.client.rpc.MethodAccess;
 import org.osgi.annotation.versioning.ProviderType;
 
 /** A method of a service. */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.api.rpc;
 
+import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.bytes.Bytes;
 import org.osgi.annotation.versioning.ConsumerType;
 

@@ -3,8 +3,8 @@ package org.kvorum.api.storage;
 
 import java.util.function.Consumer;
 import org.kvorum.api.env.Environment;
-import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.telemetry.Metrics;
+import org.kvorum.concurrent.EventLoop;
 import org.osgi.annotation.versioning.ProviderType;
 
 /** Opens backends on stores. */

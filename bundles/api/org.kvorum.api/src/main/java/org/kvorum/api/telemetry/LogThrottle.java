@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.api.telemetry;
 
-import org.kvorum.api.env.Ticker;
+import org.kvorum.concurrent.Ticker;
 
 /**
  * Limits a log line that each request may cause to 50 at once, and then 10 a second. Describing a request costs more

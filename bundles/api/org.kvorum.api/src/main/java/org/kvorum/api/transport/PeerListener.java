@@ -3,7 +3,7 @@ package org.kvorum.api.transport;
 
 import java.util.function.Consumer;
 import org.kvorum.api.env.Environment;
-import org.kvorum.api.env.EventLoop;
+import org.kvorum.concurrent.EventLoop;
 import org.kvorum.raft.Message;
 import org.osgi.annotation.versioning.ProviderType;
 

@@ -4,8 +4,8 @@ package org.kvorum.api.transport;
 import java.io.IOException;
 import java.util.List;
 import org.kvorum.api.env.Environment;
-import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.telemetry.Metrics;
+import org.kvorum.settings.MemberSettings;
 import org.osgi.annotation.versioning.ProviderType;
 
 /** Opens transports. Thread-safe. */

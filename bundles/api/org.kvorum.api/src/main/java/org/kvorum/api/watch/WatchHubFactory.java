@@ -2,9 +2,9 @@
 package org.kvorum.api.watch;
 
 import org.kvorum.api.env.Environment;
-import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.telemetry.Metrics;
+import org.kvorum.concurrent.EventLoop;
 import org.osgi.annotation.versioning.ProviderType;
 
 /** Opens hubs. */

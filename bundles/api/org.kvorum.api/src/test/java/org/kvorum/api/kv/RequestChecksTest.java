@@ -2,19 +2,20 @@
 package org.kvorum.api.kv;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.kvorum.api.kv.ErrorCode.DUPLICATE_KEY;
-import static org.kvorum.api.kv.ErrorCode.EMPTY_KEY;
-import static org.kvorum.api.kv.ErrorCode.INVALID_SORT_OPTION;
-import static org.kvorum.api.kv.ErrorCode.KEY_NOT_FOUND;
-import static org.kvorum.api.kv.ErrorCode.LEASE_PROVIDED;
-import static org.kvorum.api.kv.ErrorCode.TOO_MANY_OPS;
-import static org.kvorum.api.kv.ErrorCode.VALUE_PROVIDED;
+import static org.kvorum.api.client.ErrorCode.DUPLICATE_KEY;
+import static org.kvorum.api.client.ErrorCode.EMPTY_KEY;
+import static org.kvorum.api.client.ErrorCode.INVALID_SORT_OPTION;
+import static org.kvorum.api.client.ErrorCode.KEY_NOT_FOUND;
+import static org.kvorum.api.client.ErrorCode.LEASE_PROVIDED;
+import static org.kvorum.api.client.ErrorCode.TOO_MANY_OPS;
+import static org.kvorum.api.client.ErrorCode.VALUE_PROVIDED;
 
 import java.util.Collections;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.Compare;
 import org.kvorum.command.DeleteRangeRequest;

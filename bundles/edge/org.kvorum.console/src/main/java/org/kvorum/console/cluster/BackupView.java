@@ -12,17 +12,17 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.backup.Position;
 import org.kvorum.api.backup.Timeline;
-import org.kvorum.api.env.Futures;
-import org.kvorum.api.env.Ticker;
 import org.kvorum.api.member.BackupStatus;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.RevisionTimes;
-import org.kvorum.api.member.Setting;
+import org.kvorum.concurrent.Futures;
+import org.kvorum.concurrent.Ticker;
 import org.kvorum.config.FlagSyntax;
 import org.kvorum.console.keys.WriteTimes;
 import org.kvorum.console.request.ConsoleException;
 import org.kvorum.console.request.MemberNames;
+import org.kvorum.settings.Setting;
 
 /** Shows the moments that an undo or a restore can reach, in the member's history and in its backup. Thread-safe. */
 public final class BackupView {

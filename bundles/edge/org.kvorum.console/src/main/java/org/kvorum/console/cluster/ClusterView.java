@@ -11,11 +11,11 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.env.EventLoop;
-import org.kvorum.api.env.Ticker;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberStatus;
+import org.kvorum.concurrent.EventLoop;
+import org.kvorum.concurrent.Ticker;
 import org.kvorum.console.request.MemberNames;
 
 /** The state of all members, for pages that wait for changes. Does nothing while no page waits. */

@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Environment;
-import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.member.KvorumMember;
+import org.kvorum.concurrent.EventLoop;
 import org.kvorum.console.request.MemberNames;
 
 /**

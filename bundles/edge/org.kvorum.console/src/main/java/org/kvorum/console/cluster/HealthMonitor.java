@@ -6,12 +6,12 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.env.Environment;
-import org.kvorum.api.env.EventLoop;
-import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.cli.Doctor;
+import org.kvorum.concurrent.EventLoop;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

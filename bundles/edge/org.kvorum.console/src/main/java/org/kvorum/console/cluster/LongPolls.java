@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import org.kvorum.api.env.EventLoop;
-import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.member.RequestException;
+import org.kvorum.concurrent.EventLoop;
 
 /**
  * Pages that wait for new data. All methods but {@link #close} must be called on the event loop.

@@ -7,18 +7,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.kvorum.api.client.ErrorCode;
+import org.kvorum.api.client.rpc.ApiMethod;
+import org.kvorum.api.client.rpc.RpcChannel;
 import org.kvorum.api.env.Environment;
-import org.kvorum.api.env.EventLoop;
-import org.kvorum.api.kv.ErrorCode;
-import org.kvorum.api.member.ApiMethod;
 import org.kvorum.api.member.RequestException;
-import org.kvorum.api.rpc.RpcChannel;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.client.rpc.CallOptions;
 import org.kvorum.client.rpc.ChannelSource;
 import org.kvorum.client.rpc.Credentials;
 import org.kvorum.client.rpc.RpcClient;
 import org.kvorum.client.rpc.Scheduler;
+import org.kvorum.concurrent.EventLoop;
 import org.kvorum.console.request.Base64Text;
 import org.kvorum.console.request.ConsoleServices;
 
@@ -69,7 +69,10 @@ public record StatusSource(ConsoleServices services, EventLog timeline, Environm
     }
 
     private CompletableFuture<String> call(RpcChannel channel, ApiMethod method) {
-        return new RpcClient(ChannelSource.of(channel), Credentials.NONE, Scheduler.of(environment, loop))
+        return new RpcClient(
+                        ChannelSource.of(channel),
+                        Credentials.NONE,
+                        Scheduler.of(loop, environment.ticker(), environment.random()))
                 .call(method, Bytes.EMPTY, CallOptions.within(TIMEOUT).once())
                 .thenApply(Base64Text::encode);
     }

@@ -7,14 +7,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.Future;
-import org.kvorum.api.env.Futures;
-import org.kvorum.api.member.ApiMethod;
+import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.api.member.Inspection;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.cli.Doctor;
 import org.kvorum.client.net.HttpGetResponse;
+import org.kvorum.concurrent.Futures;
 import org.kvorum.console.request.Base64Text;
 
 /**

@@ -7,10 +7,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
-import org.kvorum.api.env.Cancellable;
-import org.kvorum.api.env.EventLoop;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.cli.Undo;
+import org.kvorum.concurrent.Cancellable;
+import org.kvorum.concurrent.EventLoop;
 
 /** The plans that pages have shown, and may still confirm. The oldest ones give way to new ones. Thread-safe. */
 final class PendingUndos {

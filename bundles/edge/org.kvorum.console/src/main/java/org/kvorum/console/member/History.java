@@ -14,9 +14,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.member.Usage;
 import org.kvorum.api.telemetry.MetricsSnapshot;
+import org.kvorum.concurrent.EventLoop;
 
 /** The metrics of the last hours, in a ring of about 250 kB, so that no other program is needed to see them. */
 public final class History {

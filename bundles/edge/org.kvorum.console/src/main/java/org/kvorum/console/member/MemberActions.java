@@ -5,9 +5,9 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.kvorum.api.env.Futures;
 import org.kvorum.api.member.EngineSwitchException;
 import org.kvorum.api.member.MemberMaintenance;
+import org.kvorum.concurrent.Futures;
 import org.kvorum.console.request.ConsoleException;
 import org.kvorum.console.request.Query;
 

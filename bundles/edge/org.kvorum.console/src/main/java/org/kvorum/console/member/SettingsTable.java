@@ -4,9 +4,9 @@ package org.kvorum.console.member;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import java.util.stream.Stream;
-import org.kvorum.api.member.MemberSettings;
-import org.kvorum.api.member.Setting;
 import org.kvorum.config.FlagSyntax;
+import org.kvorum.settings.MemberSettings;
+import org.kvorum.settings.Setting;
 
 /** The effective settings as on a command line, without secrets, in the order of the help text. */
 public final class SettingsTable {

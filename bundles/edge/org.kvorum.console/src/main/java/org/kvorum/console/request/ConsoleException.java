@@ -4,10 +4,10 @@ package org.kvorum.console.request;
 import java.io.Serial;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.env.Futures;
-import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.api.web.WebResponse;
+import org.kvorum.concurrent.Futures;
 
 /** A request that is not carried out. The message is for people: it says what is wrong, and what to do. */
 public final class ConsoleException extends RuntimeException {

@@ -5,8 +5,8 @@ import com.google.gson.JsonElement;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
-import org.kvorum.api.auth.MethodAccess;
-import org.kvorum.api.member.ApiMethod;
+import org.kvorum.api.client.rpc.ApiMethod;
+import org.kvorum.api.client.rpc.MethodAccess;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.RequestException;
 

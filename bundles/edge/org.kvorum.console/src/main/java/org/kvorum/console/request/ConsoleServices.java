@@ -4,11 +4,11 @@ package org.kvorum.console.request;
 import java.util.List;
 import java.util.Optional;
 import org.kvorum.api.assembly.InstalledPlugins;
-import org.kvorum.api.member.MemberSettings;
+import org.kvorum.api.client.rpc.RpcChannel;
 import org.kvorum.api.rpc.CallerChannels;
-import org.kvorum.api.rpc.RpcChannel;
 import org.kvorum.api.rpc.SlowRequests.SlowRequest;
 import org.kvorum.api.telemetry.MetricsSnapshot;
+import org.kvorum.settings.MemberSettings;
 import org.osgi.framework.BundleContext;
 
 /** The console's view of other bundles, which may come and go. */

@@ -11,11 +11,11 @@ import java.util.concurrent.CompletableFuture;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.auth.ClientCall;
 import org.kvorum.api.auth.Tokens;
-import org.kvorum.api.member.ApiMethod;
+import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.api.member.KvorumMember;
-import org.kvorum.api.member.Setting;
 import org.kvorum.api.web.WebRequest;
 import org.kvorum.command.KeyPermission;
+import org.kvorum.settings.Setting;
 
 /** Finds out who has sent a request, by the same rules as over gRPC. Thread-safe. */
 public record ConsoleSessions(KvorumMember member, ConsoleServices services) {

@@ -11,11 +11,11 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.auth.ClientCall;
-import org.kvorum.api.env.Futures;
-import org.kvorum.api.kv.ErrorCode;
-import org.kvorum.api.member.ApiMethod;
+import org.kvorum.api.client.ErrorCode;
+import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.RequestException;
+import org.kvorum.concurrent.Futures;
 
 /** Carries a request with its caller to the console of another member, and the response back. Thread-safe. */
 public record Forwarding(KvorumMember member) {

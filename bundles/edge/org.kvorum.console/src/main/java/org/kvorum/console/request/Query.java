@@ -4,7 +4,7 @@ package org.kvorum.console.request;
 import java.util.Map;
 import java.util.function.Function;
 import org.kvorum.api.auth.Caller;
-import org.kvorum.api.member.ApiMethod;
+import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.bytes.Bytes;
 
 /**

@@ -10,10 +10,10 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.kvorum.api.env.Cancellable;
-import org.kvorum.api.env.EventLoop;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.cli.Undo;
+import org.kvorum.concurrent.Cancellable;
+import org.kvorum.concurrent.EventLoop;
 
 final class PendingUndosTest {
     private static final Bytes PREFIX = Bytes.utf8("a/");

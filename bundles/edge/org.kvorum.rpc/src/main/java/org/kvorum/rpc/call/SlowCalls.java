@@ -7,8 +7,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.function.Supplier;
-import org.kvorum.api.env.Ticker;
-import org.kvorum.api.member.ApiMethod;
+import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.SlowRequests;
 import org.kvorum.api.rpc.SlowRequests.SlowRequest;
@@ -20,6 +19,7 @@ import org.kvorum.command.PutRequest;
 import org.kvorum.command.RangeRequest;
 import org.kvorum.command.RequestText;
 import org.kvorum.command.TxnRequest;
+import org.kvorum.concurrent.Ticker;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

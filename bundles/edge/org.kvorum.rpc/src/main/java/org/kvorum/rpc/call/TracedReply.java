@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc.call;
 
+import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.api.rpc.LargeMessage;
-import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.rpc.UnaryReply;
 import org.kvorum.api.telemetry.Tracer;
 import org.kvorum.bytes.Bytes;

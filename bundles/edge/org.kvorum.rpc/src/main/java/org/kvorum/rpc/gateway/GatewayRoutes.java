@@ -7,7 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.member.ApiMethod;
+import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.proto.etcdserverpb.RpcProto;
 import org.kvorum.proto.v3electionpb.V3ElectionProto;
 import org.kvorum.proto.v3lockpb.V3LockProto;

@@ -4,19 +4,19 @@ package org.kvorum.rpc.service;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
-import org.kvorum.api.env.EventLoop;
-import org.kvorum.api.kv.StatusCode;
-import org.kvorum.api.member.ApiMethod;
-import org.kvorum.api.rpc.RequestStream;
-import org.kvorum.api.rpc.ResponseStream;
+import org.kvorum.api.client.StatusCode;
+import org.kvorum.api.client.rpc.ApiMethod;
+import org.kvorum.api.client.rpc.RequestStream;
+import org.kvorum.api.client.rpc.ResponseStream;
+import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.api.rpc.RpcContext;
-import org.kvorum.api.rpc.RpcException;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.RpcService;
 import org.kvorum.api.rpc.UnaryReply;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
+import org.kvorum.concurrent.EventLoop;
 
 /** {@code grpc.health.v1.Health}. Knows only the server as a whole, which has the empty name. */
 public final class HealthService implements RpcService {

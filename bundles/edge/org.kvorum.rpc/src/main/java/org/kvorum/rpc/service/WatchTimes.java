@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc.service;
 
-import org.kvorum.api.env.Ticker;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.telemetry.Metrics.Histogram.HistogramSeries;
+import org.kvorum.concurrent.Ticker;
 
 /**
  * Measures how long it takes to pass messages of watches to their connection, under the names of etcd's send loop.

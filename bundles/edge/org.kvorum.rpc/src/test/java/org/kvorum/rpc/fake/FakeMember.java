@@ -22,8 +22,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.AuthStore;
 import org.kvorum.api.auth.Caller;
-import org.kvorum.api.env.Cancellable;
-import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.kv.KeyUsage;
 import org.kvorum.api.kv.KvEvent;
 import org.kvorum.api.kv.KvHash;
@@ -67,6 +66,7 @@ import org.kvorum.command.PutRequest;
 import org.kvorum.command.RangeRequest;
 import org.kvorum.command.RequestOp;
 import org.kvorum.command.TxnRequest;
+import org.kvorum.concurrent.Cancellable;
 
 /** A fake member, the only one of its cluster. */
 public final class FakeMember

@@ -8,7 +8,7 @@ import org.kvorum.api.backup.BackupRepository;
 import org.kvorum.api.backup.Timeline;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.SmallFiles;
-import org.kvorum.api.member.MemberSettings;
+import org.kvorum.settings.MemberSettings;
 
 /**
  * The file {@code member/kvorum/timeline}: where a new timeline of this member would come from. It proves that the

@@ -18,8 +18,6 @@ import org.kvorum.api.backup.BackupRepository.Progress;
 import org.kvorum.api.backup.BackupRepository.Verification;
 import org.kvorum.api.backup.RecoveryTarget;
 import org.kvorum.api.backup.Timeline;
-import org.kvorum.api.env.Cancellable;
-import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.kv.StoredPairs;
 import org.kvorum.backup.format.CorruptObjectException;
@@ -28,6 +26,8 @@ import org.kvorum.backup.format.StoredSnapshot;
 import org.kvorum.backup.format.TimelineName;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.RangeRequest;
+import org.kvorum.concurrent.Cancellable;
+import org.kvorum.concurrent.EventLoop;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

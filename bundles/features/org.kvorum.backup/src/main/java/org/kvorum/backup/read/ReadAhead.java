@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import org.kvorum.api.env.Environment;
-import org.kvorum.api.env.EventLoop;
 import org.kvorum.backup.format.Chunk;
 import org.kvorum.backup.format.ChunkName;
+import org.kvorum.concurrent.EventLoop;
 
 /**
  * Reads chunks in order, and the next ones meanwhile: an hour of the log is thousands of objects, and each takes a

@@ -16,7 +16,6 @@ import org.kvorum.api.backup.Position;
 import org.kvorum.api.backup.RecoveryTarget;
 import org.kvorum.api.backup.Timeline;
 import org.kvorum.api.env.Environment;
-import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.offline.OfflineTools;
 import org.kvorum.backup.format.Ancestry;
 import org.kvorum.backup.format.Catalog;
@@ -27,6 +26,7 @@ import org.kvorum.backup.format.Histories;
 import org.kvorum.backup.format.StoredSnapshot;
 import org.kvorum.backup.format.TimelineName;
 import org.kvorum.raft.tracker.Progress;
+import org.kvorum.settings.MemberSettings;
 
 /** A backup that is opened for reading. See {@link BackupRepository}. */
 public record Repository(Means means) implements BackupRepository {

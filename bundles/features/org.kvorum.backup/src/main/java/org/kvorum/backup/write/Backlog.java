@@ -8,9 +8,9 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.backup.Position;
-import org.kvorum.api.env.Ticker;
 import org.kvorum.backup.format.BackupEntry;
 import org.kvorum.command.Envelope;
+import org.kvorum.concurrent.Ticker;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.EntryType;
 

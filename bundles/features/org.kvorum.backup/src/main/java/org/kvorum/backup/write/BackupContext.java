@@ -5,9 +5,9 @@ import java.time.Instant;
 import org.kvorum.api.backup.BackupSource;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.member.KvorumMember;
-import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.backup.format.EncryptionKeys;
+import org.kvorum.settings.MemberSettings;
 
 /**
  * All that the parts of one member's backup share.

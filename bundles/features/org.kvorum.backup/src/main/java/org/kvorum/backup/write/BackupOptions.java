@@ -2,9 +2,9 @@
 package org.kvorum.backup.write;
 
 import java.time.Duration;
-import org.kvorum.api.member.MemberSettings;
-import org.kvorum.api.member.Setting;
 import org.kvorum.api.member.StartException;
+import org.kvorum.settings.MemberSettings;
+import org.kvorum.settings.Setting;
 import org.kvorum.text.GoDuration;
 
 /**

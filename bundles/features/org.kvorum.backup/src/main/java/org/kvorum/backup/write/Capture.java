@@ -11,10 +11,10 @@ import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.backup.Position;
-import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.snapshot.SnapshotContent;
 import org.kvorum.backup.write.ProblemReporter.Step;
+import org.kvorum.concurrent.EventLoop;
 
 /**
  * The database of the member at one point in time. It holds a read view of the store, and gives that up before the

@@ -7,8 +7,6 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import org.kvorum.api.env.EventLoop;
-import org.kvorum.api.env.Futures;
 import org.kvorum.backup.format.Contents;
 import org.kvorum.backup.format.CorruptObjectException;
 import org.kvorum.backup.format.FailureMessages;
@@ -16,6 +14,8 @@ import org.kvorum.backup.format.StoredSnapshot;
 import org.kvorum.backup.format.TimelineName;
 import org.kvorum.backup.read.MemberReader;
 import org.kvorum.backup.write.ProblemReporter.Step;
+import org.kvorum.concurrent.EventLoop;
+import org.kvorum.concurrent.Futures;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

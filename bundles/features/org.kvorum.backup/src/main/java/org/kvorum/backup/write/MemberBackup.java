@@ -17,13 +17,10 @@ import org.kvorum.api.backup.BackupSource;
 import org.kvorum.api.backup.RecoveryTarget;
 import org.kvorum.api.backup.Timeline;
 import org.kvorum.api.env.Environment;
-import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.env.MemoryBudget;
 import org.kvorum.api.env.MemoryBudget.Share;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.member.BackupStatus;
-import org.kvorum.api.member.MemberSettings;
-import org.kvorum.api.member.Setting;
 import org.kvorum.api.offline.OfflineTools;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.backup.format.Catalog;
@@ -31,7 +28,10 @@ import org.kvorum.backup.format.EncryptionKeys;
 import org.kvorum.backup.read.MemberReader;
 import org.kvorum.backup.read.Repository;
 import org.kvorum.command.RangeRequest;
+import org.kvorum.concurrent.EventLoop;
 import org.kvorum.raft.Entry;
+import org.kvorum.settings.MemberSettings;
+import org.kvorum.settings.Setting;
 
 /** The backup of one running member. See {@link Backup}. */
 public final class MemberBackup implements Backup {

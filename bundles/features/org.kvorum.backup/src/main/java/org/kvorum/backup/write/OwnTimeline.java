@@ -13,7 +13,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.backup.Position;
 import org.kvorum.api.backup.Timeline.Origin;
-import org.kvorum.api.member.Setting;
 import org.kvorum.backup.format.Ancestry;
 import org.kvorum.backup.format.Anchor;
 import org.kvorum.backup.format.BackupEntry;
@@ -25,6 +24,7 @@ import org.kvorum.backup.write.LogMatcher.Match;
 import org.kvorum.command.Envelope;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.EntryType;
+import org.kvorum.settings.Setting;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

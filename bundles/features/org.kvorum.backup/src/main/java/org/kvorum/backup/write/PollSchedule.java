@@ -2,7 +2,7 @@
 package org.kvorum.backup.write;
 
 import java.time.Duration;
-import org.kvorum.api.env.Ticker;
+import org.kvorum.concurrent.Ticker;
 
 /** Decides when the shipper polls the target, and when it retries after a failure. Log loop. */
 final class PollSchedule {

@@ -11,9 +11,9 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
-import org.kvorum.api.env.Ticker;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.backup.format.FailureMessages;
+import org.kvorum.concurrent.Ticker;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

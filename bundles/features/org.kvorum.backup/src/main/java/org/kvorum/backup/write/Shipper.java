@@ -10,7 +10,6 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.backup.Timeline.Origin;
-import org.kvorum.api.env.EventLoop;
 import org.kvorum.backup.format.Catalog;
 import org.kvorum.backup.format.Contents;
 import org.kvorum.backup.read.MemberReader;
@@ -18,6 +17,7 @@ import org.kvorum.backup.write.LogMatcher.Match;
 import org.kvorum.backup.write.OwnTimeline.Look;
 import org.kvorum.backup.write.ProblemReporter.Step;
 import org.kvorum.command.AlarmRequest;
+import org.kvorum.concurrent.EventLoop;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -4,7 +4,7 @@ package org.kvorum.backup.write;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
-import org.kvorum.api.env.Ticker;
+import org.kvorum.concurrent.Ticker;
 
 /**
  * The wall clock without its short steps. After a step, it continues by the monotonic clock, and accepts the new time

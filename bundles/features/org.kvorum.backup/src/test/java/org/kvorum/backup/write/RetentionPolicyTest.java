@@ -12,11 +12,11 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.backup.Position;
 import org.kvorum.api.backup.Timeline;
-import org.kvorum.api.member.MemberSettings;
-import org.kvorum.api.member.Setting;
 import org.kvorum.backup.format.SnapshotName;
 import org.kvorum.backup.format.StoredSnapshot;
 import org.kvorum.backup.format.TimelineName;
+import org.kvorum.settings.MemberSettings;
+import org.kvorum.settings.Setting;
 
 final class RetentionPolicyTest {
     private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");

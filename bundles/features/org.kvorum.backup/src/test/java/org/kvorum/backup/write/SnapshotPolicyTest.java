@@ -11,13 +11,13 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.kvorum.api.backup.Position;
 import org.kvorum.api.backup.Timeline;
-import org.kvorum.api.member.MemberSettings;
 import org.kvorum.backup.format.Anchor;
 import org.kvorum.backup.format.ChunkName;
 import org.kvorum.backup.format.Contents;
 import org.kvorum.backup.format.SnapshotName;
 import org.kvorum.backup.format.StoredSnapshot;
 import org.kvorum.backup.format.TimelineName;
+import org.kvorum.settings.MemberSettings;
 
 final class SnapshotPolicyTest {
     private static final Instant MADE = Instant.parse("2026-01-01T00:00:00Z");

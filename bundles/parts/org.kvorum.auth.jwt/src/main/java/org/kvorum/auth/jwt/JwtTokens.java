@@ -13,7 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Tokens;
 import org.kvorum.api.env.Environment;
-import org.kvorum.api.env.EventLoop;
+import org.kvorum.concurrent.EventLoop;
 import org.kvorum.tls.FileBacked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

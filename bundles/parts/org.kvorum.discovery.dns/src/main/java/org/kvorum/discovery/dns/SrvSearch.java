@@ -7,8 +7,8 @@ import java.util.concurrent.CompletableFuture;
 import org.kvorum.api.discovery.DiscoveredCluster;
 import org.kvorum.api.discovery.DiscoveryException;
 import org.kvorum.api.discovery.DiscoveryRequest;
-import org.kvorum.api.member.Setting;
 import org.kvorum.client.net.NameServer;
+import org.kvorum.settings.Setting;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

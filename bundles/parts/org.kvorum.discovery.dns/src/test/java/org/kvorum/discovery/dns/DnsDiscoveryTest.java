@@ -15,9 +15,9 @@ import org.junit.jupiter.api.Test;
 import org.kvorum.api.discovery.DiscoveredCluster;
 import org.kvorum.api.discovery.DiscoveryException;
 import org.kvorum.api.discovery.DiscoveryRequest;
-import org.kvorum.api.env.EventLoop;
-import org.kvorum.api.member.MemberSettings;
+import org.kvorum.concurrent.EventLoop;
 import org.kvorum.env.sim.Simulation;
+import org.kvorum.settings.MemberSettings;
 
 /** Tests with simulated time and a real name server. */
 final class DnsDiscoveryTest {

@@ -3,8 +3,6 @@ package org.kvorum.discovery.etcd;
 
 import java.io.IOException;
 import org.kvorum.api.discovery.DiscoveryException;
-import org.kvorum.api.member.MemberSettings;
-import org.kvorum.api.member.Setting;
 import org.kvorum.client.KvorumClient;
 import org.kvorum.client.net.Balancer;
 import org.kvorum.client.net.ConnectionOptions;
@@ -12,6 +10,8 @@ import org.kvorum.client.net.Dialer;
 import org.kvorum.client.rpc.Credentials;
 import org.kvorum.client.rpc.RpcClient;
 import org.kvorum.client.rpc.Scheduler;
+import org.kvorum.settings.MemberSettings;
+import org.kvorum.settings.Setting;
 import org.kvorum.text.Url;
 import org.kvorum.tls.TlsFiles;
 

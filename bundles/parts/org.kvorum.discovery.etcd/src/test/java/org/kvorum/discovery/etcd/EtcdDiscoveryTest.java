@@ -21,10 +21,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.kvorum.api.discovery.DiscoveredCluster;
 import org.kvorum.api.discovery.DiscoveryException;
 import org.kvorum.api.discovery.DiscoveryRequest;
-import org.kvorum.api.env.EventLoop;
-import org.kvorum.api.member.MemberSettings;
 import org.kvorum.cluster.BackendMembershipFactory;
+import org.kvorum.concurrent.EventLoop;
 import org.kvorum.env.system.SystemEnvironment;
+import org.kvorum.settings.MemberSettings;
 import org.kvorum.tls.TestCertificates;
 
 final class EtcdDiscoveryTest {

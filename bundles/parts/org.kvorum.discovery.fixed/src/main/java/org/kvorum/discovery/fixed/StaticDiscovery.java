@@ -6,7 +6,7 @@ import org.kvorum.api.discovery.DiscoveredCluster;
 import org.kvorum.api.discovery.Discovery;
 import org.kvorum.api.discovery.DiscoveryException;
 import org.kvorum.api.discovery.DiscoveryRequest;
-import org.kvorum.api.member.Setting;
+import org.kvorum.settings.Setting;
 import org.osgi.service.component.annotations.Component;
 
 /** Reads the initial members from {@code --initial-cluster}. Completes immediately. */

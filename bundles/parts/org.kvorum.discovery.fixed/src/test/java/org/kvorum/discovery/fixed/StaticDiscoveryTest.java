@@ -11,9 +11,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.kvorum.api.discovery.DiscoveredCluster;
 import org.kvorum.api.discovery.DiscoveryException;
 import org.kvorum.api.discovery.DiscoveryRequest;
-import org.kvorum.api.env.EventLoop;
-import org.kvorum.api.member.MemberSettings;
+import org.kvorum.concurrent.EventLoop;
 import org.kvorum.env.sim.Simulation;
+import org.kvorum.settings.MemberSettings;
 
 final class StaticDiscoveryTest {
     private final EventLoop loop = new Simulation(1).newEnvironment("a").newEventLoop("start", failure -> {});

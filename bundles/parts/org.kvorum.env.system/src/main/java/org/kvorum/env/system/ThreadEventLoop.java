@@ -6,9 +6,9 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.env.Cancellable;
-import org.kvorum.api.env.EventLoop;
-import org.kvorum.api.env.Ticker;
+import org.kvorum.concurrent.Cancellable;
+import org.kvorum.concurrent.EventLoop;
+import org.kvorum.concurrent.Ticker;
 import org.kvorum.env.system.TimerQueue.Timer;
 
 /**

@@ -12,7 +12,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
-import org.kvorum.api.env.EventLoop;
+import org.kvorum.concurrent.EventLoop;
 
 final class ThreadEventLoopTest {
     private final SystemEnvironment environment = new SystemEnvironment();

@@ -67,7 +67,7 @@ public final class PeerLoop implements AutoCloseable {
     }
 
     /** Returns a loop for other code on the same thread. */
-    public org.kvorum.api.env.EventLoop share(Consumer<Throwable> failure) {
+    public org.kvorum.concurrent.EventLoop share(Consumer<Throwable> failure) {
         return new SharedLoop(loop, failure);
     }
 

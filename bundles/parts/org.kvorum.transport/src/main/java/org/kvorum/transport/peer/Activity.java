@@ -2,7 +2,7 @@
 package org.kvorum.transport.peer;
 
 import java.util.OptionalLong;
-import org.kvorum.api.env.Ticker;
+import org.kvorum.concurrent.Ticker;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.regex.Pattern;
-import org.kvorum.api.env.Futures;
+import org.kvorum.concurrent.Futures;
 import org.kvorum.sockets.UnexpectedErrors;
 import org.kvorum.transport.net.HttpReply;
 import org.kvorum.transport.net.PeerUrls;

@@ -9,7 +9,7 @@ import java.time.InstantSource;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
-import org.kvorum.api.member.MemberSettings;
+import org.kvorum.settings.MemberSettings;
 
 final class PeerSecurityTest {
     private static @Nullable InetAddress localAddress(String gates, String advertised) throws IOException {

@@ -5,12 +5,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.kvorum.api.auth.Caller;
-import org.kvorum.api.env.Futures;
-import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.member.AdmissionRequest;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.api.policy.RequestPolicy;
 import org.kvorum.api.watch.WatchHub;
+import org.kvorum.concurrent.Futures;
 import org.kvorum.server.auth.PermissionChecker;
 
 /**

@@ -2,9 +2,9 @@
 package org.kvorum.server.apply;
 
 import org.kvorum.api.auth.AuthStore;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.cluster.Membership;
 import org.kvorum.api.kv.CompactResult;
-import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.kv.WriteResult;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server.apply;
 
-import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.command.AlarmRequest;
 import org.kvorum.command.Command;
 import org.kvorum.command.CompactionRequest;

@@ -3,13 +3,13 @@ package org.kvorum.server.apply;
 
 import java.util.HashMap;
 import java.util.Map;
-import org.kvorum.api.env.Ticker;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.command.Command;
 import org.kvorum.command.Envelope;
 import org.kvorum.command.LeaseGrantRequest;
 import org.kvorum.command.LeaseRevokeRequest;
 import org.kvorum.command.RequestText;
+import org.kvorum.concurrent.Ticker;
 import org.kvorum.raft.Outcome;
 
 /** Counts and times the commands of the next executor, and reports slow ones. Apply loop only. */

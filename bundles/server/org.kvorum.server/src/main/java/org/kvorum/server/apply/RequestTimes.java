@@ -9,7 +9,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.env.Ticker;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.kv.StoredPairs;
 import org.kvorum.api.kv.WriteResult;
@@ -22,6 +21,7 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.command.Command;
 import org.kvorum.command.RangeRequest;
 import org.kvorum.command.RequestText;
+import org.kvorum.concurrent.Ticker;
 import org.slf4j.Logger;
 
 /** Times requests from their arrival to their response, and reports slow ones. Thread-safe. */

@@ -10,13 +10,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.AuthStore;
 import org.kvorum.api.auth.Caller;
-import org.kvorum.api.env.EventLoop;
-import org.kvorum.api.env.Futures;
-import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.command.AuthCommand;
 import org.kvorum.command.Command;
+import org.kvorum.concurrent.EventLoop;
+import org.kvorum.concurrent.Futures;
 import org.kvorum.server.runtime.FairQueue;
 
 /**

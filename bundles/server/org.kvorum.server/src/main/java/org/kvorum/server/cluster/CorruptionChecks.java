@@ -14,11 +14,11 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.cluster.Membership;
-import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.member.Corruption;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.transport.PeerClient;
+import org.kvorum.concurrent.EventLoop;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -12,15 +12,15 @@ import java.util.function.Function;
 import java.util.function.LongFunction;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
-import org.kvorum.api.env.Cancellable;
-import org.kvorum.api.env.EventLoop;
-import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.member.MemberCluster;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.api.transport.PeerClient;
 import org.kvorum.api.transport.PeerQuestion;
 import org.kvorum.api.transport.PeerService;
+import org.kvorum.concurrent.Cancellable;
+import org.kvorum.concurrent.EventLoop;
 
 /**
  * The questions that bundles of different members ask each other. Thread-safe.

@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.LongFunction;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.cluster.Membership;
-import org.kvorum.api.env.Ticker;
-import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.member.MemberInfo;
+import org.kvorum.concurrent.Ticker;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -5,12 +5,12 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Environment;
-import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.watch.WatchHub;
 import org.kvorum.api.watch.WatchHubFactory;
 import org.kvorum.api.watch.WatchOptions;
+import org.kvorum.concurrent.EventLoop;
 
 /**
  * Opens watch hubs whose bundle can be replaced while the member runs. The streams of the old hub then end, and new

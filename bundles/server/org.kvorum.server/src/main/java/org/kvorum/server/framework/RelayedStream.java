@@ -3,12 +3,12 @@ package org.kvorum.server.framework;
 
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.watch.WatchCreate;
 import org.kvorum.api.watch.WatchHub;
 import org.kvorum.api.watch.WatchMessage;
 import org.kvorum.api.watch.WatchSink;
 import org.kvorum.api.watch.WatchStream;
+import org.kvorum.concurrent.EventLoop;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

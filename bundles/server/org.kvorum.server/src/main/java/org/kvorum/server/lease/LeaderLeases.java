@@ -9,17 +9,17 @@ import java.util.function.BiFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.cluster.Membership;
-import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.env.FailPoint;
 import org.kvorum.api.env.FailPoints;
-import org.kvorum.api.env.Ticker;
-import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.lease.Lessor;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.api.transport.PeerClient;
 import org.kvorum.api.transport.PeerLeaseResponse;
+import org.kvorum.concurrent.EventLoop;
+import org.kvorum.concurrent.Ticker;
 
 /**
  * Renews and looks up leases at the leader, which counts their time. Other members ask the leader, and retry until it

@@ -2,7 +2,7 @@
 package org.kvorum.server.lease;
 
 import java.time.Duration;
-import org.kvorum.api.env.Ticker;
+import org.kvorum.concurrent.Ticker;
 
 /**
  * The time of leases. It stops while the leader cannot work, because clients cannot rely on renewals then: a stalled

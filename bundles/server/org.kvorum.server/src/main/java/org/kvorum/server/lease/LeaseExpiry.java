@@ -5,15 +5,15 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import org.kvorum.api.env.EventLoop;
-import org.kvorum.api.env.Ticker;
-import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.lease.Lessor;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.command.Command;
 import org.kvorum.command.LeaseCheckpoint;
 import org.kvorum.command.LeaseCheckpointRequest;
 import org.kvorum.command.LeaseRevokeRequest;
+import org.kvorum.concurrent.EventLoop;
+import org.kvorum.concurrent.Ticker;
 
 /**
  * Revokes expired leases through the log, renews leases, and keeps the {@link LeaseClock} running. Runs on a loop. Only

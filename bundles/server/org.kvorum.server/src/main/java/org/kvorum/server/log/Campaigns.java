@@ -2,7 +2,7 @@
 package org.kvorum.server.log;
 
 import java.time.Duration;
-import org.kvorum.api.env.EventLoop;
+import org.kvorum.concurrent.EventLoop;
 import org.kvorum.raft.Raft;
 
 /** Starts elections before the election timeout, and keeps a member out of them while it must not lead. Raft loop. */

@@ -5,11 +5,11 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.cluster.Membership;
-import org.kvorum.api.env.EventLoop;
-import org.kvorum.api.env.Ticker;
-import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.member.RequestException;
+import org.kvorum.concurrent.EventLoop;
+import org.kvorum.concurrent.Ticker;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

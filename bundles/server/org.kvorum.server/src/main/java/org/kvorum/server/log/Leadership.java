@@ -4,9 +4,9 @@ package org.kvorum.server.log;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
-import org.kvorum.api.env.EventLoop;
-import org.kvorum.api.env.Ticker;
-import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.client.ErrorCode;
+import org.kvorum.concurrent.EventLoop;
+import org.kvorum.concurrent.Ticker;
 
 /**
  * Records when the leader changed, so that requests can wait through an election, and get the right error if they time

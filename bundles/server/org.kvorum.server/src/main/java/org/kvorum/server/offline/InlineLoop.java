@@ -4,8 +4,8 @@ package org.kvorum.server.offline;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import org.kvorum.api.env.Cancellable;
-import org.kvorum.api.env.EventLoop;
+import org.kvorum.concurrent.Cancellable;
+import org.kvorum.concurrent.EventLoop;
 
 /** A loop without a thread and without a clock: its owner runs the tasks, and a delay takes no time. Thread-safe. */
 final class InlineLoop implements EventLoop {

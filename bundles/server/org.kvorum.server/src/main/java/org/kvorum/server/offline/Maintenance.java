@@ -7,10 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import org.kvorum.api.env.Futures;
 import org.kvorum.api.kv.KvHash;
-import org.kvorum.api.member.MemberSettings;
-import org.kvorum.api.member.Setting;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.offline.OfflineMaintenance;
 import org.kvorum.api.storage.Backend;
@@ -19,10 +16,13 @@ import org.kvorum.api.storage.StorageException;
 import org.kvorum.api.wal.WalRecovery;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireFormatException;
+import org.kvorum.concurrent.Futures;
 import org.kvorum.server.settings.ReleaseVersion;
 import org.kvorum.server.start.MemberParts;
 import org.kvorum.server.start.StoppedMember;
 import org.kvorum.server.state.EngineStores;
+import org.kvorum.settings.MemberSettings;
+import org.kvorum.settings.Setting;
 
 /** Inspects and maintains the data of members that do not run, with the parts of a running one. */
 public record Maintenance(MemberParts parts) implements OfflineMaintenance {

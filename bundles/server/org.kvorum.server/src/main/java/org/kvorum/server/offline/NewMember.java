@@ -13,7 +13,6 @@ import org.kvorum.api.cluster.Membership;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.SmallFiles;
 import org.kvorum.api.member.MemberInfo;
-import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.Bucket;
@@ -34,6 +33,7 @@ import org.kvorum.server.start.MemberParts;
 import org.kvorum.server.start.WalMetadata;
 import org.kvorum.server.state.EngineRecord;
 import org.kvorum.server.state.EngineStores;
+import org.kvorum.settings.MemberSettings;
 
 /** Makes the data directory of an initial member from a database, as etcdutl does. */
 final class NewMember {

@@ -8,12 +8,12 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.cluster.InitialCluster;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.MemoryBudget.Share;
-import org.kvorum.api.member.MemberSettings;
-import org.kvorum.api.member.Setting;
 import org.kvorum.api.offline.OfflineState;
 import org.kvorum.api.offline.OfflineTools;
 import org.kvorum.api.storage.Store;
 import org.kvorum.server.start.MemberParts;
+import org.kvorum.settings.MemberSettings;
+import org.kvorum.settings.Setting;
 
 /**
  * The tools for files of members that do not run, made of the parts of a running one.

@@ -6,17 +6,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.env.FailPoints;
-import org.kvorum.api.env.Ticker;
-import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.kv.KvOptions;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.lease.LessorOptions;
 import org.kvorum.api.member.ApplyResult;
-import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.Hints;
 import org.kvorum.api.telemetry.Metrics;
+import org.kvorum.concurrent.Ticker;
 import org.kvorum.raft.ConfChange;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.Snapshot;
@@ -31,6 +30,7 @@ import org.kvorum.server.settings.ServerSettings;
 import org.kvorum.server.settings.SkippedEntries;
 import org.kvorum.server.start.MemberParts;
 import org.kvorum.server.state.StateMachine;
+import org.kvorum.settings.MemberSettings;
 
 /**
  * The state machine of a member and its applier, on the caller's thread. Leases never expire, and nobody is answered.

@@ -14,8 +14,6 @@ import java.util.regex.Pattern;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.SmallFiles;
-import org.kvorum.api.member.MemberSettings;
-import org.kvorum.api.member.Setting;
 import org.kvorum.server.settings.ServerSettings;
 import org.kvorum.server.start.Bootstrap;
 import org.kvorum.server.start.FindingFile;
@@ -23,6 +21,8 @@ import org.kvorum.server.state.EngineRecord;
 import org.kvorum.server.state.EngineStores;
 import org.kvorum.server.state.ReceivedDatabases;
 import org.kvorum.server.times.TimesFile;
+import org.kvorum.settings.MemberSettings;
+import org.kvorum.settings.Setting;
 
 /**
  * Sets corrupt files aside, in {@code <data-dir>/quarantine/<number>-<time>}. Old directories are deleted, unless their

@@ -3,11 +3,11 @@ package org.kvorum.server.request;
 
 import java.util.concurrent.CompletableFuture;
 import org.kvorum.api.auth.Caller;
+import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.kv.WriteResult;
 import org.kvorum.api.member.AdmissionRequest;
-import org.kvorum.api.member.ApiMethod;
 import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.member.BackupRange;
 import org.kvorum.api.member.MemberKeys;

@@ -3,7 +3,7 @@ package org.kvorum.server.request;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
-import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.server.log.ConsensusLoop;
 import org.kvorum.server.log.ReadIndexes;

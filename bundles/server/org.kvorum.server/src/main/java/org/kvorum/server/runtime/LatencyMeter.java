@@ -2,8 +2,8 @@
 package org.kvorum.server.runtime;
 
 import java.time.Duration;
-import org.kvorum.api.env.Ticker;
 import org.kvorum.api.repair.WriteLatency;
+import org.kvorum.concurrent.Ticker;
 
 /** Times the batches of one step that every entry passes. One thread works on them; any thread may read the result. */
 public final class LatencyMeter {

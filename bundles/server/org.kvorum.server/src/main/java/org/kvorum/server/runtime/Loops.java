@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.kvorum.api.env.Environment;
-import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.transport.PeerListener;
+import org.kvorum.concurrent.EventLoop;
 
 /**
  * The loops of a member. Each is one thread with a queue.

@@ -7,10 +7,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.FailPoints;
-import org.kvorum.api.env.Futures;
-import org.kvorum.api.env.Ticker;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.telemetry.Tracer;
+import org.kvorum.concurrent.Futures;
+import org.kvorum.concurrent.Ticker;
 import org.kvorum.server.settings.ServerSettings;
 
 /**

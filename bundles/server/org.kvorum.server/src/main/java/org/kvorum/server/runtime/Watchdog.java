@@ -12,10 +12,10 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.env.Cancellable;
-import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.member.Corruption;
 import org.kvorum.api.member.MemberFault;
+import org.kvorum.concurrent.Cancellable;
+import org.kvorum.concurrent.EventLoop;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -9,16 +9,16 @@ import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.MemoryBudget;
 import org.kvorum.api.env.MemoryBudget.Share;
 import org.kvorum.api.kv.KvOptions;
-import org.kvorum.api.member.FeatureGate;
 import org.kvorum.api.member.KvorumMember;
-import org.kvorum.api.member.MemberSettings;
-import org.kvorum.api.member.Setting;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.storage.BackendOptions;
 import org.kvorum.api.storage.Hints;
 import org.kvorum.api.transport.TransportOptions;
 import org.kvorum.api.wal.WalOptions;
 import org.kvorum.raft.RaftConfig;
+import org.kvorum.settings.FeatureGate;
+import org.kvorum.settings.MemberSettings;
+import org.kvorum.settings.Setting;
 
 /**
  * The current settings of a member, and the values that are derived from them. Some may change while the member runs,

@@ -3,11 +3,11 @@ package org.kvorum.server.settings;
 
 import java.util.List;
 import java.util.regex.Pattern;
-import org.kvorum.api.member.Setting;
 import org.kvorum.api.member.StartException;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.EntryType;
+import org.kvorum.settings.Setting;
 
 /** Committed entries of the log that the operator has told the member not to apply. */
 public record SkippedEntries(List<Interval> intervals) {

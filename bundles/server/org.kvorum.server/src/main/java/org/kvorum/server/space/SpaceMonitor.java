@@ -11,7 +11,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.kv.PrefixSize;
-import org.kvorum.api.member.Setting;
 import org.kvorum.api.member.SpaceStatus;
 import org.kvorum.api.member.SpaceStatus.Forecast;
 import org.kvorum.api.member.SpaceStatus.Limit;
@@ -19,6 +18,7 @@ import org.kvorum.api.storage.StorageException;
 import org.kvorum.server.apply.Quota;
 import org.kvorum.server.runtime.MemberRuntime;
 import org.kvorum.server.space.GrowthForecast.Point;
+import org.kvorum.settings.Setting;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

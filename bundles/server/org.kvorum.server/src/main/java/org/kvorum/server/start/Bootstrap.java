@@ -11,7 +11,6 @@ import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.DiskLockedException;
 import org.kvorum.api.member.Corruption;
 import org.kvorum.api.member.MemberInfo;
-import org.kvorum.api.member.Setting;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.repair.RecoveryOutcome;
 import org.kvorum.api.storage.Backend;
@@ -31,6 +30,7 @@ import org.kvorum.server.runtime.MemberRuntime;
 import org.kvorum.server.settings.ServerSettings;
 import org.kvorum.server.state.EngineStores;
 import org.kvorum.server.state.StateFiles;
+import org.kvorum.settings.Setting;
 import org.kvorum.text.FileFailure;
 
 /**

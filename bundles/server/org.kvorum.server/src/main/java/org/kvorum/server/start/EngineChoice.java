@@ -4,7 +4,6 @@ package org.kvorum.server.start;
 import java.io.IOException;
 import org.kvorum.api.env.MemoryBudget.Share;
 import org.kvorum.api.member.Corruption;
-import org.kvorum.api.member.Setting;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.storage.StorageEngine;
 import org.kvorum.server.settings.ServerSettings;
@@ -13,6 +12,7 @@ import org.kvorum.server.state.EngineRecord;
 import org.kvorum.server.state.EngineStores;
 import org.kvorum.server.state.ReceivedDatabases;
 import org.kvorum.server.state.StateFiles;
+import org.kvorum.settings.Setting;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -8,13 +8,13 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.cluster.InitialCluster;
 import org.kvorum.api.member.MemberInfo;
-import org.kvorum.api.member.Setting;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.repair.RecoveryOutcome;
 import org.kvorum.raft.BootstrapEntries;
 import org.kvorum.raft.ConfChange;
 import org.kvorum.raft.HardState;
 import org.kvorum.server.settings.ServerSettings;
+import org.kvorum.settings.Setting;
 
 /** Finds the cluster of a member without a log, from the flags and from the other members. */
 public final class InitialMembers {

@@ -10,7 +10,6 @@ import org.kvorum.api.cluster.MembershipFactory;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.kv.KvStoreFactory;
 import org.kvorum.api.lease.LessorFactory;
-import org.kvorum.api.member.Setting;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.policy.PolicyFactory;
 import org.kvorum.api.snapshot.SnapshotFormat;
@@ -24,6 +23,7 @@ import org.kvorum.api.transport.TransportFactory;
 import org.kvorum.api.wal.WalFactory;
 import org.kvorum.api.watch.WatchHubFactory;
 import org.kvorum.server.settings.ServerSettings;
+import org.kvorum.settings.Setting;
 
 /**
  * The parts that a member is assembled from.

@@ -11,7 +11,6 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.DiskLockedException;
 import org.kvorum.api.env.Environment;
-import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.CorruptStoreException;
@@ -26,6 +25,7 @@ import org.kvorum.server.settings.ServerSettings;
 import org.kvorum.server.state.EngineRecord;
 import org.kvorum.server.state.EngineStores;
 import org.kvorum.server.state.StateFiles;
+import org.kvorum.settings.MemberSettings;
 
 /**
  * The data directory of a member that does not run, locked. Opens its log and its store as a start does, but does not

@@ -13,11 +13,11 @@ import java.util.random.RandomGenerator;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.DiskFile;
 import org.kvorum.api.env.Environment;
-import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.env.FailPoints;
 import org.kvorum.api.env.MemoryBudget;
 import org.kvorum.api.env.Origin;
-import org.kvorum.api.env.Ticker;
+import org.kvorum.concurrent.EventLoop;
+import org.kvorum.concurrent.Ticker;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

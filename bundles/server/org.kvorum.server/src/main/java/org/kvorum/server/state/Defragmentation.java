@@ -5,9 +5,9 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.kvorum.api.env.Futures;
-import org.kvorum.api.env.Ticker;
 import org.kvorum.api.storage.Backend;
+import org.kvorum.concurrent.Futures;
+import org.kvorum.concurrent.Ticker;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

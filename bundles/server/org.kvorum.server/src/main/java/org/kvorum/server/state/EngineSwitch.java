@@ -8,7 +8,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.env.Futures;
 import org.kvorum.api.member.EngineSwitchException;
 import org.kvorum.api.member.StorageState;
 import org.kvorum.api.storage.Backend;
@@ -16,6 +15,7 @@ import org.kvorum.api.storage.StorageEngine;
 import org.kvorum.api.storage.StorageEngines;
 import org.kvorum.api.storage.StorageException;
 import org.kvorum.api.storage.Store;
+import org.kvorum.concurrent.Futures;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server.state;
 
-import org.kvorum.api.env.EventLoop;
+import org.kvorum.concurrent.EventLoop;
 
 /**
  * The loops that work on the state.

@@ -9,9 +9,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
-import org.kvorum.api.env.EventLoop;
-import org.kvorum.api.env.Ticker;
 import org.kvorum.api.member.RevisionTimes;
+import org.kvorum.concurrent.EventLoop;
+import org.kvorum.concurrent.Ticker;
 
 /**
  * Notes the time of each batch of revisions that the member applies, and saves the table now and then.

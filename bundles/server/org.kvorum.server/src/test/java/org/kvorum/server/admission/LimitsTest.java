@@ -13,7 +13,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.auth.ClientCall;
-import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.member.Usage;
 import org.kvorum.api.watch.WatchCreate;
 import org.kvorum.api.watch.WatchMessage;

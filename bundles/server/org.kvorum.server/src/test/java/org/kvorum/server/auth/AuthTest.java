@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.auth.AuthStore;
 import org.kvorum.api.auth.Caller;
-import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.api.watch.WatchCreate;

@@ -11,9 +11,9 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.kvorum.api.cluster.Membership;
-import org.kvorum.api.env.Cancellable;
-import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.transport.PeerClient;
+import org.kvorum.concurrent.Cancellable;
+import org.kvorum.concurrent.EventLoop;
 import org.kvorum.server.Stub;
 import org.kvorum.server.settings.ReleaseVersion;
 

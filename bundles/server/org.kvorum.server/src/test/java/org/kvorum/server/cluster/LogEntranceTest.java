@@ -12,7 +12,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.kvorum.api.auth.Caller;
-import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.Command;

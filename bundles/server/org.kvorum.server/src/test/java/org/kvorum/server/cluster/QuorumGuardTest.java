@@ -11,8 +11,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.cluster.Membership;
-import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.api.member.MemberInfo;
 
 /** Changes are requested at member 1. Each test defines the state of the others. */

@@ -17,15 +17,15 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.auth.Caller;
-import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.member.DowngradeAction;
 import org.kvorum.api.member.MemberInfo;
-import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.api.member.StartException;
 import org.kvorum.command.ClusterVersionSet;
 import org.kvorum.server.LocalCluster;
 import org.kvorum.server.RunningMember;
+import org.kvorum.settings.MemberSettings;
 
 /** Membership changes of running clusters. */
 class ReconfigurationTest {

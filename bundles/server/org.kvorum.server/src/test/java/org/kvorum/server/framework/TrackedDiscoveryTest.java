@@ -12,9 +12,9 @@ import org.junit.jupiter.api.Test;
 import org.kvorum.api.discovery.DiscoveredCluster;
 import org.kvorum.api.discovery.Discovery;
 import org.kvorum.api.discovery.DiscoveryRequest;
-import org.kvorum.api.env.EventLoop;
-import org.kvorum.api.member.MemberSettings;
+import org.kvorum.concurrent.EventLoop;
 import org.kvorum.env.system.SystemEnvironment;
+import org.kvorum.settings.MemberSettings;
 import org.osgi.framework.ServiceReference;
 
 /** Discovery services that appear and disappear during a search. */

@@ -8,10 +8,10 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.kvorum.api.env.EventLoop;
-import org.kvorum.api.kv.ErrorCode;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.api.telemetry.Metrics;
+import org.kvorum.concurrent.EventLoop;
 import org.kvorum.env.system.SystemEnvironment;
 
 final class ProposalsTest {

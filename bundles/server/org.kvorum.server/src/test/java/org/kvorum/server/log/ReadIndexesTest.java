@@ -9,9 +9,9 @@ import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.api.env.Environment;
-import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.concurrent.EventLoop;
 import org.kvorum.env.sim.Simulation;
 import org.kvorum.raft.ReadState;
 

@@ -15,8 +15,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.MemoryBudget;
-import org.kvorum.api.member.MemberSettings;
-import org.kvorum.api.member.Setting;
 import org.kvorum.api.offline.OfflineState;
 import org.kvorum.api.storage.StorageEngines;
 import org.kvorum.api.storage.StoreOptions;
@@ -48,6 +46,8 @@ import org.kvorum.raft.Snapshot;
 import org.kvorum.server.RealParts;
 import org.kvorum.server.settings.ServerSettings;
 import org.kvorum.server.start.MemberParts;
+import org.kvorum.settings.MemberSettings;
+import org.kvorum.settings.Setting;
 import org.kvorum.storage.bbolt.BboltEngine;
 
 /** Runs on a simulated disk, and without any loop of the environment. */

@@ -13,9 +13,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.kvorum.api.member.MemberSettings;
 import org.kvorum.env.system.SystemEnvironment;
 import org.kvorum.server.settings.ServerSettings;
+import org.kvorum.settings.MemberSettings;
 
 final class QuarantineTest {
     @ParameterizedTest

@@ -10,7 +10,7 @@ import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.kvorum.api.env.EventLoop;
+import org.kvorum.concurrent.EventLoop;
 import org.kvorum.env.system.SystemEnvironment;
 
 final class FairExecutorTest {

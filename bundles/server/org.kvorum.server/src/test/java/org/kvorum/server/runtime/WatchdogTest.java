@@ -10,8 +10,8 @@ import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.env.Environment;
-import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.member.MemberFault;
+import org.kvorum.concurrent.EventLoop;
 import org.kvorum.env.sim.Simulation;
 
 final class WatchdogTest {

@@ -12,10 +12,10 @@ import java.util.Map;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.kvorum.api.member.MemberSettings;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.storage.StoreDirectory;
 import org.kvorum.env.system.SystemEnvironment;
+import org.kvorum.settings.MemberSettings;
 
 final class EngineRecordTest {
     @TempDir

@@ -13,8 +13,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.member.RevisionTimes.Bounds;
+import org.kvorum.concurrent.EventLoop;
 import org.kvorum.env.sim.SimEnvironment;
 import org.kvorum.env.sim.Simulation;
 

@@ -10,10 +10,10 @@ import java.util.function.Consumer;
 import java.util.function.ToLongFunction;
 import java.util.random.RandomGenerator;
 import org.kvorum.api.env.Environment;
-import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.env.MemoryBudget;
 import org.kvorum.api.env.Origin;
-import org.kvorum.api.env.Ticker;
+import org.kvorum.concurrent.EventLoop;
+import org.kvorum.concurrent.Ticker;
 
 /** A machine in a {@link Simulation}. Its disk survives a crash, its loops do not. */
 public final class SimEnvironment implements Environment {

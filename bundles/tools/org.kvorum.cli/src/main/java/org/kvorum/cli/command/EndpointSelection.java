@@ -4,7 +4,7 @@ package org.kvorum.cli.command;
 import java.util.List;
 import java.util.function.BiConsumer;
 import org.kvorum.api.client.KvorumException;
-import org.kvorum.api.member.ApiMethod;
+import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.flags.Flag;
 import org.kvorum.proto.etcdserverpb.MemberListRequest;

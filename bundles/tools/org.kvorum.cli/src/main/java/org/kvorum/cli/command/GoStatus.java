@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.cli.command;
 
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.KvorumException;
-import org.kvorum.api.kv.ErrorCode;
-import org.kvorum.api.kv.StatusCode;
+import org.kvorum.api.client.StatusCode;
 import org.kvorum.client.rpc.RpcClient;
 
 /** Translates the errors of calls into the texts of etcd's Go client. */

@@ -7,9 +7,9 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.KvorumException;
-import org.kvorum.api.kv.StatusCode;
-import org.kvorum.api.rpc.ResponseStream;
-import org.kvorum.api.rpc.RpcException;
+import org.kvorum.api.client.StatusCode;
+import org.kvorum.api.client.rpc.ResponseStream;
+import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.client.rpc.Errors;
 

@@ -4,8 +4,8 @@ package org.kvorum.cli.command;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.KvorumException;
-import org.kvorum.api.kv.ErrorCode;
 
 class GoStatusTest {
     @Test

@@ -14,10 +14,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import org.kvorum.api.member.Setting;
 import org.kvorum.config.MemberDefinitions;
 import org.kvorum.launcher.framework.LifecycleListener;
 import org.kvorum.launcher.framework.Readiness;
+import org.kvorum.settings.Setting;
 import org.osgi.framework.BundleContext;
 import org.slf4j.LoggerFactory;
 

@@ -3,8 +3,7 @@ package org.kvorum.proxy.grpc;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import org.kvorum.api.env.Ticker;
-import org.kvorum.api.member.ApiMethod;
+import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.Command;
@@ -12,6 +11,7 @@ import org.kvorum.command.DeleteRangeRequest;
 import org.kvorum.command.KeyAccess;
 import org.kvorum.command.PutRequest;
 import org.kvorum.command.TxnRequest;
+import org.kvorum.concurrent.Ticker;
 import org.kvorum.proto.etcdserverpb.CompactionRequest;
 import org.kvorum.proto.etcdserverpb.RangeRequest;
 

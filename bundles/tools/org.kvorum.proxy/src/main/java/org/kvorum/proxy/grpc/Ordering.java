@@ -3,7 +3,7 @@ package org.kvorum.proxy.grpc;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
-import org.kvorum.api.member.ApiMethod;
+import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.client.rpc.Messages;
 import org.kvorum.proto.etcdserverpb.RangeRequest;

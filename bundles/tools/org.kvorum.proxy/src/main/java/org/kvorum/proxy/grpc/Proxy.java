@@ -49,7 +49,7 @@ final class Proxy implements AutoCloseable {
             var telemetry = ClassPathServices.load(TelemetryFactory.class).create(environment);
             var loop = environment.newEventLoop("proxy", failure -> LOG.error("the proxy has failed", failure));
             parts.push(loop::close);
-            var scheduler = Scheduler.of(environment, loop);
+            var scheduler = Scheduler.of(loop, environment.ticker(), environment.random());
             var dialer = new Dialer(cluster.connections(), scheduler);
             var members = new Balancer(cluster.endpoints(), dialer, Balancer.Policy.ROUND_ROBIN);
             parts.push(members::close);

@@ -3,9 +3,9 @@ package org.kvorum.proxy.grpc;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import org.kvorum.api.kv.StatusCode;
-import org.kvorum.api.member.ApiMethod;
-import org.kvorum.api.rpc.RpcException;
+import org.kvorum.api.client.StatusCode;
+import org.kvorum.api.client.rpc.ApiMethod;
+import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.client.rpc.Errors;
 import org.kvorum.client.rpc.Scheduler;

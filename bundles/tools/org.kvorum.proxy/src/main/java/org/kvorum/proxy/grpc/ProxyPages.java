@@ -11,7 +11,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.random.RandomGenerator;
 import org.kvorum.api.env.Environment;
-import org.kvorum.api.env.EventLoop;
 import org.kvorum.api.telemetry.Exposition;
 import org.kvorum.api.web.WebPages;
 import org.kvorum.api.web.WebRequest;
@@ -19,6 +18,7 @@ import org.kvorum.api.web.WebResponse;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.client.net.Balancer;
 import org.kvorum.client.net.Dialer;
+import org.kvorum.concurrent.EventLoop;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -6,10 +6,10 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.env.Ticker;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.KeyRange;
+import org.kvorum.concurrent.Ticker;
 import org.kvorum.proto.etcdserverpb.RangeRequest;
 
 /**

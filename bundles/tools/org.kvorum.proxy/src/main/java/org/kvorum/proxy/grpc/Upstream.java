@@ -3,9 +3,9 @@ package org.kvorum.proxy.grpc;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import org.kvorum.api.member.ApiMethod;
-import org.kvorum.api.rpc.RequestStream;
-import org.kvorum.api.rpc.ResponseStream;
+import org.kvorum.api.client.rpc.ApiMethod;
+import org.kvorum.api.client.rpc.RequestStream;
+import org.kvorum.api.client.rpc.ResponseStream;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.client.rpc.CallOptions;
 import org.kvorum.client.rpc.RpcClient;

@@ -3,7 +3,7 @@ package org.kvorum.proxy.grpc;
 
 import com.google.protobuf.Message;
 import java.util.concurrent.CompletableFuture;
-import org.kvorum.api.member.ApiMethod;
+import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.client.rpc.Errors;
 import org.kvorum.command.Command;

@@ -4,14 +4,14 @@ package org.kvorum.proxy.grpc;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import org.kvorum.api.env.EventLoop;
-import org.kvorum.api.kv.ErrorCode;
-import org.kvorum.api.member.ApiMethod;
-import org.kvorum.api.rpc.RequestStream;
-import org.kvorum.api.rpc.ResponseStream;
-import org.kvorum.api.rpc.RpcChannel;
-import org.kvorum.api.rpc.RpcException;
+import org.kvorum.api.client.ErrorCode;
+import org.kvorum.api.client.rpc.ApiMethod;
+import org.kvorum.api.client.rpc.RequestStream;
+import org.kvorum.api.client.rpc.ResponseStream;
+import org.kvorum.api.client.rpc.RpcChannel;
+import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.concurrent.EventLoop;
 import org.kvorum.env.sim.Simulation;
 
 /**

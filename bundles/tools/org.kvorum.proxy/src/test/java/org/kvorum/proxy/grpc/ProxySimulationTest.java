@@ -15,16 +15,16 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.MethodSource;
-import org.kvorum.api.env.EventLoop;
-import org.kvorum.api.member.ApiMethod;
-import org.kvorum.api.rpc.RequestStream;
-import org.kvorum.api.rpc.ResponseStream;
-import org.kvorum.api.rpc.RpcException;
+import org.kvorum.api.client.rpc.ApiMethod;
+import org.kvorum.api.client.rpc.RequestStream;
+import org.kvorum.api.client.rpc.ResponseStream;
+import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.client.rpc.ChannelSource;
 import org.kvorum.client.rpc.Messages;
 import org.kvorum.client.rpc.Scheduler;
+import org.kvorum.concurrent.EventLoop;
 import org.kvorum.env.sim.SimEnvironment;
 import org.kvorum.env.sim.Simulation;
 import org.kvorum.proto.etcdserverpb.PutRequest;
@@ -78,8 +78,11 @@ final class ProxySimulationTest {
         var channel = new LossyChannel(simulation, cluster, clusterLoop, loop);
         var settings = new ProxyServices.Settings(
                 "", leasingPrefix, false, new ProxyRegistry.Settings("", "", "", Duration.ZERO));
-        var services =
-                new ProxyServices(settings, ChannelSource.of(channel), Scheduler.of(machine, loop), Metrics.none());
+        var services = new ProxyServices(
+                settings,
+                ChannelSource.of(channel),
+                Scheduler.of(loop, machine.ticker(), machine.random()),
+                Metrics.none());
         var node = new Node(machine, loop, channel, services);
         nodes.add(node);
         return node;

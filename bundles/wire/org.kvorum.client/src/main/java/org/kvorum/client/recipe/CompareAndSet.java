@@ -11,9 +11,9 @@ import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.client.Put;
 import org.kvorum.api.client.Txn;
 import org.kvorum.api.client.TxnCondition;
-import org.kvorum.api.env.Futures;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.KeyRange;
+import org.kvorum.concurrent.Futures;
 
 /** Changes a value without losing the concurrent change of another client. */
 public final class CompareAndSet {

@@ -8,15 +8,15 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.Client;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.HeldLease;
 import org.kvorum.api.client.KeyEvent;
 import org.kvorum.api.client.Put;
 import org.kvorum.api.client.WatchRequest;
 import org.kvorum.api.client.listener.WatchListener;
-import org.kvorum.api.env.Futures;
-import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.client.rpc.Errors;
 import org.kvorum.command.KeyRange;
+import org.kvorum.concurrent.Futures;
 import org.slf4j.LoggerFactory;
 
 /**

@@ -9,9 +9,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.kvorum.api.client.Client;
 import org.kvorum.api.client.KvorumException;
-import org.kvorum.api.env.Futures;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.KeyRange;
+import org.kvorum.concurrent.Futures;
 import org.kvorum.text.JsonString;
 
 /**

@@ -2,8 +2,8 @@
 package org.kvorum.client.rpc;
 
 import java.util.concurrent.CompletableFuture;
-import org.kvorum.api.kv.ErrorCode;
-import org.kvorum.api.rpc.RpcChannel;
+import org.kvorum.api.client.ErrorCode;
+import org.kvorum.api.client.rpc.RpcChannel;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /** Provides the channel for each call. Thread-safe; never blocks. */

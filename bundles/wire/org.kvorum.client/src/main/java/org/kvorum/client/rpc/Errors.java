@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.client.rpc;
 
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.KvorumException;
-import org.kvorum.api.env.Futures;
-import org.kvorum.api.kv.ErrorCode;
-import org.kvorum.api.kv.StatusCode;
-import org.kvorum.api.rpc.RpcException;
+import org.kvorum.api.client.StatusCode;
+import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.bytes.WireFormatException;
+import org.kvorum.concurrent.Futures;
 
 /** Converts and inspects the failures of calls. */
 public final class Errors {

@@ -3,12 +3,12 @@ package org.kvorum.client.rpc;
 
 import java.time.Duration;
 import java.util.random.RandomGenerator;
-import org.kvorum.api.env.Cancellable;
-import org.kvorum.api.env.Environment;
-import org.kvorum.api.env.EventLoop;
+import org.kvorum.concurrent.Cancellable;
+import org.kvorum.concurrent.EventLoop;
+import org.kvorum.concurrent.Ticker;
 
-/** Takes everything from an environment. */
-record LoopScheduler(Environment environment, EventLoop loop) implements Scheduler {
+/** Runs on an event loop, with injected time and randomness. */
+record LoopScheduler(EventLoop loop, Ticker ticker, RandomGenerator random) implements Scheduler {
     @Override
     public void execute(Runnable task) {
         loop.execute(task);
@@ -21,12 +21,7 @@ record LoopScheduler(Environment environment, EventLoop loop) implements Schedul
 
     @Override
     public long nanos() {
-        return environment.ticker().nanos();
-    }
-
-    @Override
-    public RandomGenerator random() {
-        return environment.random();
+        return ticker.nanos();
     }
 
     @Override

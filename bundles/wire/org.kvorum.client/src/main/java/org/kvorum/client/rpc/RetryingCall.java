@@ -9,14 +9,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.KvorumException;
-import org.kvorum.api.env.Cancellable;
-import org.kvorum.api.kv.ErrorCode;
-import org.kvorum.api.kv.StatusCode;
-import org.kvorum.api.member.ApiMethod;
-import org.kvorum.api.rpc.ResponseStream;
-import org.kvorum.api.rpc.RpcException;
+import org.kvorum.api.client.StatusCode;
+import org.kvorum.api.client.rpc.ApiMethod;
+import org.kvorum.api.client.rpc.ResponseStream;
+import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.concurrent.Cancellable;
 
 /** A unary call with its attempts and its deadline. Thread-safe. */
 final class RetryingCall implements ResponseStream {

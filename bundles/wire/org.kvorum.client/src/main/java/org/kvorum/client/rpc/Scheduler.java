@@ -4,10 +4,9 @@ package org.kvorum.client.rpc;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
-import org.kvorum.api.env.Cancellable;
-import org.kvorum.api.env.Environment;
-import org.kvorum.api.env.EventLoop;
-import org.kvorum.api.env.Ticker;
+import org.kvorum.concurrent.Cancellable;
+import org.kvorum.concurrent.EventLoop;
+import org.kvorum.concurrent.Ticker;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /** The time, the randomness and the threads of a client. Thread-safe. */
@@ -19,8 +18,8 @@ public interface Scheduler extends Executor, Ticker, AutoCloseable {
     }
 
     /** Returns a scheduler that runs all tasks on a loop, so they must not block. Closing it leaves the loop open. */
-    static Scheduler of(Environment environment, EventLoop loop) {
-        return new LoopScheduler(environment, loop);
+    static Scheduler of(EventLoop loop, Ticker ticker, RandomGenerator random) {
+        return new LoopScheduler(loop, ticker, random);
     }
 
     /** Runs a task with code of the application, in no particular order. */

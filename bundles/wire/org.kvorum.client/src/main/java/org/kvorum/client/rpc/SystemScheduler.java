@@ -9,7 +9,7 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
-import org.kvorum.api.env.Cancellable;
+import org.kvorum.concurrent.Cancellable;
 
 /** One thread for timers, and as many as needed for code of the application, which therefore may block. */
 final class SystemScheduler implements Scheduler {

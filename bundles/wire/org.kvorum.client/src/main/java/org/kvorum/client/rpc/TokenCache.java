@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.kv.ErrorCode;
-import org.kvorum.api.member.ApiMethod;
+import org.kvorum.api.client.ErrorCode;
+import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
 

@@ -2,10 +2,10 @@
 package org.kvorum.client.rpc;
 
 import java.util.List;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.KeyEvent;
 import org.kvorum.api.client.KvorumException;
-import org.kvorum.api.kv.ErrorCode;
-import org.kvorum.api.kv.StatusCode;
+import org.kvorum.api.client.StatusCode;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
 

@@ -2,10 +2,10 @@
 package org.kvorum.client.rpc;
 
 import java.util.concurrent.CompletableFuture;
-import org.kvorum.api.rpc.RequestStream;
-import org.kvorum.api.rpc.ResponseStream;
-import org.kvorum.api.rpc.RpcChannel;
-import org.kvorum.api.rpc.RpcException;
+import org.kvorum.api.client.rpc.RequestStream;
+import org.kvorum.api.client.rpc.ResponseStream;
+import org.kvorum.api.client.rpc.RpcChannel;
+import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.bytes.Bytes;
 import org.osgi.annotation.versioning.ConsumerType;
 

@@ -6,13 +6,13 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.HeldLease;
 import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.client.LeaseState;
 import org.kvorum.api.client.Leases;
-import org.kvorum.api.env.Futures;
-import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.client.rpc.Scheduler;
+import org.kvorum.concurrent.Futures;
 
 /** Holds leases. A subclass makes the single requests. */
 public abstract class AbstractLeases implements Leases {

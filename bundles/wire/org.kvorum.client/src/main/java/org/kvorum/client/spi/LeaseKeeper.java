@@ -7,12 +7,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.HeldLease;
 import org.kvorum.api.client.KvorumException;
-import org.kvorum.api.env.Cancellable;
-import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.client.rpc.Errors;
 import org.kvorum.client.rpc.Scheduler;
+import org.kvorum.concurrent.Cancellable;
 
 /**
  * A lease that is renewed three times per time to live. It counts as lost when 95 % of the time to live have passed

@@ -3,12 +3,12 @@ package org.kvorum.client.spi;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.HeldLease;
 import org.kvorum.api.client.HeldLock;
 import org.kvorum.api.client.KvorumException;
-import org.kvorum.api.env.Futures;
-import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.concurrent.Futures;
 
 /**
  * One attempt to get a lock. Attempts on one lease share a key: an attempt that is given up leaves it to the others.

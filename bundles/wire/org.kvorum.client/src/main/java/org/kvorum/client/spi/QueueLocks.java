@@ -8,8 +8,8 @@ import org.kvorum.api.client.HeldLease;
 import org.kvorum.api.client.HeldLock;
 import org.kvorum.api.client.Leases;
 import org.kvorum.api.client.Locks;
-import org.kvorum.api.env.Futures;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.concurrent.Futures;
 
 /** Locks in a {@link LockQueue}. */
 final class QueueLocks implements Locks {

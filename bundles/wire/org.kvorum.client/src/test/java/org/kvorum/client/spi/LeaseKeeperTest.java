@@ -12,10 +12,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.KvorumException;
-import org.kvorum.api.env.Cancellable;
-import org.kvorum.api.kv.ErrorCode;
 import org.kvorum.client.rpc.Scheduler;
+import org.kvorum.concurrent.Cancellable;
 
 /** Renewals in virtual time. */
 final class LeaseKeeperTest {

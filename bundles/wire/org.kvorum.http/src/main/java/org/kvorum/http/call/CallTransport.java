@@ -4,7 +4,7 @@ package org.kvorum.http.call;
 import java.net.SocketAddress;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
-import org.kvorum.api.kv.StatusCode;
+import org.kvorum.api.client.StatusCode;
 import org.kvorum.bytes.Bytes;
 import org.osgi.annotation.versioning.ProviderType;
 

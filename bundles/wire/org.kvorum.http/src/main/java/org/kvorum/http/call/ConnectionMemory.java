@@ -8,8 +8,8 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.api.env.MemoryBudget.Pool;
-import org.kvorum.api.rpc.RpcException;
 
 /**
  * The memory of connections: their requests until they are answered, whatever those have become, and answers that

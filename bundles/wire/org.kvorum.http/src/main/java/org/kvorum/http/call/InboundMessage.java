@@ -2,8 +2,8 @@
 package org.kvorum.http.call;
 
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.kv.StatusCode;
-import org.kvorum.api.rpc.RpcException;
+import org.kvorum.api.client.StatusCode;
+import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.bytes.Bytes;
 
 /**

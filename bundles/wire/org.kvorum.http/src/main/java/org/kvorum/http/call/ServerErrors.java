@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.http.call;
 
-import org.kvorum.api.kv.StatusCode;
-import org.kvorum.api.rpc.RpcException;
+import org.kvorum.api.client.StatusCode;
+import org.kvorum.api.client.rpc.RpcException;
 
 /**
  * The errors with which the server itself ends calls.

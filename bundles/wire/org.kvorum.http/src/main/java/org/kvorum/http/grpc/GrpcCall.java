@@ -3,8 +3,8 @@ package org.kvorum.http.grpc;
 
 import java.util.Optional;
 import org.kvorum.api.auth.Caller;
-import org.kvorum.api.kv.StatusCode;
-import org.kvorum.api.rpc.RpcException;
+import org.kvorum.api.client.StatusCode;
+import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.http.call.CallEvents;
 import org.kvorum.http.call.CallTransport;

@@ -3,10 +3,10 @@ package org.kvorum.http.grpc;
 
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.kvorum.api.env.Ticker;
-import org.kvorum.api.kv.StatusCode;
-import org.kvorum.api.rpc.RpcException;
+import org.kvorum.api.client.StatusCode;
+import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.api.rpc.RpcMethod;
+import org.kvorum.concurrent.Ticker;
 import org.kvorum.http.call.CallEvents;
 import org.kvorum.http.call.CallHandler;
 import org.kvorum.http.call.CallTransport;

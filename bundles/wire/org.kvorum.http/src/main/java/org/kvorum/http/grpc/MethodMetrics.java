@@ -5,7 +5,7 @@ import java.util.EnumMap;
 import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.kv.StatusCode;
+import org.kvorum.api.client.StatusCode;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.telemetry.Metrics.Counter.CounterSeries;
 import org.kvorum.api.telemetry.Metrics.Histogram.HistogramSeries;

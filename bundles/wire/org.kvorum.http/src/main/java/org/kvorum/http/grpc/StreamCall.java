@@ -2,10 +2,10 @@
 package org.kvorum.http.grpc;
 
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.kv.StatusCode;
-import org.kvorum.api.rpc.RequestStream;
-import org.kvorum.api.rpc.ResponseStream;
-import org.kvorum.api.rpc.RpcException;
+import org.kvorum.api.client.StatusCode;
+import org.kvorum.api.client.rpc.RequestStream;
+import org.kvorum.api.client.rpc.ResponseStream;
+import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.http.call.CallTransport;

@@ -4,8 +4,8 @@ package org.kvorum.http.http2;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.env.Ticker;
-import org.kvorum.api.kv.StatusCode;
+import org.kvorum.api.client.StatusCode;
+import org.kvorum.concurrent.Ticker;
 import org.kvorum.frames.Http2Error;
 
 /** Ends the calls of a connection whose time is over. Event loop only. */

@@ -2,7 +2,7 @@
 package org.kvorum.http.http2;
 
 import java.nio.charset.StandardCharsets;
-import org.kvorum.api.kv.StatusCode;
+import org.kvorum.api.client.StatusCode;
 import org.kvorum.frames.FrameOutput;
 import org.kvorum.frames.Frames;
 import org.kvorum.frames.Hpack;

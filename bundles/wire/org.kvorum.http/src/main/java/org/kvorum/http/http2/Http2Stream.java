@@ -6,7 +6,7 @@ import java.net.SocketAddress;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.kv.StatusCode;
+import org.kvorum.api.client.StatusCode;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.frames.FrameInput;
 import org.kvorum.frames.FrameOutput;

@@ -3,7 +3,7 @@ package org.kvorum.http.http2;
 
 import io.netty.util.concurrent.ScheduledFuture;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.env.Ticker;
+import org.kvorum.concurrent.Ticker;
 import org.kvorum.http.call.GrpcLimits;
 
 /**

@@ -3,7 +3,7 @@ package org.kvorum.http.http2;
 
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.kv.StatusCode;
+import org.kvorum.api.client.StatusCode;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.frames.FrameOutput;
 

@@ -2,7 +2,7 @@
 package org.kvorum.http.web;
 
 import java.util.function.Consumer;
-import org.kvorum.api.rpc.RpcException;
+import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.bytes.Bytes;
 import org.osgi.annotation.versioning.ConsumerType;
 

@@ -5,7 +5,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.function.Consumer;
-import org.kvorum.api.rpc.RpcException;
+import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.bytes.Bytes;
 
 /** Collects a body up to a limit and passes it on in one piece, or refuses it with a reason. */

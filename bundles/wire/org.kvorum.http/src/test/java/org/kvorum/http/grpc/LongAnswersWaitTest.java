@@ -11,8 +11,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.api.rpc.LargeMessage;
-import org.kvorum.api.rpc.RpcException;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.http.call.ServerErrors;
 

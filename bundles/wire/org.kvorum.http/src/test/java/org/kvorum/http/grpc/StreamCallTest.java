@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
-import org.kvorum.api.auth.MethodAccess;
-import org.kvorum.api.rpc.RequestStream;
-import org.kvorum.api.rpc.ResponseStream;
+import org.kvorum.api.client.rpc.MethodAccess;
+import org.kvorum.api.client.rpc.RequestStream;
+import org.kvorum.api.client.rpc.ResponseStream;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.http.call.InboundMessage;

@@ -9,7 +9,7 @@ import io.netty.handler.codec.http2.Http2Headers;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.kvorum.api.kv.StatusCode;
+import org.kvorum.api.client.StatusCode;
 import org.kvorum.frames.FrameOutput;
 import org.kvorum.frames.Frames;
 

@@ -21,7 +21,6 @@ import org.kvorum.api.client.TxnCondition;
 import org.kvorum.api.client.TxnResult;
 import org.kvorum.api.client.WatchRequest;
 import org.kvorum.api.client.listener.WatchListener;
-import org.kvorum.api.env.Futures;
 import org.kvorum.checker.history.Compare;
 import org.kvorum.checker.history.HistoryRecorder;
 import org.kvorum.checker.history.KeyValue;
@@ -33,6 +32,7 @@ import org.kvorum.checker.history.WatchEvent;
 import org.kvorum.checker.history.WatchMessage;
 import org.kvorum.client.KvorumClient;
 import org.kvorum.command.KeyRange;
+import org.kvorum.concurrent.Futures;
 import org.kvorum.itests.process.cluster.KvorumCluster;
 import org.kvorum.itests.process.cluster.Security;
 

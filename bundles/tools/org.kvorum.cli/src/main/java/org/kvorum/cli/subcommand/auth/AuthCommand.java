@@ -2,7 +2,7 @@
 package org.kvorum.cli.subcommand.auth;
 
 import java.util.List;
-import org.kvorum.api.member.ApiMethod;
+import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.command.Invocation;
 import org.kvorum.cli.command.Manual;

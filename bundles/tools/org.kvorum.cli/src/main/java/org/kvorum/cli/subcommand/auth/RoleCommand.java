@@ -6,7 +6,7 @@ import static org.kvorum.cli.flags.Flag.flag;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import java.util.Locale;
-import org.kvorum.api.member.ApiMethod;
+import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.Values;
 import org.kvorum.cli.command.Invocation;

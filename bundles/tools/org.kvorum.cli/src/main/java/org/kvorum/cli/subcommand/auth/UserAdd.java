@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.cli.subcommand.auth;
 
-import org.kvorum.api.member.ApiMethod;
+import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.CommandHost;
 import org.kvorum.cli.Values;

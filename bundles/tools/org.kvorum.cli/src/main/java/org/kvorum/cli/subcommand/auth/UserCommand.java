@@ -5,7 +5,7 @@ import static org.kvorum.cli.flags.Flag.flag;
 import static org.kvorum.cli.flags.Flag.text;
 
 import java.util.List;
-import org.kvorum.api.member.ApiMethod;
+import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.command.Invocation;
 import org.kvorum.cli.command.Manual;

@@ -7,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.kvorum.api.client.HeldLease;
 import org.kvorum.api.client.KvorumException;
-import org.kvorum.api.member.ApiMethod;
+import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.command.BlockingClient;

@@ -4,7 +4,7 @@ package org.kvorum.cli.subcommand.doctor;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import org.kvorum.api.member.ApiMethod;
+import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.api.member.Inspection;
 import org.kvorum.api.member.MemberFault;
 import org.kvorum.bytes.Bytes;

@@ -12,13 +12,13 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
-import org.kvorum.api.env.Futures;
-import org.kvorum.api.member.ApiMethod;
+import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.cli.Doctor;
 import org.kvorum.cli.command.BlockingClient;
 import org.kvorum.cli.command.Invocation;
 import org.kvorum.client.net.HttpGetResponse;
+import org.kvorum.concurrent.Futures;
 
 /** Starts requests that run at the same time. Each ends within a timeout. Thread-safe. */
 final class ParallelRequests implements AutoCloseable {

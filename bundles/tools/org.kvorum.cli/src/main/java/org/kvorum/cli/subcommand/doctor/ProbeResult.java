@@ -8,11 +8,11 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeoutException;
 import org.kvorum.api.client.KvorumException;
-import org.kvorum.api.env.Futures;
 import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.Doctor;
 import org.kvorum.cli.command.GoStatus;
 import org.kvorum.client.diagnosis.ClusterObservations;
+import org.kvorum.concurrent.Futures;
 
 /**
  * The outcome of a request.

@@ -6,7 +6,7 @@ import static org.kvorum.cli.flags.Flag.number;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import org.kvorum.api.member.ApiMethod;
+import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.command.EndpointSelection;
 import org.kvorum.cli.command.Invocation;

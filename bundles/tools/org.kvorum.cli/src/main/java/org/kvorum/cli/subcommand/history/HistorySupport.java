@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.cli.subcommand.history;
 
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.KvorumException;
-import org.kvorum.api.kv.ErrorCode;
-import org.kvorum.api.kv.StatusCode;
+import org.kvorum.api.client.StatusCode;
 import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.command.BlockingClient;
 import org.kvorum.cli.command.CommandHandler;

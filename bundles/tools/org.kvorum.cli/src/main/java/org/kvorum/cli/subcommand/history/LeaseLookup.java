@@ -3,7 +3,7 @@ package org.kvorum.cli.subcommand.history;
 
 import java.util.HashMap;
 import java.util.Map;
-import org.kvorum.api.member.ApiMethod;
+import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.cli.command.BlockingClient;
 import org.kvorum.proto.etcdserverpb.LeaseTimeToLiveRequest;
 import org.kvorum.proto.etcdserverpb.LeaseTimeToLiveResponse;

@@ -3,7 +3,7 @@ package org.kvorum.cli.subcommand.kv;
 
 import static org.kvorum.cli.flags.Flag.flag;
 
-import org.kvorum.api.member.ApiMethod;
+import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.command.CommandHandler;
 import org.kvorum.cli.command.Invocation;

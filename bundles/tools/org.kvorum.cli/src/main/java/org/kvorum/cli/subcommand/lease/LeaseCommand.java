@@ -3,7 +3,7 @@ package org.kvorum.cli.subcommand.lease;
 
 import static org.kvorum.cli.flags.Flag.flag;
 
-import org.kvorum.api.member.ApiMethod;
+import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.command.Invocation;
 import org.kvorum.cli.command.Manual;

@@ -5,9 +5,9 @@ import static org.kvorum.cli.flags.Flag.flag;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.KvorumException;
-import org.kvorum.api.kv.ErrorCode;
-import org.kvorum.api.member.ApiMethod;
+import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.command.BlockingClient;

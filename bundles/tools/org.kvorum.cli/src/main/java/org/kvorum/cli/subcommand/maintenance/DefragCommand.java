@@ -3,7 +3,7 @@ package org.kvorum.cli.subcommand.maintenance;
 
 import java.time.Duration;
 import org.kvorum.api.client.KvorumException;
-import org.kvorum.api.member.ApiMethod;
+import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.command.CommandHandler;
 import org.kvorum.cli.command.EndpointSelection;

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.cli.subcommand.maintenance;
 
-import org.kvorum.api.member.ApiMethod;
+import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.command.Invocation;
 import org.kvorum.cli.command.Manual;

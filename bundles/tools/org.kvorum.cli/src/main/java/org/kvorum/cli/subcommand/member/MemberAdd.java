@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
-import org.kvorum.api.member.ApiMethod;
+import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.command.CommandHandler;
 import org.kvorum.cli.command.Invocation;

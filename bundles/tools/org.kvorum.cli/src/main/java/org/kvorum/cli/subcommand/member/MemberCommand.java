@@ -6,7 +6,7 @@ import static org.kvorum.cli.flags.Flag.text;
 
 import java.util.List;
 import java.util.Optional;
-import org.kvorum.api.member.ApiMethod;
+import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.command.Invocation;
 import org.kvorum.cli.command.Manual;

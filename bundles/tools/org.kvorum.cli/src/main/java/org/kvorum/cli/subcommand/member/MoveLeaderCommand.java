@@ -2,7 +2,7 @@
 package org.kvorum.cli.subcommand.member;
 
 import org.kvorum.api.client.KvorumException;
-import org.kvorum.api.member.ApiMethod;
+import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.command.BlockingClient;
 import org.kvorum.cli.command.CommandHandler;

@@ -2,7 +2,7 @@
 package org.kvorum.itests.osgi.brought.echo;
 
 import java.util.List;
-import org.kvorum.api.auth.MethodAccess;
+import org.kvorum.api.client.rpc.MethodAccess;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.RpcService;
 import org.kvorum.bytes.Bytes;

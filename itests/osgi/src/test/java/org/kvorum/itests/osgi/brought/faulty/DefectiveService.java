@@ -3,7 +3,7 @@ package org.kvorum.itests.osgi.brought.faulty;
 
 import java.util.List;
 import java.util.concurrent.CompletionStage;
-import org.kvorum.api.auth.MethodAccess;
+import org.kvorum.api.client.rpc.MethodAccess;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.RpcService;
 import org.kvorum.api.web.WebPages;

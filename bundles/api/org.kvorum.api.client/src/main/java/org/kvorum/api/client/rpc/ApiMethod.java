@@ -1,16 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.api.member;
+package org.kvorum.api.client.rpc;
 
-import static org.kvorum.api.auth.MethodAccess.EVERYBODY;
-import static org.kvorum.api.auth.MethodAccess.ROOT;
-import static org.kvorum.api.auth.MethodAccess.USERS;
+import static org.kvorum.api.client.rpc.MethodAccess.EVERYBODY;
+import static org.kvorum.api.client.rpc.MethodAccess.ROOT;
+import static org.kvorum.api.client.rpc.MethodAccess.USERS;
 
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.kvorum.api.auth.MethodAccess;
 import org.kvorum.command.Command;
 
 /**

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.api.auth;
+package org.kvorum.api.client.rpc;
 
 /** The callers for whom a method is available while authentication is enabled. */
 public enum MethodAccess {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.api.rpc;
+package org.kvorum.api.client.rpc;
 
 import org.kvorum.bytes.Bytes;
 import org.osgi.annotation.versioning.ConsumerType;

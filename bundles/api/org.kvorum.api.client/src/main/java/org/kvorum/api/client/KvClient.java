@@ -3,9 +3,9 @@ package org.kvorum.api.client;
 
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.kvorum.api.env.Futures;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.KeyRange;
+import org.kvorum.concurrent.Futures;
 import org.osgi.annotation.versioning.ProviderType;
 
 /** The keys of a cluster. Thread-safe; see the package for errors and threads. */

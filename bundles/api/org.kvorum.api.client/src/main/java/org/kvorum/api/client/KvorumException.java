@@ -4,8 +4,6 @@ package org.kvorum.api.client;
 import java.io.Serial;
 import java.util.EnumSet;
 import java.util.Set;
-import org.kvorum.api.kv.ErrorCode;
-import org.kvorum.api.kv.StatusCode;
 
 /**
  * A request that was refused or whose outcome is unknown. The message is the server's error text, or says why no server

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.api.member;
+package org.kvorum.settings;
 
 /** The feature gates of etcd, with its stages and defaults. {@link Setting#FEATURE_GATES} sets them. */
 public enum FeatureGate {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.api.env;
+package org.kvorum.concurrent;
 
 import org.osgi.annotation.versioning.ProviderType;
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.api.kv;
+package org.kvorum.api.client;
 
 /** The reasons to refuse a request. Status and text are etcd's, also where etcd answers {@code Unknown} by mistake. */
 public enum ErrorCode {

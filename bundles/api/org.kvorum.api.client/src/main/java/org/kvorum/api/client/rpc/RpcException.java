@@ -1,15 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.api.rpc;
+package org.kvorum.api.client.rpc;
 
 import java.io.Serial;
 import java.util.concurrent.CancellationException;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.env.Futures;
-import org.kvorum.api.kv.CompactedException;
-import org.kvorum.api.kv.ErrorCode;
-import org.kvorum.api.kv.StatusCode;
-import org.kvorum.api.member.RequestException;
+import org.kvorum.api.client.ErrorCode;
+import org.kvorum.api.client.StatusCode;
 import org.kvorum.bytes.WireFormatException;
+import org.kvorum.concurrent.Futures;
 
 /** An error for the client: a gRPC status. Has no stack trace. */
 public final class RpcException extends RuntimeException {
@@ -43,14 +41,11 @@ public final class RpcException extends RuntimeException {
      */
     public static RpcException of(Throwable failure) {
         Throwable cause = Futures.unwrap(failure);
-        if (cause instanceof RequestException refused) {
-            return new RpcException(refused.error().status(), String.valueOf(refused.getMessage()));
+        if (cause instanceof Source source) {
+            return source.toRpcException();
         }
         if (cause instanceof RpcException ready) {
             return ready;
-        }
-        if (cause instanceof CompactedException) {
-            return of(ErrorCode.COMPACTED);
         }
         if (cause instanceof WireFormatException malformed) {
             // The same text as from grpc-go and protobuf-go.
@@ -77,5 +72,11 @@ public final class RpcException extends RuntimeException {
     public String text() {
         var message = getMessage();
         return message == null ? "" : message;
+    }
+
+    /** An exception that has an equivalent gRPC error. */
+    public interface Source {
+        /** Returns the error that a client receives for this exception. */
+        RpcException toRpcException();
     }
 }

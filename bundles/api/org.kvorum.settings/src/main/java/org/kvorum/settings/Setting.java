@@ -1,22 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.api.member;
+package org.kvorum.settings;
 
 import static java.time.Duration.ofHours;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
-import static org.kvorum.api.member.Setting.Group.AUTH;
-import static org.kvorum.api.member.Setting.Group.CLUSTERING;
-import static org.kvorum.api.member.Setting.Group.FEATURES;
-import static org.kvorum.api.member.Setting.Group.GENERAL;
-import static org.kvorum.api.member.Setting.Group.KVORUM;
-import static org.kvorum.api.member.Setting.Group.LOGGING;
-import static org.kvorum.api.member.Setting.Group.MEMBER;
-import static org.kvorum.api.member.Setting.Group.MONITORING;
-import static org.kvorum.api.member.Setting.Group.REMOVED;
-import static org.kvorum.api.member.Setting.Group.SECURITY;
-import static org.kvorum.api.member.Setting.Group.TRACING;
-import static org.kvorum.api.member.Setting.Group.UNSAFE;
+import static org.kvorum.settings.Setting.Group.AUTH;
+import static org.kvorum.settings.Setting.Group.CLUSTERING;
+import static org.kvorum.settings.Setting.Group.FEATURES;
+import static org.kvorum.settings.Setting.Group.GENERAL;
+import static org.kvorum.settings.Setting.Group.KVORUM;
+import static org.kvorum.settings.Setting.Group.LOGGING;
+import static org.kvorum.settings.Setting.Group.MEMBER;
+import static org.kvorum.settings.Setting.Group.MONITORING;
+import static org.kvorum.settings.Setting.Group.REMOVED;
+import static org.kvorum.settings.Setting.Group.SECURITY;
+import static org.kvorum.settings.Setting.Group.TRACING;
+import static org.kvorum.settings.Setting.Group.UNSAFE;
 
 import java.time.Duration;
 import java.util.LinkedHashMap;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.api.kv;
+package org.kvorum.api.client;
 
 /** The status codes of gRPC, in the order of their numbers. */
 public enum StatusCode {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.api.member;
+package org.kvorum.settings;
 
 import java.nio.file.Path;
 import java.time.Duration;

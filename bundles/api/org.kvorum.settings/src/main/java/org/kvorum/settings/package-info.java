@@ -1,0 +1,10 @@
+// SPDX-License-Identifier: Apache-2.0
+/** The declarations of all flags and feature gates, and their values in one member. Immutable. */
+@Export
+@Version("1.0.0")
+@NullMarked
+package org.kvorum.settings;
+
+import org.jspecify.annotations.NullMarked;
+import org.osgi.annotation.bundle.Export;
+import org.osgi.annotation.versioning.Version;

@@ -1,0 +1,10 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Event loops, monotonic time, and helpers for futures and retries. Nothing here starts a thread or reads a clock. */
+@Export
+@Version("1.0.0")
+@NullMarked
+package org.kvorum.concurrent;
+
+import org.jspecify.annotations.NullMarked;
+import org.osgi.annotation.bundle.Export;
+import org.osgi.annotation.versioning.Version;
