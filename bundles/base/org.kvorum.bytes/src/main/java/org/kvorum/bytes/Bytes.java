@@ -10,10 +10,10 @@ import java.util.HexFormat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable string of bytes, ordered as unsigned bytes, as etcd orders keys.
+ * An immutable byte string, ordered as unsigned bytes, as etcd orders keys.
  *
- * <p>It may be a window into a larger array, so that a value in a request reaches the log, the engine and the watchers
- * without a copy. Use {@link #compact()} before keeping a small window of a large array for long.
+ * <p>It may be a slice of a larger array, so that a value in a request reaches the log, the engine and the watchers
+ * without a copy. Use {@link #compact()} before keeping a small slice of a large array for long.
  */
 public final class Bytes implements Comparable<Bytes> {
     /** The empty string. */
@@ -134,7 +134,7 @@ public final class Bytes implements Comparable<Bytes> {
     }
 
     /**
-     * Returns the array that holds the bytes, for code that hands them on without a copy; it must never be written to.
+     * Returns the array that holds the bytes, for code that passes them on without a copy; it must never be written to.
      */
     public byte[] backingArray() {
         return array;
@@ -179,7 +179,7 @@ public final class Bytes implements Comparable<Bytes> {
         return hash;
     }
 
-    /** Returns a short form for people: printable text as it is, anything else as hexadecimal. */
+    /** Returns a short form for humans: printable text as it is, anything else as hexadecimal. */
     @Override
     public String toString() {
         for (int i = 0; i < length; i++) {

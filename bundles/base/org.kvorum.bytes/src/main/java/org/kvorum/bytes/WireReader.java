@@ -9,8 +9,8 @@ import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads one protobuf message field by field, without copying: byte fields come out as windows of the message. It
- * accepts the same bytes as the protobuf of Go, which etcd uses.
+ * Reads one protobuf message field by field, without copying: byte fields are returned as slices of the message. It
+ * accepts the same bytes as Go's protobuf library, which etcd uses.
  *
  * <pre>{@code
  * var in = new WireReader(message);
@@ -24,14 +24,14 @@ import org.jspecify.annotations.Nullable;
  * }
  * }</pre>
  *
- * <p>A decoder means what protobuf means if it follows these rules:
+ * <p>A decoder has protobuf's semantics if it follows these rules:
  *
  * <ul>
  *   <li>It selects by {@link #tag()}, because a known number with another wire type is an unknown field.
- *   <li>It reads to the end, and judges a value only then, because the last value of a field counts.
- *   <li>It reads an embedded message that is not repeated with {@link #merged}, because the parts of such a field add
- *       up.
- *   <li>It also decodes the texts and messages that it does not need, because they make the whole message invalid if
+ *   <li>It reads to the end, and validates a value only then, because the last value of a field counts.
+ *   <li>It reads an embedded message that is not repeated with {@link #merged}, because the parts of such a field are
+ *       merged.
+ *   <li>It also decodes the strings and messages that it does not need, because they make the whole message invalid if
  *       they are malformed.
  * </ul>
  *
@@ -45,7 +45,7 @@ public final class WireReader {
     /** The wire type of numbers, bools and enums in a {@link #tag()}. */
     public static final int VARINT = 0;
 
-    /** The wire type of bytes, texts, messages and packed numbers in a {@link #tag()}. */
+    /** The wire type of bytes, strings, messages and packed numbers in a {@link #tag()}. */
     public static final int BYTES = 2 << FIELD_BITS;
 
     private static final int FIXED64 = 1 << FIELD_BITS;
@@ -53,7 +53,7 @@ public final class WireReader {
     private static final int GROUP_END = 4 << FIELD_BITS;
     private static final int FIXED32 = 5 << FIELD_BITS;
 
-    /** The deepest nesting of groups that Go passes over. */
+    /** The deepest nesting of groups that Go skips. */
     private static final int GROUPS_MAX = 10_001;
 
     private final byte[] array;
@@ -177,7 +177,7 @@ public final class WireReader {
         return value;
     }
 
-    /** Returns the current field as a text of proto3, which must be UTF-8. */
+    /** Returns the current field as a string of proto3, which must be UTF-8. */
     public String string() {
         var bytes = bytes();
         var text = bytes.toStringUtf8();
@@ -232,7 +232,7 @@ public final class WireReader {
         }
     }
 
-    /** Passes over the current field, whatever its type. */
+    /** Skips the current field, whatever its type. */
     public void skip() {
         if (wireType() == GROUP_BEGIN) {
             skipGroup();
@@ -330,7 +330,7 @@ public final class WireReader {
             }
             byte next = array[position++];
             value |= (long) (next & 0x7f) << shift;
-            // The tenth byte has room for one bit.
+            // The tenth byte has space for one bit.
             if (next >= 0 && (shift < Long.SIZE - 1 || next <= 1)) {
                 return value;
             }

@@ -21,7 +21,7 @@ public final class WireWriter {
     private byte[] array;
     private int length;
 
-    /** Creates a writer with room for {@code capacity} bytes; it grows as needed. */
+    /** Creates a writer with space for {@code capacity} bytes; it grows as needed. */
     public WireWriter(int capacity) {
         this.array = new byte[Math.max(capacity, 16)];
     }
@@ -144,7 +144,7 @@ public final class WireWriter {
         return length;
     }
 
-    /** Removes the content but keeps the array, for a writer that is reused and never hands over its bytes. */
+    /** Removes the content but keeps the array, for a writer that is reused and never exposes its bytes. */
     public WireWriter clear() {
         length = 0;
         return this;

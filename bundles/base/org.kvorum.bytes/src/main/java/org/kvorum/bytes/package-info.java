@@ -2,7 +2,7 @@
 /**
  * Immutable byte strings, the protobuf wire format, and the rolling checksum of etcd's files. Used by every other
  * bundle; nothing here starts threads, blocks or does I/O. {@link org.kvorum.bytes.Bytes} is immutable and thread-safe;
- * a reader or writer belongs to one thread at a time.
+ * a reader or writer is not thread-safe.
  */
 @Export
 @Version("1.0.0")

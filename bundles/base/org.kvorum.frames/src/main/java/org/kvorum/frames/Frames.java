@@ -3,7 +3,7 @@ package org.kvorum.frames;
 
 import java.nio.charset.StandardCharsets;
 
-/** The frames of HTTP/2 (RFC 9113, sections 4 and 6). */
+/** The HTTP/2 frames (RFC 9113, sections 4 and 6). */
 public final class Frames {
     /** The size of the header of each frame. */
     public static final int HEADER_BYTES = 9;

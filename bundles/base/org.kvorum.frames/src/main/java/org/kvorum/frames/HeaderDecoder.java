@@ -41,7 +41,7 @@ public final class HeaderDecoder {
     private int tableBytesMax = TABLE_BYTES_MAX;
     private int changes;
 
-    /** Creates a decoder with an empty table, which refuses blocks whose fields are larger. */
+    /** Creates a decoder with an empty table, which rejects blocks whose fields are larger. */
     public HeaderDecoder(int headBytesMax) {
         this.headBytesMax = headBytesMax;
     }

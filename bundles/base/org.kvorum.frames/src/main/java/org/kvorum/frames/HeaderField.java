@@ -10,7 +10,7 @@ package org.kvorum.frames;
 public record HeaderField(String name, String value) {
     private static final int OVERHEAD_BYTES = 32;
 
-    /** Returns the size as it counts for the limits of HTTP/2. */
+    /** Returns the size as it counts for the HTTP/2 limits. */
     public int bytes() {
         return name.length() + value.length() + OVERHEAD_BYTES;
     }

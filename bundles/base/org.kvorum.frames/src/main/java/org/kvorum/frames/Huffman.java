@@ -49,7 +49,7 @@ final class Huffman {
     private Huffman() {}
 
     /**
-     * Decodes the next {@code length} bytes of the buffer into the target, which must have room for eight fifths of
+     * Decodes the next {@code length} bytes of the buffer into the target, which must have space for eight fifths of
      * them. Returns the number of decoded bytes.
      *
      * @throws Http2Error if the code is invalid

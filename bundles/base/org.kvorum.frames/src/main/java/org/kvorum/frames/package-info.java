@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The frames of HTTP/2 and HPACK, without sockets. Called by the network server and by the client. No object is
+ * The HTTP/2 frames and HPACK, without sockets. Called by the network server and by the client. No object is
  * thread-safe: each belongs to one connection or one event loop.
  */
 @Export

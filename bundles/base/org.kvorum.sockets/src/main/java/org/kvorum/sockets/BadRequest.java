@@ -10,16 +10,14 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpVersion;
 import java.nio.charset.StandardCharsets;
 
-/**
- * The reason why a request is refused before it is served. The message is the body of the response, as in Go's server.
- */
+/** Why a request is rejected before it is served. The message is the body of the response, as in Go's server. */
 public final class BadRequest extends Exception {
     private static final long serialVersionUID = 1;
 
     private final int status;
     private final boolean otherProtocol;
 
-    /** Creates a refusal with a status of HTTP. The detail may be empty. */
+    /** Creates a rejection with an HTTP status. The detail may be empty. */
     public BadRequest(int status, String detail) {
         this(status, detail, false);
     }

@@ -11,8 +11,8 @@ public final class ConnectionFailures {
     /**
      * Returns whether the network or the other side caused an exception.
      *
-     * <p>Netty reports a connection that was reset at the wrong moment with {@link NotYetConnectedException}, which is
-     * no {@link IOException}.
+     * <p>Netty reports a connection that was reset during some operations with {@link NotYetConnectedException}, which
+     * is not an {@link IOException}.
      */
     public static boolean include(Throwable cause) {
         return cause instanceof IOException || cause instanceof NotYetConnectedException;

@@ -9,8 +9,8 @@ import io.netty.channel.ChannelOutboundHandlerAdapter;
 import io.netty.channel.ChannelPromise;
 
 /**
- * Closes a connection after a write that has failed by a defect, and logs the defect. Netty tells such a failure only
- * to the future of the write. The place of this handler is between the encoders and the handler that writes.
+ * Closes a connection after a write that failed because of a bug, and logs the bug. Netty reports such a failure only
+ * to the future of the write. This handler belongs between the encoders and the handler that writes.
  */
 @Sharable
 public final class FailedWrites extends ChannelOutboundHandlerAdapter {

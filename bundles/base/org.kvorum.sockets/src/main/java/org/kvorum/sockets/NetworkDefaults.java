@@ -9,7 +9,7 @@ public final class NetworkDefaults {
 
     /** Sets them for the whole process. Call this first in {@code main}, because they are read only once. */
     public static void apply() {
-        // Go asks the name service for each connection; the JVM would remember answers for up to 30 seconds.
+        // Go queries DNS for each connection; the JVM would cache the results for up to 30 seconds.
         Security.setProperty("networkaddress.cache.ttl", "0");
         Security.setProperty("networkaddress.cache.negative.ttl", "0");
         // Netty would start the flight recorder with the first request.

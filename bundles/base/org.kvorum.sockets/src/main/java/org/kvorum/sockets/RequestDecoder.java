@@ -92,7 +92,8 @@ public final class RequestDecoder extends ChannelInboundHandlerAdapter {
      * Creates the decoder of one connection.
      *
      * @param headBytesMax the limit for the request line and the headers together
-     * @param memory is told each change of the memory for an incomplete head; if it refuses one, the request is refused
+     * @param memory is notified of each change of the memory for an incomplete head; if it rejects one, the request is
+     *     rejected
      */
     public RequestDecoder(int headBytesMax, IntPredicate memory) {
         this.headBytesMax = headBytesMax + SPARE_BYTES;
@@ -289,7 +290,7 @@ public final class RequestDecoder extends ChannelInboundHandlerAdapter {
         }
         if (chunked) {
             if (headers.contains(HttpHeaderNames.CONTENT_LENGTH)) {
-                // A proxy may have believed the length, and would take the rest of the body for the next request.
+                // A proxy may have trusted the length, and would parse the rest of the body as the next request.
                 headers.remove(HttpHeaderNames.CONTENT_LENGTH).set(HttpHeaderNames.CONNECTION, HttpHeaderValues.CLOSE);
             }
             expect(Expect.CHUNK_SIZE, LINE_BYTES_MAX);

@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The file of a Unix domain socket that a server listens at. A process that is killed leaves it behind, and then no
+ * The file of a Unix domain socket that a server listens on. A process that is killed leaves it behind, and then no
  * other can listen there.
  */
 public final class SocketFile {

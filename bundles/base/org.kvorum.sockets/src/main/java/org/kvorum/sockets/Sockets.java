@@ -30,13 +30,13 @@ public interface Sockets {
     /** Returns the factory of channels that listen for TCP connections. */
     ChannelFactory<? extends ServerChannel> server();
 
-    /** Returns the factory of channels that listen at a port together with other processes ({@code SO_REUSEPORT}). */
+    /** Returns the factory of channels that listen on a port together with other processes ({@code SO_REUSEPORT}). */
     ChannelFactory<? extends ServerChannel> sharingServer();
 
     /** Returns the factory of channels that open a TCP connection. */
     ChannelFactory<? extends Channel> client();
 
-    /** Returns the factory of channels that listen at a Unix domain socket. */
+    /** Returns the factory of channels that listen on a Unix domain socket. */
     ChannelFactory<? extends ServerChannel> unixServer();
 
     /** Returns the factory of channels that connect to a Unix domain socket. */

@@ -13,13 +13,13 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * Logs the defects of the code that serves a connection, such as a bug or a library of the wrong version. Failures of
- * the network or of the other side are not logged, so that no client can fill the log.
+ * Logs unexpected errors in the code that serves a connection, such as a bug or a library of the wrong version.
+ * Failures of the network or of the other side are not logged, so that no client can fill the log.
  */
 public final class UnexpectedErrors {
     private UnexpectedErrors() {}
 
-    /** Logs the failure with its stack trace if it is a defect. */
+    /** Logs the failure with its stack trace if it is a bug. */
     public static void log(String message, @Nullable Throwable failure) {
         if (failure != null && include(failure)) {
             var log = LoggerFactory.getLogger(UnexpectedErrors.class);
@@ -32,7 +32,7 @@ public final class UnexpectedErrors {
         }
     }
 
-    /** Returns a callback for a future that logs what it throws. The future itself would keep that to itself. */
+    /** Returns a callback for a future that logs what it throws. The future itself would swallow it. */
     public static <T> BiConsumer<T, Throwable> logged(BiConsumer<T, Throwable> callback) {
         return (result, failure) -> {
             try {
@@ -44,7 +44,7 @@ public final class UnexpectedErrors {
         };
     }
 
-    /** Logs what the task of a timer throws. Netty would keep that to itself. Returns the timer. */
+    /** Logs what the task of a timer throws. Netty would swallow it. Returns the timer. */
     public static <T> ScheduledFuture<T> watched(ScheduledFuture<T> timer) {
         var unused = timer.addListener(done -> {
             if (!done.isCancelled()) {
@@ -54,7 +54,7 @@ public final class UnexpectedErrors {
         return timer;
     }
 
-    /** Returns whether the failure is a defect. */
+    /** Returns whether the failure is a bug. */
     public static boolean include(Throwable failure) {
         for (var cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof Error) {

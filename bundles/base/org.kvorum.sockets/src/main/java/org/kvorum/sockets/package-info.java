@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The sockets that clients and peers connect to, over Netty, and the requests of HTTP/1.1 that arrive at them. Called
- * by the client port and by the transport between members, on any thread unless a type says otherwise.
+ * The sockets that clients and peers connect to, over Netty, and the HTTP/1.1 requests that arrive at them. Called by
+ * the client port and by the transport between members, on any thread unless a type says otherwise.
  */
 @Export
 @Version("1.0.0")

@@ -14,7 +14,7 @@ import java.nio.file.NotDirectoryException;
 public final class FileFailure {
     private FileFailure() {}
 
-    /** Returns the reason in the words of Linux, such as {@code permission denied}. */
+    /** Returns the reason as Linux reports it, such as {@code permission denied}. */
     public static String reason(Exception failure) {
         if (failure instanceof AccessDeniedException) {
             return "permission denied";

@@ -56,7 +56,7 @@ public final class GoDuration {
         for (int at = 0; at == 0 || at < parts.length(); at = part.end()) {
             part.region(at, parts.length()).lookingAt();
             String fraction = part.group(2);
-            // no digits at all leave a lone minus, which is refused
+            // no digits at all leave a lone minus, which is rejected
             long whole = Long.parseLong("-" + (fraction.isEmpty() ? "" : "0") + part.group(1));
             long unit = unit(part.group(3), text);
             long nanos = Math.subtractExact(Math.multiplyExact(whole, unit), fraction(fraction, unit));

@@ -3,21 +3,21 @@ package org.kvorum.text;
 
 import java.util.HexFormat;
 
-/** Strings in JSON, in the two ways in which etcd's answers have them. */
+/** Quotes JSON strings in the two ways that etcd's responses use. */
 public final class JsonString {
     private static final String ESCAPED_FOR_HTML = "<>&\u2028\u2029";
 
     private JsonString() {}
 
-    /** Returns the text in quotes, escaped as little as JSON allows. The responses of etcd's gateway look so. */
+    /** Returns the text in quotes, escaped as little as JSON allows. The responses of etcd's gateway use this form. */
     public static String quote(String text) {
         return quote(text, "");
     }
 
     /**
      * Returns the text in quotes as Go's {@code encoding/json} writes it: characters that could end a script element of
-     * HTML or a line of JavaScript are escaped too. The responses of etcd's peer port and the output of etcdctl look
-     * so.
+     * HTML or a line of JavaScript are escaped too. The responses of etcd's peer port and the output of etcdctl use
+     * this form.
      */
     public static String quoteForHtml(String text) {
         return quote(text, ESCAPED_FOR_HTML);

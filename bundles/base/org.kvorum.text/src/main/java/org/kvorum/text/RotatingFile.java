@@ -11,8 +11,8 @@ import java.nio.file.attribute.PosixFilePermissions;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * A log file that is moved away when it is full. The bytes of one write stay in one file, and are not buffered. One
- * thread at a time.
+ * A log file that is rotated when it is full. The bytes of one write stay in one file, and are not buffered. Not
+ * thread-safe.
  */
 public final class RotatingFile extends OutputStream {
     private final Path path;

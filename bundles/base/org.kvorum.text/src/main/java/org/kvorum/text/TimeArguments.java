@@ -10,7 +10,7 @@ import java.time.format.DateTimeParseException;
 import java.util.Locale;
 import java.util.regex.Pattern;
 
-/** Moments of the past, as people write them on a command line. */
+/** Parses points in time in command-line arguments. */
 public final class TimeArguments {
     private static final Pattern DATE = Pattern.compile("[0-9]{4}-[0-9]{2}-[0-9]{2}");
     private static final Pattern ZONE = Pattern.compile("(Z|[+-][0-9]{2}:[0-9]{2})$");
@@ -18,11 +18,11 @@ public final class TimeArguments {
     private TimeArguments() {}
 
     /**
-     * Reads a time of RFC 3339, in which the seconds and the zone may be missing and a space may replace the {@code T}.
+     * Reads an RFC 3339 time, in which the seconds and the zone may be missing and a space may replace the {@code T}.
      * Or reads how long ago it was, in the notation of {@link GoDuration}: {@code 10m}, {@code -10m} and {@code 10m
      * ago} are the same.
      *
-     * @param zone of a time without one
+     * @param zone the time zone to use if the text has none
      * @throws IllegalArgumentException if the text is neither; the message shows both forms
      */
     public static Instant parse(String text, Instant now, ZoneId zone) {

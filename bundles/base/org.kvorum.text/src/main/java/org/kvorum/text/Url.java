@@ -9,8 +9,8 @@ import java.util.HexFormat;
 import java.util.Locale;
 
 /**
- * A URL, parsed by the rules of Go's {@code net/url}, with its error texts. {@code java.net.URI} is not used, because
- * it finds no host in {@code http://kv_1:2380}.
+ * A URL, parsed by the rules of Go's {@code net/url}, with its error messages. {@code java.net.URI} is not used,
+ * because it finds no host in {@code http://kv_1:2380}.
  *
  * @param text as it was given, but with the scheme in lower case
  * @param scheme in lower case; empty if there is none
@@ -24,7 +24,7 @@ public record Url(String text, String scheme, String authority, String path) {
     /**
      * Parses any URL.
      *
-     * @throws IllegalArgumentException if Go refuses it
+     * @throws IllegalArgumentException if Go rejects it
      */
     public static Url parse(String text) {
         try {
@@ -38,7 +38,7 @@ public record Url(String text, String scheme, String authority, String path) {
      * Parses the URL of a member, in a flag or in a request. Spaces around it are ignored. As in etcd, the host and the
      * port may still be empty.
      *
-     * @throws IllegalArgumentException if etcd refuses it
+     * @throws IllegalArgumentException if etcd rejects it
      */
     public static Url ofMember(String given) {
         var text = given.strip();
@@ -174,7 +174,7 @@ public record Url(String text, String scheme, String authority, String path) {
     private static void checkAddress(String address) {
         require(address.indexOf(':') >= 0 && address.indexOf('%') < 0, "invalid IP-literal", "");
         try {
-            // With brackets, this asks no name server.
+            // With brackets, this makes no DNS query.
             var unused = InetAddress.getByName("[" + address + "]");
         } catch (UnknownHostException e) {
             throw new IllegalArgumentException("invalid host: " + address + " is not an IPv6 address", e);

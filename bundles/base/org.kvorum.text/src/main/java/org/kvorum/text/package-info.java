@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The notations of Go that etcd's flags, commands and answers are made of: durations, strings in JSON, and the reasons
- * of failures. Called by every bundle that reads or writes such text. Their methods are pure functions, so they may be
- * called on any thread. {@link org.kvorum.text.RotatingFile} writes the files of the log and of the audit log.
+ * Go's text formats, as used in etcd's flags, commands and responses: durations, URLs, JSON strings and error messages.
+ * The parsers and formatters are pure functions and thread-safe. {@link org.kvorum.text.RotatingFile} writes the log
+ * file and the audit log.
  */
 @Export
 @Version("1.0.0")

@@ -9,15 +9,15 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * Accepts a certificate only from an address that it names: by the IP address, by a host name that leads to the
- * address, or by a name of the address. In the last case, an asterisk stands for any number of labels, as in etcd. A
- * certificate without such names is accepted from everywhere.
+ * Accepts a certificate only from an address that it names: by the IP address, by a host name that resolves to the
+ * address, or by a reverse lookup of the address. In the last case, an asterisk stands for any number of labels, as in
+ * etcd. A certificate without such names is accepted from everywhere.
  */
 public final class AddressCheck implements CertificateCheck {
     private final Function<String, List<InetAddress>> addressesOf;
     private final Function<InetAddress, Stream<String>> namesOf;
 
-    /** Uses the name service of the system. */
+    /** Uses DNS of the system. */
     public AddressCheck() {
         this(SystemNames::addressesOf, SystemNames::namesOf);
     }

@@ -16,7 +16,7 @@ import org.bouncycastle.asn1.ASN1Encodable;
  *
  * @param hosts host names, whose first label may be an asterisk
  * @param addresses IP addresses of 4 or 16 bytes
- * @param uriHosts the host, and perhaps the port, of each URI; an empty text if it has none
+ * @param uriHosts the host, and perhaps the port, of each URI; an empty string if it has none
  */
 @SuppressWarnings("ByteBufferBackingArray") // each buffer wraps a whole array
 record AlternativeNames(List<String> hosts, List<ByteBuffer> addresses, List<String> emails, List<String> uriHosts) {
@@ -99,7 +99,7 @@ record AlternativeNames(List<String> hosts, List<ByteBuffer> addresses, List<Str
         return name.chars().allMatch(c -> c < 0x80) ? name.toLowerCase(Locale.ROOT) : name;
     }
 
-    /** Returns the IP addresses as texts. */
+    /** Returns the IP addresses as strings. */
     List<String> addressTexts() {
         return addresses.stream()
                 .map(address -> IpAddresses.text(address.array()))

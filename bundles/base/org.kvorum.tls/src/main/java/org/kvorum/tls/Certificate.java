@@ -23,8 +23,8 @@ import org.bouncycastle.asn1.ASN1UTCTime;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A certificate as Go reads it. The JDK refuses some that Go accepts, such as those without a subject, and accepts some
- * that Go refuses, such as those with a negative serial number.
+ * A certificate as Go reads it. The JDK rejects some that Go accepts, such as those without a subject, and accepts some
+ * that Go rejects, such as those with a negative serial number.
  *
  * @param encoded the whole certificate
  * @param version 1, 2 or 3
@@ -110,7 +110,7 @@ record Certificate(
         return KeyConverter.suitsBoringSsl(key) && extensions.allowsHandshakeSignatures();
     }
 
-    /** Returns it as an object that the providers of TLS can send. */
+    /** Returns it as an object that the TLS providers can send. */
     X509Certificate forRuntime() {
         return new PlainCertificate(encoded.array(), this);
     }

@@ -6,7 +6,7 @@ import java.security.cert.X509Certificate;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * Decides about a certificate of the other side, after its chain has been verified. Called on threads for handshakes,
+ * Accepts or rejects a certificate of the other side, after its chain has been verified. Called on handshake threads,
  * so it may block.
  */
 @ConsumerType
@@ -19,7 +19,7 @@ public interface CertificateCheck {
      * Checks a certificate.
      *
      * @param address the IP address or host name of the other side; empty if there is none
-     * @throws CertificateException to refuse it; the log shows the message
+     * @throws CertificateException to reject it; the log shows the message
      */
     void check(X509Certificate certificate, String address) throws CertificateException;
 

@@ -153,7 +153,7 @@ final class CertificateExtensions {
         return authority != null && authority;
     }
 
-    /** Returns how many authorities may be between this one and a certificate. */
+    /** Returns how many CAs may be between this one and a certificate. */
     int pathLength() {
         return pathLength;
     }

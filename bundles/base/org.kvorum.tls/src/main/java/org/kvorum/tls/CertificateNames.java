@@ -34,7 +34,7 @@ public final class CertificateNames {
         }
     }
 
-    /** Returns the common name of the subject, or an empty text. If there are several, the last one counts. */
+    /** Returns the common name of the subject, or an empty string. If there are several, the last one counts. */
     public static String commonName(X509Certificate certificate) {
         return parsed(certificate).map(read -> read.subject().commonName()).orElse("");
     }

@@ -23,7 +23,7 @@ import javax.net.ssl.X509TrustManager;
 @SuppressWarnings("ByteBufferBackingArray") // each buffer wraps a whole array
 final class CertificatePool {
     /**
-     * The places where distributions of Linux keep their authorities. The first file that exists counts, and all
+     * The locations of the CA certificates in Linux distributions. The first file that exists counts, and all
      * directories.
      */
     private static final String SYSTEM_FILES = "/etc/ssl/certs/ca-certificates.crt:/etc/pki/tls/certs/ca-bundle.crt"
@@ -39,9 +39,9 @@ final class CertificatePool {
     }
 
     /**
-     * Reads the authorities of the operating system, where Go does. If it has none there, those of the JDK count.
+     * Reads the CAs of the operating system, where Go does. If it has none there, those of the JDK count.
      *
-     * @param variables the environment, in which {@code SSL_CERT_FILE} and {@code SSL_CERT_DIR} name other places
+     * @param variables the environment, in which {@code SSL_CERT_FILE} and {@code SSL_CERT_DIR} name other locations
      */
     static CertificatePool ofSystem(Map<String, String> variables) throws IOException, GeneralSecurityException {
         var file = variables.getOrDefault("SSL_CERT_FILE", "");

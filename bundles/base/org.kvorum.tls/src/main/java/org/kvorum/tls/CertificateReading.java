@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Lets the JDK's handshakes receive certificates that only Go can parse, such as those without a subject. The handshake
  * parses them before any trust manager sees them, with the first provider of the process; so this must be that
- * provider. It passes every call on to the next one, and steps in only after that one has refused a certificate in a
- * handshake. The JDK's own trust managers still refuse such a certificate.
+ * provider. It passes every call on to the next one, and steps in only after that one has rejected a certificate in a
+ * handshake. The JDK's own trust managers still reject such a certificate.
  */
 @SuppressWarnings("serial") // never serialized
 final class CertificateReading extends Provider {

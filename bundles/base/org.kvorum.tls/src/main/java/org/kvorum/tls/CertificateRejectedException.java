@@ -7,7 +7,7 @@ import java.util.Objects;
 import javax.net.ssl.SSLEngine;
 import org.jspecify.annotations.Nullable;
 
-/** A certificate of the other side is refused. The message is for the log, and the alert for the other side. */
+/** A certificate of the other side is rejected. The message is for the log, and the alert for the other side. */
 final class CertificateRejectedException extends CertificateException {
     private static final long serialVersionUID = 1;
 
@@ -36,7 +36,7 @@ final class CertificateRejectedException extends CertificateException {
         this.alert = alert;
     }
 
-    /** Returns the refusal of a chain. */
+    /** Returns the rejection of a chain. */
     static CertificateRejectedException unverified(Alert alert, String reason) {
         return new CertificateRejectedException(alert, "tls: failed to verify certificate: x509: " + reason);
     }

@@ -10,7 +10,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks for a valid chain from a certificate to a trusted one, by the rules of Go. Unlike in the JDK, the validity, the
+ * Looks for a valid chain from a certificate to a trusted one, by Go's rules. Unlike in the JDK, the validity, the
  * purposes and the constraints of the trusted certificate count too, and the key usage of the first certificate does
  * not. One object serves one search.
  */
@@ -27,12 +27,12 @@ final class ChainSearch {
     private final Instant now;
     private int signatures;
 
-    /** The reason against the first issuer that was refused, and against the first chain that was complete. */
+    /** Why the first rejected issuer, and the first complete chain, were rejected. */
     private String issuerProblem = "";
 
     private String chainProblem = "";
 
-    /** The reason against the last issuer that had really made the signature. */
+    /** Why the last issuer with a valid signature was rejected. */
     private @Nullable CertificateRejectedException unfitIssuer;
 
     private ChainSearch(CertificatePool trusted, CertificatePool sent, String purpose, Instant now) {
@@ -119,7 +119,7 @@ final class ChainSearch {
     private boolean hasIssued(Certificate issuer, boolean isTrusted, List<Certificate> chain) {
         var extensions = issuer.extensions();
         try {
-            // The first two versions have no extensions, so they cannot say that they are authorities.
+            // The first two versions have no extensions, so they cannot say that they are CAs.
             Der.require(extensions.isAuthority() || issuer.version() < 3, "it is not an authority");
             Der.require(extensions.allowsCertificateSignatures(), "its key usage lacks keyCertSign");
             chain.get(chain.size() - 1).signature().verify(issuer.key());

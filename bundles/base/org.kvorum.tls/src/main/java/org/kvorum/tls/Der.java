@@ -85,7 +85,7 @@ final class Der {
         return ASN1OctetString.getInstance((ASN1TaggedObject) value, false).getOctets();
     }
 
-    /** Returns {@link #taggedBytes} as a text, which must be ASCII. */
+    /** Returns {@link #taggedBytes} as a string, which must be ASCII. */
     static String taggedText(ASN1Encodable value) throws IOException {
         var text = new String(taggedBytes(value), StandardCharsets.ISO_8859_1);
         require(text.chars().allMatch(c -> c < 0x80), "a name is not ASCII");

@@ -19,7 +19,7 @@ import org.bouncycastle.asn1.ASN1UTF8String;
  * The name of a subject or an issuer. Two names are the same only if their bytes are, whereas the JDK ignores case,
  * spaces and the type of string.
  *
- * @param commonName the last common name, or an empty text
+ * @param commonName the last common name, or an empty string
  */
 @SuppressWarnings("ByteBufferBackingArray") // each buffer wraps a whole array
 record DistinguishedName(ByteBuffer encoded, String commonName) {

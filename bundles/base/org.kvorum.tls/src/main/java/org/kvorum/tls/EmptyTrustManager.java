@@ -5,9 +5,7 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import javax.net.ssl.X509TrustManager;
 
-/**
- * For a server that does not ask for certificates. Without it, the runtime would read all its authorities at the start.
- */
+/** For a server that does not ask for certificates. Without it, the runtime would read all its CAs at startup. */
 final class EmptyTrustManager implements X509TrustManager {
     @Override
     public void checkClientTrusted(X509Certificate[] chain, String kind) throws CertificateException {

@@ -20,7 +20,7 @@ final class FirstBytes extends ByteToMessageDecoder {
     /** The first byte of each handshake. */
     private static final int HANDSHAKE = 22;
 
-    /** The response of Go's server. */
+    /** The response of Go's server to plain HTTP on a TLS port. */
     private static final String HTTP_ANSWER =
             "HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n";
 
@@ -101,7 +101,9 @@ final class FirstBytes extends ByteToMessageDecoder {
         ctx.pipeline().remove(this);
     }
 
-    /** Answers a request without TLS. HTTP/2 has no response that clients would show, so that connection is closed. */
+    /**
+     * Responds to a request without TLS. HTTP/2 has no response that clients would show, so that connection is closed.
+     */
     private static void refuse(ChannelHandlerContext ctx, ByteBuf in) {
         boolean http2 = in.readableBytes() >= 3
                 && in.toString(in.readerIndex(), 3, StandardCharsets.US_ASCII).equals("PRI");

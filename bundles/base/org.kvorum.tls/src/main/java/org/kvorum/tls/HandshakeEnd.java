@@ -39,12 +39,12 @@ final class HandshakeEnd extends ChannelInboundHandlerAdapter {
         channel.closeFuture().addListener(closed -> limit.cancel(false));
     }
 
-    /** Ends the limit: the client does without TLS. */
+    /** Cancels the timeout: the client does not use TLS. */
     void over() {
         over = true;
     }
 
-    /** Reports a failure. A defect of the code gets its stack trace, and ends the connection. */
+    /** Reports a failure. A bug of the code gets its stack trace, and ends the connection. */
     void failed(Channel channel, Throwable failure) {
         failed(channel, HandshakeErrors.text(failure));
         if (isDefect.test(failure)) {

@@ -9,9 +9,9 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Pattern;
 
-/** Describes failed handshakes with the words of Go, which operators search for in the log. */
+/** Describes failed handshakes with Go's error messages, which operators search for in the log. */
 final class HandshakeErrors {
-    /** The alert of the other side, in the words of the JDK or of BoringSSL. */
+    /** The alert of the other side, as reported by the JDK or BoringSSL. */
     private static final Pattern ALERT = Pattern.compile("(?:Received fatal alert: |:(?:SSLV3|TLSV1)_ALERT_)(\\w+)");
 
     private static final Pattern BORING_SSL = Pattern.compile("OPENSSL_internal:(\\w+)");

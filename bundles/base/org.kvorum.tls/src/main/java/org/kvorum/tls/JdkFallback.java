@@ -18,7 +18,9 @@ final class JdkFallback {
         return addresses.contains(address);
     }
 
-    /** Notes a failed handshake. A refusal by the rules does not count, because it is the same with both providers. */
+    /**
+     * Notes a failed handshake. A rejection by the rules does not count, because it is the same with both providers.
+     */
     synchronized void failed(String address, Throwable failure) {
         for (var cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof CertificateRejectedException) {

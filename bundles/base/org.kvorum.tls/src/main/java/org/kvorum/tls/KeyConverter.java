@@ -211,7 +211,7 @@ final class KeyConverter {
         return key.getParams().getCurve().getField().getFieldSize();
     }
 
-    /** A class of its own, so that the library's arithmetic is loaded only if it is needed. */
+    /** Its own class, so that the library's arithmetic is loaded only if it is needed. */
     private static final class Derivation {
         static ECPoint point(ASN1ObjectIdentifier curve, BigInteger secret) {
             var point = new FixedPointCombMultiplier()

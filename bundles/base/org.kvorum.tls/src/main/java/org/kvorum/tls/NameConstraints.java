@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.bouncycastle.asn1.ASN1Encodable;
 
-/** The names that an authority may certify. They limit alternative names only, never the subject. */
+/** The names that a CA may certify. They limit alternative names only, never the subject. */
 @SuppressWarnings("ByteBufferBackingArray") // each buffer wraps a whole array
 final class NameConstraints {
     private static final Pattern MAILBOX = Pattern.compile(
@@ -93,7 +93,7 @@ final class NameConstraints {
         return understood;
     }
 
-    /** Checks the names of a certificate below the authority. */
+    /** Checks the names of a certificate below the CA. */
     void check(AlternativeNames names) throws IOException {
         if (Stream.of(permitted, excluded)
                 .flatMap(side -> Stream.<List<?>>of(side.hosts, side.emails, side.uriHosts, side.networks))

@@ -20,11 +20,11 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * Verifies the certificates of the other side: by the rules of Go, then against the revocation lists, and then by the
+ * Verifies the certificates of the other side: by Go's rules, then against the revocation lists, and then by the
  * configured check. The JDK's rules do not apply.
  */
 sealed class PeerVerifier extends X509ExtendedTrustManager {
-    /** The authorities of the configured file, if there is one. */
+    /** The CAs of the configured file, if there is one. */
     private final @Nullable CertificatePool configured;
 
     private final X509Certificate[] announced;
@@ -81,7 +81,7 @@ sealed class PeerVerifier extends X509ExtendedTrustManager {
             revocations.check(sent);
             check.check(sent.get(0).forRuntime(), host);
         } catch (CertificateException e) {
-            // Go tells only clients more about the reason.
+            // Go gives the detailed reason only to clients.
             throw e instanceof CertificateRejectedException refusal
                             && (!server || refusal.alert() == CertificateRejectedException.Alert.DECODE_ERROR)
                     ? refusal
@@ -129,8 +129,8 @@ sealed class PeerVerifier extends X509ExtendedTrustManager {
         } catch (CertificateRejectedException refusal) {
             throw announce(refusal, engine);
         }
-        // A resumed session would skip these checks, although the time or the address may be another one. But a server
-        // of TLS 1.2 has already promised a ticket, and the JDK sends none for an invalid session; see OfClients.
+        // A resumed session would skip these checks, although the time or the address may be another one. But a TLS
+        // server 1.2 has already promised a ticket, and the JDK sends none for an invalid session; see OfClients.
         var session = engine.getHandshakeSession();
         if (session != null
                 && (engine.getUseClientMode() || !session.getProtocol().equals("TLSv1.2"))) {
@@ -138,7 +138,7 @@ sealed class PeerVerifier extends X509ExtendedTrustManager {
         }
     }
 
-    /** Makes the engine send the alert of a refusal, and returns the exception to throw. */
+    /** Makes the engine send the alert of a rejection, and returns the exception to throw. */
     CertificateException announce(CertificateRejectedException refusal, SSLEngine engine) {
         return refusal.announce(engine);
     }

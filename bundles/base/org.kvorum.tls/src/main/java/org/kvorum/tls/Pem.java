@@ -37,7 +37,7 @@ public final class Pem {
         var found = new ArrayList<X509Certificate>();
         for (var block : blocks(pem)) {
             if (block.getType().equals("CERTIFICATE")) {
-                // The other side judges the intermediate ones.
+                // The other side validates the intermediate ones.
                 found.add(
                         found.isEmpty()
                                 ? Certificate.parse(block.getContent()).forRuntime()

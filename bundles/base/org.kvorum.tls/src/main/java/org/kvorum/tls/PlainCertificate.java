@@ -12,7 +12,7 @@ import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives the providers of TLS a certificate that the JDK may be unable to parse. They need its bytes, its key and its
+ * Gives the TLS providers a certificate that the JDK may be unable to parse. They need its bytes, its key and its
  * names; it has no access to extensions.
  */
 @SuppressWarnings("serial") // the superclass serializes the encoded form
@@ -20,7 +20,7 @@ final class PlainCertificate extends X509Certificate {
     private final byte[] encoded;
     private final Certificate content;
 
-    /** Kept, because each handshake asks for those of all authorities. */
+    /** Kept, because each handshake asks for those of all CAs. */
     private volatile @Nullable X500Principal subject;
 
     PlainCertificate(byte[] encoded, Certificate content) {

@@ -14,7 +14,7 @@ import org.bouncycastle.asn1.ASN1TaggedObject;
 
 /**
  * The certificate policies of one certificate, and their rules for a chain (RFC 5280, section 6.1). Any policy is
- * enough, if an authority requires one.
+ * enough, if a CA requires one.
  */
 final class Policies {
     private static final String ANY = "2.5.29.32.0";

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param context makes the handlers of connections
  * @param second makes the handlers for clients that BoringSSL has failed on; {@code null} if the first context serves
  *     all
- * @param end when the certificate of a server ends
+ * @param end when the server certificate expires
  */
 record ReloadableContext(SslContext context, @Nullable SslContext second, Instant end) {
     private static final long SESSION_SECONDS = 3600;

@@ -15,7 +15,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Refuses revoked certificates. As in etcd, only the serial number counts, not the issuer. A list also counts after it
+ * Rejects revoked certificates. As in etcd, only the serial number counts, not the issuer. A list also counts after it
  * has expired: otherwise, revoked certificates would be accepted again if nobody renews the list.
  */
 record Revocations(Set<BigInteger> serials) {

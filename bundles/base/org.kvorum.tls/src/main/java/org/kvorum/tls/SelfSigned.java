@@ -42,7 +42,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes certificates for servers that were not given any. They encrypt, but prove nothing: clients cannot verify them.
+ * Makes certificates for servers that were not given any. They encrypt, but do not authenticate: clients cannot verify
+ * them.
  */
 public final class SelfSigned {
     private static final Logger LOG = LoggerFactory.getLogger(SelfSigned.class);

@@ -53,15 +53,15 @@ public final class ServerTls implements AutoCloseable {
      * writes a line to the log.
      *
      * @param plainToo whether to accept connections without TLS as well
-     * @param isDefect tells whether a failure is a defect of the code, which is logged with its stack trace
+     * @param isDefect tells whether a failure is a bug of the code, which is logged with its stack trace
      */
     public ChannelHandler newHandler(boolean plainToo, Predicate<Throwable> isDefect) {
         return new FirstBytes(this, plainToo, isDefect);
     }
 
     /**
-     * Returns how long the certificate is valid from now on; negative after its end. Also looks for changed files
-     * without blocking; they count from the next call on. So the value and the warnings do not depend on new
+     * Returns how long the certificate is valid from now on; negative after it has expired. Also checks for changed
+     * files without blocking; they count from the next call on. So the value and the warnings do not depend on new
      * connections, which members open very rarely.
      */
     public Duration remaining() {

@@ -7,7 +7,7 @@ import java.util.List;
  * How a server uses TLS.
  *
  * @param files the certificate and the key of the server, and the files to verify clients with
- * @param clientCertificates whether clients need a certificate also if no file names the authorities
+ * @param clientCertificates whether clients need a certificate also if no file names the CAs
  * @param check checks the certificates of clients further, for example {@link AllowedNames}
  * @param protocols the versions and cipher suites
  * @param applicationProtocols the protocols for ALPN, the preferred one first; empty for none
@@ -25,7 +25,7 @@ public record ServerTlsOptions(
         applicationProtocols = List.copyOf(applicationProtocols);
     }
 
-    /** Returns whether clients need a certificate. As in etcd, a file with authorities is enough to demand it. */
+    /** Returns whether clients need a certificate. As in etcd, a file with CAs is enough to demand it. */
     public boolean requiresClientCertificates() {
         return clientCertificates || !files.authorities().isEmpty();
     }

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  * Provides the one certificate of this side. The key managers of the runtime need a key store, which encrypts the key
  * with thousands of hash operations. That takes a third of a second in a process that has just started.
  *
- * <p>Like etcd, it ignores which authorities the other side accepts. So the other side reports an unknown authority,
- * and not a missing certificate.
+ * <p>Like etcd, it ignores which CAs the other side accepts. So the other side reports an unknown CA, and not a missing
+ * certificate.
  */
 final class SingleKeyManager extends X509ExtendedKeyManager {
     private static final String ALIAS = "key";

@@ -70,7 +70,7 @@ public final class SocketTls {
         return secure;
     }
 
-    /** Returns why a connection with TLS has failed, in the words of Go. */
+    /** Returns why a connection with TLS has failed, with Go's error message. */
     public static String reason(IOException failure) {
         return HandshakeErrors.text(failure);
     }

@@ -19,7 +19,7 @@ import javax.naming.directory.InitialDirContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The name service of the system. A failed query has no results, and the caller refuses the certificate. */
+/** DNS of the system. A failed query has no results, and the caller rejects the certificate. */
 final class SystemNames {
     private static final Logger LOG = LoggerFactory.getLogger(SystemNames.class);
     private static final Path HOSTS = Path.of("/etc/hosts");
@@ -39,8 +39,8 @@ final class SystemNames {
     }
 
     /**
-     * Returns all names of an address. The JDK knows only one, and only if it leads back to the address; later sources
-     * are asked only if they are needed.
+     * Returns all names of an address. The JDK knows only one, and only if it resolves back to the address; later
+     * sources are queried only if they are needed.
      */
     static Stream<String> namesOf(InetAddress address) {
         return Stream.<Supplier<List<String>>>of(

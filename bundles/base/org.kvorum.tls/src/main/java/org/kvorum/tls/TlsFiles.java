@@ -11,7 +11,7 @@ import java.util.stream.Stream;
  * @param key the private key of the certificate, as PKCS #8, PKCS #1 or SEC 1, without a password
  * @param authorities the certificates that the other side's certificate must come from; without this file, those of the
  *     system count
- * @param revocations the certificates of the other side that are refused; PEM or DER
+ * @param revocations the certificates of the other side that are rejected; PEM or DER
  */
 public record TlsFiles(String certificate, String key, String authorities, String revocations) {
     /** No files. */

@@ -9,8 +9,8 @@ import java.util.stream.Stream;
 /**
  * The versions and cipher suites that may be negotiated.
  *
- * @param cipherSuites suites of TLS 1.2 by the names of IANA or Go; empty for the default of Go. Those of TLS 1.3 are
- *     always available
+ * @param cipherSuites suites of TLS 1.2 by the names of IANA or Go; empty for Go's default. Those of TLS 1.3 are always
+ *     available
  * @param oldest {@code TLS1.2}, {@code TLS1.3}, or empty for the default, which is TLS 1.2
  * @param newest {@code TLS1.2}, {@code TLS1.3}, or empty for no limit
  */

@@ -2,12 +2,12 @@
 package org.kvorum.tls;
 
 /**
- * Selects the implementation of TLS for a server. The JDK is used in any case if BoringSSL is not installed, or cannot
- * use the server's certificate.
+ * Selects the TLS implementation for a server. The JDK is used in any case if BoringSSL is not installed, or cannot use
+ * the server's certificate.
  */
 public enum TlsProvider {
     /**
-     * BoringSSL, unless clients send certificates: it refuses some that etcd accepts, and shows that only in the middle
+     * BoringSSL, unless clients send certificates: it rejects some that etcd accepts, and shows that only in the middle
      * of the handshake.
      */
     AUTO,

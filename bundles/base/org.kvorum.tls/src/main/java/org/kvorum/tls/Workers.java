@@ -7,10 +7,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/**
- * Threads that read files and compute handshakes, so that event loops do not wait for it. They end when they are not
- * needed.
- */
+/** Threads that read files and compute handshakes, so that event loops do not wait for it. Idle threads exit. */
 final class Workers {
     private static final long IDLE_SECONDS = 10;
 

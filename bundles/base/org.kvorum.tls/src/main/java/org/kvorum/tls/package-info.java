@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * TLS for both sides of a connection, over Netty. {@link ServerTls} and {@link ClientTls} make the handlers of
- * connections, and read certificates, keys and revocation lists again after the files have changed. Called by the
- * client port, the transport between members, and clients; thread-safe unless a type says otherwise.
+ * TLS for servers and clients, on Netty. {@link ServerTls} and {@link ClientTls} create the channel handlers, and
+ * reload certificates, keys and certificate revocation lists (CRLs) when the files change. Used by the client port, the
+ * peer transport and clients. Thread-safe unless a type says otherwise.
  */
 @Export
 @Version("1.0.0")

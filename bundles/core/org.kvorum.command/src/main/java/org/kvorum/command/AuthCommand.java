@@ -11,17 +11,17 @@ import org.kvorum.bytes.WireWriter;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * A change of users and roles, or a login. Clients and log entries use the same messages, except that passwords are
- * replicated only as hashes, and logins as {@link Authenticate}.
+ * A change of the role-based access control (RBAC) data, or a login. Clients and log entries use the same messages,
+ * except that passwords are replicated only as hashes, and logins as {@link Authenticate}.
  */
 @ProviderType
 public sealed interface AuthCommand extends Command {
     /**
-     * The maximum length of the name of a user or role. Names are keys in etcd's database, which refuses longer ones.
+     * The maximum length of the name of a user or role. Names are keys in etcd's database, which rejects longer ones.
      */
     int NAME_BYTES_MAX = 32_768;
 
-    /** Returns whether it adds a user or a role whose name is too long. An etcd ends when it applies such a command. */
+    /** Returns whether it adds a user or a role whose name is too long. etcd exits when it applies such a command. */
     default boolean isNameTooLong() {
         var name = this instanceof UserAdd user ? user.name() : this instanceof RoleAdd role ? role.name() : "";
         return NAME_BYTES_MAX < Bytes.utf8(name).length();

@@ -15,7 +15,7 @@ import org.kvorum.bytes.WireWriter;
  *
  * @param memberId the member
  * @param name its name
- * @param clientUrls its URLs for clients
+ * @param clientUrls its client URLs
  */
 public record ClusterMemberAttrSet(long memberId, String name, List<String> clientUrls) implements Command {
     public ClusterMemberAttrSet {

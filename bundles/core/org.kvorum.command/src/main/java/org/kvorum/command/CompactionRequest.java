@@ -11,7 +11,7 @@ import org.kvorum.bytes.WireWriter;
  * Removes old revisions ({@code etcdserverpb.CompactionRequest}).
  *
  * @param revision revisions below it are removed
- * @param physical whether to answer only when the records are removed from the engine
+ * @param physical whether to respond only when the records are removed from the engine
  */
 public record CompactionRequest(long revision, boolean physical) implements Command {
     /** Reads the message. */

@@ -9,7 +9,7 @@ import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
 
 /**
- * A guard of a transaction ({@code etcdserverpb.Compare}).
+ * A condition of a transaction ({@code etcdserverpb.Compare}).
  *
  * @param result how the stored value must compare with the given one: 0 equal, 1 greater, 2 less, 3 not equal
  * @param target the compared property: 0 version, 1 create revision, 2 mod revision, 3 value, 4 lease
@@ -18,7 +18,7 @@ import org.kvorum.bytes.WireWriter;
  *     none
  * @param number the given number if that member is one
  * @param value the given value if that member is {@code value}
- * @param rangeEnd the end of the interval, see {@link KeyRange}
+ * @param rangeEnd the end of the range, see {@link KeyRange}
  */
 public record Compare(int result, int target, Bytes key, int unionField, long number, Bytes value, Bytes rangeEnd) {
     /** The target numbers. */
@@ -77,7 +77,7 @@ public record Compare(int result, int target, Bytes key, int unionField, long nu
         return new Compare(result, target, key, unionField, number, value, rangeEnd);
     }
 
-    /** Returns the interval. */
+    /** Returns the range. */
     public KeyRange range() {
         return new KeyRange(key, rangeEnd);
     }

@@ -10,14 +10,14 @@ import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
 
 /**
- * Deletes the keys of an interval ({@code etcdserverpb.DeleteRangeRequest}).
+ * Deletes the keys of a range ({@code etcdserverpb.DeleteRangeRequest}).
  *
  * @param key the first key
- * @param rangeEnd the end of the interval, see {@link KeyRange}
+ * @param rangeEnd the end of the range, see {@link KeyRange}
  * @param prevKv whether to return the deleted pairs
  */
 public record DeleteRangeRequest(Bytes key, Bytes rangeEnd, boolean prevKv) implements Command {
-    /** Returns the interval. */
+    /** Returns the range. */
     public KeyRange range() {
         return new KeyRange(key, rangeEnd);
     }

@@ -63,7 +63,7 @@ public record Envelope(long requestId, String username, long authRevision, Comma
         var user = Bytes.utf8(username);
         int field = command.field();
         int size = WireWriter.sizeOf(command::writeTo);
-        // Almost the exact size, with room for one more number, which the writer reserves: a larger array would be
+        // Almost the exact size, with space for one more number, which the writer reserves: a larger array would be
         // copied at the end.
         var out = new WireWriter(TAGS_BYTES
                 + WireWriter.varintSize(size)

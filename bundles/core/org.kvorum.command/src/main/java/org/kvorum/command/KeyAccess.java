@@ -6,17 +6,17 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
 
 /**
- * One use of keys by a request. Permissions, limits, the audit log and the caches of proxies know nothing else about
+ * One access to keys by a request. Permissions, limits, the audit log and the caches of proxies know nothing else about
  * the keys of a request.
  *
- * @param kind the kind of use
+ * @param kind the kind of access
  * @param keys the keys; without meaning if there is a lease
  * @param lease stands for the keys that are attached to this lease; 0 for none
  * @param operation the {@link PutRequest} of a put; for a read that returns pairs, a {@link RangeRequest} for them
  */
 public record KeyAccess(
         Kind kind, KeyRange keys, long lease, @Nullable Command operation) {
-    /** The kinds of use. All but the first need the permission to write. */
+    /** The kinds of access. All but the first need write permission. */
     public enum Kind {
         READ,
         PUT,
@@ -25,7 +25,7 @@ public record KeyAccess(
         KEEP
     }
 
-    /** Returns a read that returns no pairs at once, such as a comparison or a watch. */
+    /** Returns a read that returns no pairs itself, such as a comparison or a watch. */
     public static KeyAccess read(KeyRange keys) {
         return new KeyAccess(Kind.READ, keys, 0, null);
     }

@@ -4,21 +4,21 @@ package org.kvorum.command;
 import org.kvorum.bytes.Bytes;
 
 /**
- * An interval of keys in the form of etcd's requests.
+ * A key range in the form of etcd's requests.
  *
  * @param key the first key
  * @param rangeEnd empty for a single key, one zero byte for all keys from {@code key} on, otherwise the first key after
- *     the interval
+ *     the range
  */
 public record KeyRange(Bytes key, Bytes rangeEnd) {
     private static final Bytes OPEN = Bytes.of((byte) 0);
 
-    /** Returns the interval of one key. */
+    /** Returns the range of one key. */
     public static KeyRange single(Bytes key) {
         return new KeyRange(key, Bytes.EMPTY);
     }
 
-    /** Returns the interval of all keys with the prefix. */
+    /** Returns the range of all keys with the prefix. */
     public static KeyRange prefix(Bytes prefix) {
         var end = prefix.toByteArray();
         for (int i = end.length - 1; i >= 0; i--) {
@@ -30,22 +30,22 @@ public record KeyRange(Bytes key, Bytes rangeEnd) {
         return new KeyRange(prefix.isEmpty() ? OPEN : prefix, OPEN);
     }
 
-    /** Returns whether the interval is one key. */
+    /** Returns whether the range is one key. */
     public boolean isSingle() {
         return rangeEnd.isEmpty();
     }
 
-    /** Returns whether the interval has no upper end. */
+    /** Returns whether the range has no upper end. */
     public boolean isOpen() {
         return rangeEnd.equals(OPEN);
     }
 
-    /** Returns whether the interval cannot contain any key. */
+    /** Returns whether the range cannot contain any key. */
     public boolean isEmpty() {
         return !isSingle() && !isOpen() && key.compareTo(rangeEnd) >= 0;
     }
 
-    /** Returns whether the interval contains the key. */
+    /** Returns whether the range contains the key. */
     public boolean contains(Bytes candidate) {
         if (isSingle()) {
             return candidate.equals(key);
@@ -53,12 +53,12 @@ public record KeyRange(Bytes key, Bytes rangeEnd) {
         return candidate.compareTo(key) >= 0 && (isOpen() || candidate.compareTo(rangeEnd) < 0);
     }
 
-    /** Returns whether both intervals contain the same key. */
+    /** Returns whether both ranges contain the same key. */
     public boolean overlaps(KeyRange other) {
         return (contains(other.key) && !other.isEmpty()) || (other.contains(key) && !isEmpty());
     }
 
-    /** Returns whether this interval contains the beginning of the other one, and all its keys. */
+    /** Returns whether this range contains the beginning of the other one, and all its keys. */
     public boolean covers(KeyRange other) {
         return contains(other.key)
                 && (other.isSingle()

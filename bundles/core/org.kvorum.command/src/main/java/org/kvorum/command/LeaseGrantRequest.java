@@ -10,7 +10,7 @@ import org.kvorum.bytes.WireWriter;
 /**
  * Creates a lease ({@code etcdserverpb.LeaseGrantRequest}).
  *
- * @param ttlSeconds the requested time to live, in seconds
+ * @param ttlSeconds the requested TTL, in seconds
  * @param id the requested id, 0 for any
  */
 public record LeaseGrantRequest(long ttlSeconds, long id) implements Command {

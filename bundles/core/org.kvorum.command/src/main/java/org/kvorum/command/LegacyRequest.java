@@ -10,7 +10,7 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireWriter;
 
 /**
- * A request to the store of etcd 2 ({@code etcdserverpb.Request}). Members of etcd 3.5 still use it to publish their
+ * A request to the etcd v2 store ({@code etcdserverpb.Request}). etcd 3.5 members still use it to publish their
  * attributes and the cluster version. Its other fields have no meaning any more and are ignored.
  *
  * @param requestId identifies the waiting caller on the member that proposed the request
@@ -26,7 +26,7 @@ public record LegacyRequest(long requestId, String method, String path, String v
         return METHODS.contains(method);
     }
 
-    /** Reads the message. It is of proto2, whose texts may be any bytes. */
+    /** Reads the message. It is of proto2, whose strings may be any bytes. */
     public static LegacyRequest decode(Bytes message) {
         return new LegacyRequest(
                 findNumber(1, message),

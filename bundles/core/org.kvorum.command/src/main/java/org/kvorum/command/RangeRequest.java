@@ -10,10 +10,10 @@ import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
 
 /**
- * Reads keys of an interval ({@code etcdserverpb.RangeRequest}).
+ * Reads keys of a range ({@code etcdserverpb.RangeRequest}).
  *
  * @param key the first key
- * @param rangeEnd the end of the interval, see {@link KeyRange}
+ * @param rangeEnd the end of the range, see {@link KeyRange}
  * @param limit the maximum number of keys; 0 or less for all
  * @param revision the revision to read at; 0 or less for the current one
  * @param sortOrder the number of a {@code SortOrder}: 0 none, 1 ascending, 2 descending
@@ -41,12 +41,12 @@ public record RangeRequest(
         long minCreateRevision,
         long maxCreateRevision)
         implements Command {
-    /** Returns a request for the whole interval at the current revision. */
+    /** Returns a request for the whole range at the current revision. */
     public static RangeRequest of(Bytes key, Bytes rangeEnd) {
         return new RangeRequest(key, rangeEnd, 0, 0, 0, 0, false, false, false, 0, 0, 0, 0);
     }
 
-    /** Returns the interval. */
+    /** Returns the range. */
     public KeyRange range() {
         return new KeyRange(key, rangeEnd);
     }

@@ -25,7 +25,7 @@ public sealed interface RequestOp {
     /** A nested transaction. */
     record Txn(TxnRequest request) implements RequestOp {}
 
-    /** An operation with no variant set, which etcd refuses. */
+    /** An operation with no variant set, which etcd rejects. */
     record Unset() implements RequestOp {}
 
     /**

@@ -100,7 +100,7 @@ public final class RequestText {
         };
     }
 
-    /** Returns the text of an interval. */
+    /** Returns the text of a range. */
     public static String of(KeyRange keys) {
         return interval(keys.key(), keys.rangeEnd());
     }

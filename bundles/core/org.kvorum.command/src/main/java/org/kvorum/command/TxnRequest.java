@@ -11,9 +11,9 @@ import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
 
 /**
- * Guards and two branches of operations, run as one revision ({@code etcdserverpb.TxnRequest}).
+ * Conditions and two branches of operations, run as one revision ({@code etcdserverpb.TxnRequest}).
  *
- * @param compare the guards, all of which must hold
+ * @param compare the conditions, all of which must hold
  * @param success the operations to run if they hold
  * @param failure the operations to run otherwise
  */

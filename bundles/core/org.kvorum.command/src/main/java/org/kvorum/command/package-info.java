@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The replicated requests and their codec: etcd's requests as immutable values, and the envelope that holds one of them
- * in a log entry ({@code InternalRaftRequest}). Used by all code that proposes, applies or answers requests, on any
+ * in a log entry ({@code InternalRaftRequest}). Used by all code that proposes, applies or serves requests, on any
  * thread.
  *
  * <p>Every {@code decode} shares the array that it reads, and throws {@link org.kvorum.bytes.WireFormatException} for

@@ -48,7 +48,7 @@ final class Candidate extends RoleBehavior {
                 consensus.becomeLeader();
             }
         } else if (result == VoteResult.LOST) {
-            // Keep the term: the member that refused may be in the same one.
+            // Keep the term: the member that rejected may be in the same one.
             consensus.becomeFollower(consensus.term(), 0);
         }
         return Outcome.ACCEPTED;

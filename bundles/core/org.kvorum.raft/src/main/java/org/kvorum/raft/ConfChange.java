@@ -4,11 +4,11 @@ package org.kvorum.raft;
 import org.kvorum.bytes.Bytes;
 
 /**
- * A change of the membership by one member ({@code raftpb.ConfChange}), the only kind etcd's server uses.
+ * A membership change by one member ({@code raftpb.ConfChange}), the only kind etcd's server uses.
  *
  * @param id the request to answer when the change is applied; not used by the consensus
  * @param type the kind of change
- * @param nodeId the member; 0 in an entry that was refused and became a no-op
+ * @param nodeId the member; 0 in an entry that was rejected and became a no-op
  * @param context opaque to the consensus; etcd keeps the member's JSON here
  */
 public record ConfChange(long id, ConfChangeType type, long nodeId, Bytes context) {

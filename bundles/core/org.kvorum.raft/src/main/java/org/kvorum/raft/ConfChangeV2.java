@@ -5,7 +5,7 @@ import java.util.List;
 import org.kvorum.bytes.Bytes;
 
 /**
- * A change of the membership by any number of members ({@code raftpb.ConfChangeV2}).
+ * A membership change by any number of members ({@code raftpb.ConfChangeV2}).
  *
  * @param transition how it uses a joint configuration
  * @param changes the steps; an empty list leaves a joint configuration

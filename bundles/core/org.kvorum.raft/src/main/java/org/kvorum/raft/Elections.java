@@ -80,7 +80,7 @@ final class Elections {
     }
 
     /**
-     * Answers a candidate of this term, or a pre-candidate of a later one. A learner votes too, because it may have
+     * Responds to a candidate of this term, or a pre-candidate of a later one. A learner votes too, because it may have
      * been promoted without knowing it yet.
      */
     Outcome answer(Message.VoteRequest request) {

@@ -100,7 +100,7 @@ final class Leader extends RoleBehavior {
                 consensus.becomeFollower(consensus.term(), 0);
                 return;
             }
-            // The leadership transfer did not complete within an election timeout: abort it and continue to lead.
+            // The leadership transfer did not complete within an election timeout: abort it and remain the leader.
             transferee = 0;
             if (successor != 0) {
                 transferTo(successor);
@@ -116,7 +116,7 @@ final class Leader extends RoleBehavior {
         }
     }
 
-    /** Asks another voter to take over, if this member declines the leadership and no transfer is running. */
+    /** Starts a leadership transfer, if this member declines the leadership and no transfer is running. */
     void resignIfDeclining() {
         long successor = consensus.declinesLeadership() && transferee == 0 ? successor() : 0;
         if (successor != 0) {
@@ -126,8 +126,8 @@ final class Leader extends RoleBehavior {
 
     /**
      * Returns whether this leader was removed or demoted and has to stop. It accepts no proposals, but leads until
-     * another member can take over at the next heartbeat, for at most an election timeout. If it stopped at once, the
-     * others would wait for that timeout, without knowing that the change is committed.
+     * another member can take over at the next heartbeat, for at most an election timeout. If it stopped immediately,
+     * the others would wait for that timeout, without knowing that the change is committed.
      */
     private boolean isLeaving() {
         return consensus.config().elections().stepDownOnRemoval()
@@ -148,8 +148,8 @@ final class Leader extends RoleBehavior {
     }
 
     /**
-     * Selects the next voter to ask for a takeover; 0 if there is none. It has most of the log, of those that receive
-     * entries, have answered since the last check of the quorum, and were not asked yet.
+     * Selects the next target of a leadership transfer; 0 if there is none. It has the longest log of the voters that
+     * receive entries, have responded since the last quorum check, and were not tried yet.
      */
     private long successor() {
         long best = 0;
@@ -267,7 +267,7 @@ final class Leader extends RoleBehavior {
             Memberships.change(consensus.tracker().membership(), change);
             return true;
         } catch (WireFormatException | IllegalArgumentException e) {
-            // Refuse an invalid change now. Once committed, it would stop every member.
+            // Reject an invalid change now. Once committed, it would stop every member.
             return false;
         }
     }
@@ -310,7 +310,7 @@ final class Leader extends RoleBehavior {
         }
     }
 
-    /** Asks an up-to-date voter to take over; returns whether there is one. */
+    /** Starts a leadership transfer to an up-to-date voter; returns whether there is one. */
     private boolean handOver() {
         for (long voter : consensus.tracker().membership().voters()) {
             var member = consensus.tracker().progress(voter);
@@ -498,7 +498,7 @@ final class Leader extends RoleBehavior {
 
     /**
      * Returns whether the sender of a read and this member are a quorum. Then no round of heartbeats is needed: the
-     * sender still followed this leader after the read had begun. For reads of others, this proves nothing: they may
+     * sender still followed this leader after the read had begun. For reads of others, this is not enough: they may
      * have begun after the request was sent. See docs/internals/decisions/0009.
      */
     private boolean confirmsLeadership(long from) {

@@ -5,7 +5,7 @@ import java.util.List;
 import org.kvorum.bytes.Bytes;
 
 /**
- * The durable log, kept in memory in addition to the one on disk. The member fills it from disk at the start, and then
+ * The durable log, kept in memory in addition to the one on disk. The member fills it from disk at startup, and then
  * with every entry that has become durable.
  *
  * <p>Belongs to the consensus thread.

@@ -60,7 +60,7 @@ public sealed interface Message {
         /** Handles a request to transfer leadership. */
         R transferLeader(TransferLeader message);
 
-        /** Handles the leader's request to campaign at once. */
+        /** Handles the leader's request to campaign immediately. */
         R timeoutNow(TimeoutNow message);
 
         /** Handles a linearizable read that was forwarded to the leader. */
@@ -137,7 +137,7 @@ public sealed interface Message {
     /**
      * The response to a request for a vote ({@code MsgVoteResp}, {@code MsgPreVoteResp}).
      *
-     * @param term the candidate's term if granted, the voter's own if refused
+     * @param term the candidate's term if granted, the voter's own if rejected
      */
     record VoteResponse(long to, long from, long term, boolean preVote, boolean granted) implements Message {
         @Override
@@ -203,7 +203,9 @@ public sealed interface Message {
         }
     }
 
-    /** The leader's request to campaign at once, which transfers leadership to the receiver ({@code MsgTimeoutNow}). */
+    /**
+     * The leader's request to campaign immediately, which transfers leadership to the receiver ({@code MsgTimeoutNow}).
+     */
     record TimeoutNow(long to, long from, long term) implements Message {
         @Override
         public <R> R accept(Handler<R> handler) {

@@ -139,7 +139,7 @@ final class MessageCodec {
             return out;
         }
 
-        /** Returns room for a message with these entries, so that its array need not grow. */
+        /** Returns the capacity for a message with these entries, so that its array need not grow. */
         private static int capacity(List<Entry> entries) {
             int size = 80;
             for (var entry : entries) {
@@ -150,7 +150,7 @@ final class MessageCodec {
 
         private static void writeEntries(WireWriter out, List<Entry> entries) {
             for (var entry : entries) {
-                // Write the known size first, so that a large value need not be moved to make room for its length.
+                // Write the known size first, so that a large value need not be moved to make space for its length.
                 out.beginMessage(7, RaftCodec.entrySize(entry));
                 RaftCodec.writeEntry(out, entry);
             }

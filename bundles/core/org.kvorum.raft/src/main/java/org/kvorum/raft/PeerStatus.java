@@ -7,7 +7,7 @@ package org.kvorum.raft;
  * @param match the highest index at which the logs are known to agree
  * @param next the index of the next entry to send
  * @param mode how entries are sent
- * @param recentlyActive whether it has answered since the last check of the quorum
+ * @param recentlyActive whether it has responded since the last quorum check
  * @param learner whether it has no vote
  * @param inflightMessages appends sent and not yet answered
  */

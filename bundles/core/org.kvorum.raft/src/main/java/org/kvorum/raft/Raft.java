@@ -66,7 +66,7 @@ public final class Raft {
         return consensus.step(message);
     }
 
-    /** Campaigns at once. A single voter does this at its start, because it has no other member to wait for. */
+    /** Campaigns immediately. A single voter does this at its start, because it has no other member to wait for. */
     public Outcome campaign() {
         return consensus.elections().campaign();
     }
@@ -76,7 +76,7 @@ public final class Raft {
         return payloads.isEmpty() ? Outcome.IGNORED : consensus.role().propose(payloads);
     }
 
-    /** Proposes a membership change. If this member leads, an invalid change is refused at once. */
+    /** Proposes a membership change. If this member is the leader, an invalid change is rejected immediately. */
     public Outcome proposeConfChange(ConfChange change) {
         return proposeConfChange(EntryType.CONF_CHANGE, RaftCodec.encode(change));
     }
@@ -115,7 +115,7 @@ public final class Raft {
         consensus.declineLeadership(declines);
     }
 
-    /** Forgets the leader, so that this follower may vote at once. Call it if the leader is known to be gone. */
+    /** Forgets the leader, so that this follower may vote immediately. Call it if the leader is known to be gone. */
     public Outcome forgetLeader() {
         return consensus.role().forgetLeader();
     }
@@ -238,7 +238,7 @@ public final class Raft {
      * same entry.
      *
      * @throws IllegalArgumentException if the change is not valid in the current membership; a leader would have
-     *     refused it
+     *     rejected it
      */
     public ConfState applyConfChange(ConfChangeV2 change) {
         return Memberships.toConfState(consensus.changeMembership(change));
@@ -252,8 +252,7 @@ public final class Raft {
     }
 
     /**
-     * Returns whether {@link #applied} can change anything at the moment. If not, the call may wait until there is
-     * other input.
+     * Returns whether {@link #applied} can change anything now. If not, the call may wait until there is other input.
      */
     public boolean awaitsApplied() {
         return consensus.awaitsApplied();

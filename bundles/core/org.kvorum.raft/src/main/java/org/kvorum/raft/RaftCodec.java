@@ -266,7 +266,7 @@ public final class RaftCodec {
 
     /**
      * Checks that a term or index is not negative. They are unsigned on the wire, but no log reaches 64 bits, so such a
-     * value is corruption.
+     * value is corrupt.
      */
     static long position(long value, String what) {
         if (value < 0) {

@@ -34,8 +34,8 @@ public record RaftConfig(
      * @param heartbeatTicks ticks between two heartbeats of a leader; less than {@code electionTicks}
      * @param preVote whether a candidate first asks if it would win, so that a returning member does not disturb a
      *     working leader
-     * @param checkQuorum whether a leader steps down if a quorum does not answer for an election timeout, and followers
-     *     refuse to vote while they hear a leader
+     * @param checkQuorum whether a leader steps down if a quorum does not respond for an election timeout, and
+     *     followers refuse to vote while they hear a leader
      * @param stepDownOnRemoval whether a leader steps down after it has applied its own removal or demotion
      */
     public record Elections(

@@ -13,10 +13,10 @@ import org.osgi.annotation.versioning.ConsumerType;
  */
 @ConsumerType
 public interface RaftStorage {
-    /** Returns the last saved hard state; called once, at the start. */
+    /** Returns the last saved hard state; called once, at startup. */
     HardState hardState();
 
-    /** Returns the membership at {@link RaftConfig#applied}; called once, at the start. */
+    /** Returns the membership at {@link RaftConfig#applied}; called once, at startup. */
     ConfState confState();
 
     /** Returns the index of the first entry, which follows the last compacted one. */

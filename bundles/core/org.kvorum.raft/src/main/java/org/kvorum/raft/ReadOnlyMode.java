@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.raft;
 
-/** How a leader confirms that it still leads before it answers a linearizable read. */
+/** How a leader confirms that it still leads before it responds to a linearizable read. */
 public enum ReadOnlyMode {
-    /** It asks a quorum; safe with any clocks. */
+    /** It sends a heartbeat to a quorum; safe with any clocks. */
     SAFE,
     /**
-     * It relies on answers of a quorum within the last election timeout. Clocks that run at different speeds can cause
-     * stale reads. Needs {@code checkQuorum}.
+     * It relies on responses from a quorum within the last election timeout. Clocks that run at different speeds can
+     * cause stale reads. Needs {@code checkQuorum}.
      */
     LEASE_BASED
 }

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The work that the consensus requests at one moment: data to save, messages to send, entries to apply. Immutable.
+ * The work that the consensus requests in one step: data to save, messages to send, entries to apply. Immutable.
  *
  * <p>The three kinds of work may run in parallel, each in the order of the Readies:
  *
@@ -14,8 +14,8 @@ import java.util.Optional;
  *       the hard state. Then, on the consensus thread and for every Ready in order, call {@link MemoryLog#store} and
  *       {@link Raft#appended}, and after that send {@link #messagesAfterAppend()}. One fsync may cover several Readies;
  *       it is needed only if one of them has {@link #mustSync()}.
- *   <li><em>network</em>: send {@link #messages()} at once, without waiting for the disk: the leader and its followers
- *       write their logs in parallel.
+ *   <li><em>network</em>: send {@link #messages()} immediately, without waiting for the disk: the leader and its
+ *       followers write their logs in parallel.
  *   <li><em>state machine</em>: apply {@link #committedEntries()}, call {@link Raft#applyConfChange} for each
  *       membership change, then {@link Raft#applied}. Apply a snapshot in the same order, once it is durable, and
  *       report it to {@link Raft#applied} too. The entries after it come in later Readies.
@@ -107,8 +107,8 @@ public final class Ready {
     }
 
     /**
-     * Returns the messages to send at once. In a {@link Message.InstallSnapshot}, the caller may use a later snapshot
-     * of the state machine. It must do so if the log's snapshot is older than the receiver's membership.
+     * Returns the messages to send immediately. In a {@link Message.InstallSnapshot}, the caller may use a later
+     * snapshot of the state machine. It must do so if the log's snapshot is older than the receiver's membership.
      */
     public List<Message> messages() {
         return messages;

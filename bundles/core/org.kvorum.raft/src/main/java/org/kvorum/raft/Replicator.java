@@ -79,7 +79,7 @@ final class Replicator {
 
     private boolean sendSnapshot(long id, Progress member) {
         var snapshot = log.snapshot();
-        // Do not send snapshots to a member that does not answer: they would only accumulate.
+        // Do not send snapshots to a member that does not respond: they would only accumulate.
         if (!member.isRecentlyActive() || snapshot.isEmpty()) {
             return false;
         }

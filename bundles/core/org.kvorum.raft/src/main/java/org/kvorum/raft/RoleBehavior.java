@@ -32,7 +32,7 @@ abstract sealed class RoleBehavior implements Message.Handler<Outcome> permits F
      */
     void applied(long payloadBytes) {}
 
-    /** Returns whether the role waits for the state machine to apply a change of the membership. */
+    /** Returns whether the role waits for the state machine to apply a membership change. */
     boolean awaitsApplied() {
         return false;
     }

@@ -62,7 +62,7 @@ public final class MemberConfigurations implements ManagedServiceFactory {
         try {
             var before = known.get(pid);
             if (before != null && !before.name().equals(name)) {
-                // check the new member first, so that the old one continues if the settings are refused
+                // check the new member first, so that the old one continues if the settings are rejected
                 if (members.names().contains(name)) {
                     members.change(name, given);
                 } else {

@@ -10,7 +10,7 @@ import org.apache.felix.hc.api.Result;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MemberCheck;
 
-/** One health check of one member. Blocks until the member has answered. */
+/** One health check of one member. Blocks until the member has responded. */
 final class MemberHealthCheck implements HealthCheck {
     /** Longer than the timeout of a read. Executors with a shorter timeout report it themselves. */
     private static final Duration TIMEOUT = Duration.ofSeconds(30);

@@ -14,7 +14,7 @@ import org.kvorum.command.LeaseGrantRequest;
 import org.kvorum.local.HubSource;
 import org.kvorum.local.LocalKeyValue;
 
-/** The requests of one call to the member. Thread-safe; refused requests fail the future. */
+/** The requests of one call to the member. Thread-safe; rejected requests fail the future. */
 final class LocalClient {
     private static final long SESSION_TTL_SECONDS = 60;
 

@@ -11,7 +11,7 @@ import org.kvorum.client.rpc.Errors;
 import org.kvorum.concurrent.Futures;
 
 /**
- * Converts failures to gRPC errors. In etcd, these services are clients of the member and keep only the texts of its
+ * Converts failures to gRPC errors. In etcd, these services are clients of the member and keep only the strings of its
  * errors, not their codes. So the code is Unknown here, too.
  */
 final class RpcFailures {

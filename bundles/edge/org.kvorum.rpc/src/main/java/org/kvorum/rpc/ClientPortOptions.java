@@ -20,7 +20,7 @@ final class ClientPortOptions {
     /**
      * Returns the limits of connections, and TLS.
      *
-     * @throws IllegalArgumentException if the provider of TLS is unknown
+     * @throws IllegalArgumentException if the TLS provider is unknown
      */
     static ServerOptions of(MemberSettings settings) {
         var limits = new GrpcLimits(

@@ -65,7 +65,7 @@ final class LocalChannel implements RpcChannel, CallerChannels, AutoCloseable {
         return call;
     }
 
-    /** Ends all calls, and refuses later ones. */
+    /** Ends all calls, and rejects later ones. */
     @Override
     public void close() {
         closed = true;

@@ -68,7 +68,7 @@ final class KeySet {
 
     /**
      * Returns whether the set contains all keys of the interval. An empty interval is covered if the set contains its
-     * first key; etcd sometimes refuses it then.
+     * first key; etcd sometimes rejects it then.
      */
     boolean covers(KeyRange range) {
         int low = 0;

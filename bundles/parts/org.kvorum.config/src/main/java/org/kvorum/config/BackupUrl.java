@@ -18,7 +18,7 @@ final class BackupUrl {
 
     private BackupUrl() {}
 
-    /** Refuses a URL with credentials; the message does not repeat it. */
+    /** Rejects a URL with credentials; the message does not repeat it. */
     static void refuseSecrets(String url) {
         Validation.require(
                 !SECRET.matcher(url).matches(),
@@ -26,7 +26,7 @@ final class BackupUrl {
                         + " AWS_SECRET_ACCESS_KEY");
     }
 
-    /** Refuses a private key in place of a public one; the message does not repeat it. */
+    /** Rejects a private key in place of a public one; the message does not repeat it. */
     static void refusePrivateKeys(String recipients) {
         Validation.require(
                 !recipients.toUpperCase(Locale.ROOT).contains("AGE-SECRET-KEY"),

@@ -8,7 +8,7 @@ import org.slf4j.LoggerFactory;
 final class LogLevelSwitch {
     private LogLevelSwitch() {}
 
-    @SuppressWarnings("unchecked") // that provider takes texts
+    @SuppressWarnings("unchecked") // that provider takes strings
     static void set(String level) {
         if (LoggerFactory.getILoggerFactory() instanceof Consumer<?> provider) {
             ((Consumer<String>) provider).accept(level);

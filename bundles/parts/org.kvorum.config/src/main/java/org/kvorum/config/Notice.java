@@ -8,7 +8,7 @@ import java.util.Map;
  *
  * @param level its severity
  * @param message constant text
- * @param fields the variable parts: texts, numbers, booleans and lists of texts
+ * @param fields the variable parts: strings, numbers, booleans and lists of strings
  */
 public record Notice(Level level, String message, Map<String, Object> fields) {
     /** The severity of a notice. */

@@ -7,7 +7,7 @@ import java.util.List;
  * The result of a change of settings.
  *
  * @param applied the flags with a new value
- * @param fixed the flags that have an effect only at a start, and keep their value
+ * @param fixed the flags that have an effect only at startup, and keep their value
  */
 public record SettingsChange(List<String> applied, List<String> fixed) {
     public SettingsChange {

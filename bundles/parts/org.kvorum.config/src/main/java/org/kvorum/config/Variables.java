@@ -25,7 +25,7 @@ final class Variables {
      * Adds the settings of the environment to those of the command line.
      *
      * @throws IllegalArgumentException if the value of a variable is invalid
-     * @return the variable that a flag overrides, or an empty text
+     * @return the variable that a flag overrides, or an empty string
      */
     static String addTo(Map<String, String> given, Map<String, String> environment, List<Notice> notices) {
         var shadowed = new HashSet<String>();

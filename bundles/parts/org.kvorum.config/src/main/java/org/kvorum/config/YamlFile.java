@@ -16,7 +16,7 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /**
  * Parses a configuration file. Its keys are the names of flags in upper or lower case, except for TLS, discovery and
- * sockets. Unknown keys are ignored. If a key is repeated, the last one counts.
+ * sockets. Unknown keys are ignored. If a key is retried, the last one counts.
  */
 final class YamlFile {
     private YamlFile() {}
@@ -43,7 +43,7 @@ final class YamlFile {
         }
         for (var setting : Setting.all()) {
             var value = setting.yamlPath().isEmpty() ? null : find(keys, setting.yamlPath());
-            // Like etcd, treat an empty text or list as missing.
+            // Like etcd, treat an empty string or list as missing.
             if (value != null && !value.equals("") && !value.equals(List.of())) {
                 given.put(setting.flag(), checked(setting, value));
             }

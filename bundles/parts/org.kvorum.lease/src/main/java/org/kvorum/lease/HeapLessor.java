@@ -37,7 +37,7 @@ final class HeapLessor implements Lessor {
 
     /**
      * The heap size of an attachment, its view of the key, and its map entry. The key's bytes belong to the index. An
-     * expiry cannot be refused, so it includes the deletion.
+     * expiry cannot be rejected, so it includes the deletion.
      */
     private static final int ATTACHMENT_BYTES = 104 + KvStore.DELETION_BYTES;
 
@@ -48,7 +48,7 @@ final class HeapLessor implements Lessor {
 
     /**
      * From this number of leases on, expiry times are spread when leadership changes, so that not all expired leases
-     * are revoked at once.
+     * are revoked immediately.
      */
     private static final int SPREAD_FROM_LEASES = 1000;
 
@@ -237,8 +237,8 @@ final class HeapLessor implements Lessor {
         }
         long deadline = now + nanos(lease.ttlSeconds);
         if (deadline - lease.deadlineNanos < 0) {
-            // After a change of leadership, the lease had more than its full time. Only then does a renewal shorten
-            // the time, so the heap must be updated at once.
+            // After a change of leadership, the lease had more than its full time. Only then does a renewal shorten the
+            // time, so the heap must be updated immediately.
             expiries.remove(lease);
             lease.lookNanos = deadline;
             lease.deadlineNanos = deadline;

@@ -23,7 +23,7 @@ enum LineFormat {
             text.append('}');
         }
     },
-    /** The same content for people, separated by tabs. */
+    /** The same content for humans, separated by tabs. */
     CONSOLE {
         @Override
         void append(StringBuilder text, LogEvent event, List<KeyValuePair> fields) {

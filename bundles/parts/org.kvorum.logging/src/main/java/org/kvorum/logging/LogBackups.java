@@ -23,7 +23,7 @@ import org.kvorum.text.RotatingFile;
 
 /**
  * The old files of the log. They have the time in their names, as those of etcd:
- * {@code kvorum-2026-01-31T12-00-00.000.log}. A thread of its own compresses and deletes them.
+ * {@code kvorum-2026-01-31T12-00-00.000.log}. Its own thread compresses and deletes them.
  */
 final class LogBackups implements RotatingFile.Backups {
     private static final String TIME = "yyyy-MM-dd'T'HH-mm-ss.SSS";

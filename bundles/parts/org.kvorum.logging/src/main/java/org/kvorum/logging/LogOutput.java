@@ -4,7 +4,7 @@ package org.kvorum.logging;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/** A place to which the log is written. One thread at a time. */
+/** A place to which the log is written. Not thread-safe. */
 @FunctionalInterface
 interface LogOutput {
     /** Writes a line, including its end. */

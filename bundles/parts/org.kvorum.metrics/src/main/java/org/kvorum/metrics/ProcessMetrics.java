@@ -212,7 +212,7 @@ final class ProcessMetrics {
         return end == 0 ? Double.NaN : Double.parseDouble(text.substring(0, end));
     }
 
-    /** Returns the contents of a small kernel file, or an empty text if it does not exist. */
+    /** Returns the contents of a small kernel file, or an empty string if it does not exist. */
     private String read(String name) {
         try (var file = disk.openForReading(PROC.resolve(name))) {
             var buffer = ByteBuffer.allocate(1 << 13);

@@ -5,7 +5,7 @@ import java.time.Duration;
 
 /**
  * Decides how long a compaction pauses between two slices. Beside many writes it takes a small share of the time, but
- * it checks at least one record for each write. On an idle member, it only pauses for the configured interval.
+ * it checks at least one record for each write. On a recovering member, it only pauses for the configured interval.
  */
 final class CompactionPace {
     /**

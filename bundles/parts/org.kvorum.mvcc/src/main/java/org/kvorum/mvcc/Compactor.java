@@ -102,9 +102,7 @@ final class Compactor {
         unfinished.incrementAndGet();
     }
 
-    /**
-     * Starts an announced job after all earlier ones. Call it after the compaction was published; one thread at a time.
-     */
+    /** Starts an announced job after all earlier ones. Call it after the compaction was published; Not thread-safe. */
     void start(Job job) {
         var before = last;
         last = job.removed;

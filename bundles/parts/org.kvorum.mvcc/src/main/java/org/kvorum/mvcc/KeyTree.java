@@ -196,7 +196,7 @@ final class KeyTree {
         }
     }
 
-    /** Merges a small child with a neighbour if the result still has room to grow. */
+    /** Merges a small child with a neighbour if the result still has space to grow. */
     private void join(IndexBranch branch, int at) {
         int left = at + 1 < branch.size ? at : at - 1;
         if (left < 0) {

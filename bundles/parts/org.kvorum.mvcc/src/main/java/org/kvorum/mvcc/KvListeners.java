@@ -8,7 +8,7 @@ import org.kvorum.api.kv.KvListener;
 
 /**
  * The listeners for changes. Any thread may add and remove them, but not during a notification: the code of a removed
- * listener may be unloaded at once.
+ * listener may be unloaded immediately.
  */
 final class KvListeners {
     private final List<KvListener> all = new ArrayList<>();

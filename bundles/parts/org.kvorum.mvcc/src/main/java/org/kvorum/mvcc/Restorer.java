@@ -109,7 +109,8 @@ final class Restorer {
     }
 
     /**
-     * Reads the index like {@link #restore(StoreView, long)}, but from the hint of the stamp, as far as that is proved.
+     * Reads the index like {@link #restore(StoreView, long)}, but from the hint of the stamp, as far as that is
+     * verified.
      */
     static Restored restore(StoreView view, long bytesMax, Hints hints, Bytes stamp) {
         var hint = IndexHint.ofStamp(stamp);

@@ -12,7 +12,7 @@ import org.kvorum.command.PutRequest;
 
 /**
  * Creates revisions: each change of a request gets a sub revision, and {@link #close()} combines them into one
- * revision. All preconditions were checked before, so nothing here is refused. Apply loop only.
+ * revision. All preconditions were checked before, so nothing here is rejected. Apply loop only.
  */
 final class RevisionWriter {
     private final Records records;

@@ -246,7 +246,7 @@ final class TxnRun {
     }
 
     /**
-     * Returns whether the response has no room for the pairs of the next result. Then it is incomplete, and the run
+     * Returns whether the response has no space for the pairs of the next result. Then it is incomplete, and the run
      * ends with an error.
      */
     private boolean dropsPairs() {

@@ -13,7 +13,7 @@ import org.kvorum.text.RotatingFile;
 
 /**
  * The output of an audit log: a file with its predecessors {@code FILE.1}, {@code FILE.2} and so on, the standard
- * output, or the journal of systemd. One thread at a time.
+ * output, or the journal of systemd. Not thread-safe.
  */
 final class AuditFile implements AutoCloseable {
     private static final String STANDARD_OUTPUT = "stdout";

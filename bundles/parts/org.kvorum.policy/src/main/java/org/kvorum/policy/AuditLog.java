@@ -41,8 +41,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Writes a line in JSON for each request that the policy includes, and for each refused login and request. It contains
- * keys, but never values or passwords. Every field has a bound. Thread-safe; a thread of its own writes the file.
+ * Writes a line in JSON for each request that the policy includes, and for each rejected login and request. It contains
+ * keys, but never values or passwords. Every field has a bound. Thread-safe; its own thread writes the file.
  */
 final class AuditLog implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(AuditLog.class);

@@ -5,7 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Limits the lines that refused clients cause in one interval, so that they cannot push other lines out of the audit
+ * Limits the lines that rejected clients cause in one interval, so that they cannot push other lines out of the audit
  * log. Counts those that it leaves out. Thread-safe.
  */
 final class FloodControl {

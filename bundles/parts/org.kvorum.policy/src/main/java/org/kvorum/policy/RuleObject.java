@@ -84,7 +84,7 @@ final class RuleObject {
         return list(name, element -> new RuleObject(object("each element of " + quoted(name), element), names));
     }
 
-    /** Returns a list of texts; empty if it is missing. */
+    /** Returns a list of strings; empty if it is missing. */
     List<String> texts(String name) {
         return list(name, element -> text("each element of " + quoted(name), element));
     }

@@ -32,7 +32,7 @@ import org.kvorum.command.RangeRequest;
 import org.kvorum.concurrent.Ticker;
 
 /**
- * Counts the permitted requests of all clients by user and by prefix, and refuses those that exceed a limit. A request
+ * Counts the permitted requests of all clients by user and by prefix, and rejects those that exceed a limit. A request
  * counts for every limited prefix whose keys it touches. If there is none, it counts for the {@link KeyGroup} of its
  * first key. Thread-safe; never blocks.
  */
@@ -57,7 +57,7 @@ final class UsageAccounts {
     private final AccountBook<Bytes> prefixes;
     private volatile Limits limits = Limits.NONE;
 
-    /** The parts of limits that a running request holds. One thread at a time. */
+    /** The parts of limits that a running request holds. Not thread-safe. */
     static final class Hold implements RequestPolicy.Completion {
         private final List<Consumer<@Nullable Object>> releases = new ArrayList<>(1);
 

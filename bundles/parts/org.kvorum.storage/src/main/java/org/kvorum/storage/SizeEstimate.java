@@ -50,7 +50,7 @@ final class SizeEstimate {
 
     private Bytes foundStamp = Bytes.EMPTY;
 
-    /** Whether the store has a stamp that the next batch must delete, because it proves nothing any more. */
+    /** Whether the store has a stamp that the next batch must delete, because it verifies nothing any more. */
     private boolean stampIsStale;
 
     /** The total size of a bucket's records. */
@@ -110,7 +110,7 @@ final class SizeEstimate {
         return accounts;
     }
 
-    /** Returns the stamp that the store had when it was opened; empty if there was none that proves anything. */
+    /** Returns the stamp that the store had when it was opened; empty if there was none that verifies anything. */
     Bytes foundStamp() {
         return foundStamp;
     }

@@ -57,7 +57,7 @@ final class DeletedSegments implements Closeable {
         return !open.isEmpty();
     }
 
-    /** Returns {@code false} if the rest must be freed at once. */
+    /** Returns {@code false} if the rest must be freed immediately. */
     private boolean shorten(DiskFile file) {
         try {
             long rest = file.size() - options.segmentBytes() / STEPS;
@@ -66,12 +66,12 @@ final class DeletedSegments implements Closeable {
             }
             return rest > 0;
         } catch (IOException e) {
-            // a full copy-on-write file system refuses even this
+            // a full copy-on-write file system rejects even this
             return false;
         }
     }
 
-    /** Frees all space at once. */
+    /** Frees all space immediately. */
     @Override
     public synchronized void close() throws IOException {
         for (var file = open.poll(); file != null; file = open.poll()) {

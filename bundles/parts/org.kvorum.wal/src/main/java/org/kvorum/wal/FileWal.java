@@ -259,7 +259,7 @@ final class FileWal implements Wal {
         void run() throws IOException;
     }
 
-    /** Runs a step. After a failure it is unknown what is on the disk, so the log refuses all further steps. */
+    /** Runs a step. After a failure it is unknown what is on the disk, so the log rejects all further steps. */
     private void guard(Step step) throws IOException {
         check();
         failed = true;

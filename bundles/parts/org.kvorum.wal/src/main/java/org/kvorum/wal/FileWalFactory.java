@@ -180,7 +180,7 @@ public final class FileWalFactory implements WalFactory {
         }
     }
 
-    /** Copies a file before its incomplete last record is cut off. */
+    /** Copies a file before its incomplete last record is partitioned. */
     private static void keepBroken(Disk disk, WalOptions options, Path path, long offset) throws IOException {
         var copy = path.resolveSibling(path.getFileName() + ".broken");
         LOG.atWarn()

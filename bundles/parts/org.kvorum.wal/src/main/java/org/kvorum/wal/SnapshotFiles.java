@@ -41,7 +41,7 @@ final class SnapshotFiles {
         series.snapshotEncoded(start);
         disk.createDirectories(directory);
         var name = name(snapshot.term(), snapshot.index());
-        // Files whose names start with tmp are deleted at the next start.
+        // Files whose names start with tmp are deleted at the next startup.
         var temporary = directory.resolve("tmp" + name);
         disk.delete(temporary);
         try (var file = disk.openForWriting(temporary)) {

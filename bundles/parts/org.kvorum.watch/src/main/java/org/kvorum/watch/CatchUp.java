@@ -13,7 +13,7 @@ import org.kvorum.api.kv.KvStore;
  * Sends missed events to lagging watchers, in passes of limited size. Watchers that miss only recent changes are served
  * from memory, all in one pass. The others share a sweep over the history in the store: it moves to higher revisions
  * and serves every watcher on its way. When there is none left above, it starts again at the lowest one. So a new
- * lagging watcher neither delays the others nor needs a sweep of its own.
+ * lagging watcher neither delays the others nor needs its own sweep.
  *
  * <pre>
  *   compacted |      store's history        |  recent changes  | live

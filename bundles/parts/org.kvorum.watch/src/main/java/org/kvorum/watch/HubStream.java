@@ -75,7 +75,7 @@ final class HubStream implements WatchStream {
     @Override
     public void create(WatchCreate request) {
         var range = request.keys();
-        // Check the login at once. When the loop gets to the request, any change of a user or role has made it look
+        // Check the login immediately. When the loop gets to the request, any change of a user or role has made it look
         // outdated.
         var refusal = hub.refusal(request.caller(), range);
         if (refusal.isEmpty() && !sink.hold(bytes(range))) {
@@ -84,7 +84,7 @@ final class HubStream implements WatchStream {
         submit(request, refusal);
     }
 
-    /** Passes a request to the loop, with the reason to refuse it if there is one. */
+    /** Passes a request to the loop, with the reason to reject it if there is one. */
     private void submit(WatchCreate request, String reason) {
         var range = request.keys();
         // The keys may be parts of a much larger message, which must not stay in memory.
@@ -156,7 +156,7 @@ final class HubStream implements WatchStream {
 
     @Override
     public void close() {
-        // Set the flag at once, so that a running delivery stops; the rest is cleaned up on the loop.
+        // Set the flag immediately, so that a running delivery stops; the rest is cleaned up on the loop.
         closed = true;
         hub.run(this::closeNow);
     }
@@ -237,7 +237,7 @@ final class HubStream implements WatchStream {
         send(new WatchMessage(0, watcher.id, false, true, compactRevision, "", false, List.of(), Bytes.EMPTY));
     }
 
-    /** Answers a progress request if all watchers have caught up. */
+    /** Responds to a progress request if all watchers have caught up. */
     void progress(long revision) {
         progressOwed = false;
         if (closed || watchers.isEmpty() || isLagging() || compactedCount > 0 || starts.lastKey() > revision) {

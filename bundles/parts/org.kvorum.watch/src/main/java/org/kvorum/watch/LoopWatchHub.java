@@ -117,7 +117,7 @@ final class LoopWatchHub implements WatchHub {
     @Override
     public WatchStream open(WatchSink sink) {
         long interval = options.progressNotifyInterval().toNanos();
-        // Vary the interval, so that streams opened together do not send progress at the same moment.
+        // Vary the interval, so that streams opened together do not send progress at the same time.
         var stream = new HubStream(this, sink, Duration.ofNanos(interval + random.nextLong(interval / 10 + 1)));
         run(() -> {
             boolean first = streams.isEmpty();

@@ -9,7 +9,7 @@ import org.kvorum.settings.Setting;
  * The settings of a test cluster.
  *
  * @param members the number of members, at least one
- * @param flags the settings of every member, by the names of etcd's flags
+ * @param flags the settings of every member, by etcd flag name
  * @param cleaning what to clean up between tests that share the cluster
  */
 public record ClusterSettings(int members, Map<String, String> flags, CleanupMode cleaning) {

@@ -8,7 +8,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 import org.kvorum.embed.KvorumConfig;
 
-/** The cluster of a test, with one or more members. One thread at a time. */
+/** The cluster of a test, with one or more members. Not thread-safe. */
 public final class KvorumCluster implements AutoCloseable {
     private static final long POLL_NANOS = 5_000_000;
 
@@ -132,12 +132,12 @@ public final class KvorumCluster implements AutoCloseable {
         starting.forEach(TestMember::awaitReady);
     }
 
-    /** Stops all members in an orderly way. */
+    /** Stops all members gracefully. */
     public void stop() {
         members.forEach(TestMember::stop);
     }
 
-    /** Stops all members like killed processes. */
+    /** Kills all members, as if their processes had crashed. */
     public void kill() {
         members.forEach(TestMember::kill);
     }

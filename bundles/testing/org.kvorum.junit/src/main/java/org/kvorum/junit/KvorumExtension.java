@@ -47,7 +47,7 @@ public final class KvorumExtension
         return new KvorumExtension(settings.flag(name, value));
     }
 
-    /** Returns this extension with another storage engine than {@code memory}; it must be on the class path. */
+    /** Returns this extension with a storage engine other than {@code memory}; it must be on the class path. */
     public KvorumExtension engine(String engine) {
         return new KvorumExtension(settings.engine(engine));
     }
@@ -57,7 +57,7 @@ public final class KvorumExtension
         return new KvorumExtension(settings.clean(cleaning));
     }
 
-    /** Returns the cluster. Only while a test is running. */
+    /** Returns the cluster. May be called only while a test is running. */
     public KvorumCluster cluster() {
         if (cluster == null) {
             throw new IllegalStateException("no test is running");
@@ -80,7 +80,7 @@ public final class KvorumExtension
         return cluster().endpoints();
     }
 
-    /** Returns the client URLs as comma-separated text, as many clients expect it. */
+    /** Returns the client URLs as a comma-separated string, as many clients expect. */
     public String endpointList() {
         return String.join(",", endpoints().stream().map(URI::toString).toList());
     }

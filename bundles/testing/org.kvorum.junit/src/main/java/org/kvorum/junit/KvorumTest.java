@@ -21,7 +21,7 @@ public @interface KvorumTest {
     /** The number of members. */
     int members() default 1;
 
-    /** The storage engine; any other than {@code memory} must be on the class path. */
+    /** The storage engine; any engine other than {@code memory} must be on the class path. */
     String engine() default "memory";
 
     /** Flags of every member, as in {@code quota-backend-bytes=1048576}. */

@@ -8,8 +8,7 @@ import org.kvorum.embed.KvorumConfig;
 import org.kvorum.embed.KvorumServer;
 
 /**
- * A member of a test cluster. Its name and its endpoint stay the same when it is stopped and started. One thread at a
- * time.
+ * A member of a test cluster. Its name and its endpoint stay the same when it is stopped and started. Not thread-safe.
  */
 public final class TestMember {
     private final TestDirectory directory;
@@ -45,12 +44,12 @@ public final class TestMember {
         return server != null;
     }
 
-    /** Returns whether it is running and leads. */
+    /** Returns whether it is running and is the leader. */
     public boolean isLeader() {
         return server != null && server.isLeader();
     }
 
-    /** Returns the server. Only while it is running. */
+    /** Returns the server. The member must be running. */
     public KvorumServer server() {
         if (server == null) {
             throw new IllegalStateException("member " + name() + " does not run");
@@ -59,8 +58,8 @@ public final class TestMember {
     }
 
     /**
-     * Stops it in an orderly way. If it leads, another member leads when this returns. Does nothing if it is not
-     * running.
+     * Stops it gracefully. If it is the leader, it transfers leadership before this method returns. Does nothing if it
+     * is not running.
      */
     public void stop() {
         if (server != null) {
@@ -69,7 +68,10 @@ public final class TestMember {
         }
     }
 
-    /** Stops it like a killed process; the other members have to detect that. Does nothing if it is not running. */
+    /**
+     * Kills it, as if its process had crashed; the other members must detect the failure. Does nothing if it is not
+     * running.
+     */
     public void kill() {
         if (server != null) {
             server.kill();
@@ -83,7 +85,7 @@ public final class TestMember {
         awaitReady();
     }
 
-    /** Stops it in an orderly way, and starts it again. */
+    /** Stops it gracefully, and starts it again. */
     public void restart() {
         stop();
         start();

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Members for tests: {@link org.kvorum.junit.KvorumExtension} and {@link org.kvorum.junit.KvorumTest} run a member or a
- * cluster in the JVM of a JUnit test. With {@link org.kvorum.junit.KvorumCluster}, a test can stop, kill and restart
- * members. Called by tests, on their thread.
+ * JUnit 5 support: {@link org.kvorum.junit.KvorumExtension} and {@link org.kvorum.junit.KvorumTest} run a member or a
+ * cluster in the JVM of the test. With {@link org.kvorum.junit.KvorumCluster}, a test can stop, kill and restart
+ * members. Use these types from the test thread only.
  */
 @Export
 @Version("1.0.0")

@@ -14,7 +14,7 @@ final class ClientUris {
     /**
      * Returns the URI of an address.
      *
-     * @param urls the URLs that the server listens at; the one with the same port has the scheme
+     * @param urls the URLs that the server listens on; the one with the same port has the scheme
      */
     static URI uri(SocketAddress address, List<String> urls) {
         if (address instanceof InetSocketAddress inet) {

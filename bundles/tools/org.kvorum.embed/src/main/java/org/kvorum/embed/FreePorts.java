@@ -12,8 +12,8 @@ import org.kvorum.text.Url;
 
 /**
  * Replaces port 0 in URLs by free ports. They are chosen before the server starts, because a member publishes its URLs
- * before it listens, and keeps them after a restart. They are below the range for outgoing connections, which could
- * otherwise take a port meanwhile. Thread-safe.
+ * before it listens, and keeps them after a restart. They are below the ephemeral port range, because an outgoing
+ * connection could otherwise take a port meanwhile. Thread-safe.
  */
 final class FreePorts {
     private static final int PORT_MIN = 12_000;

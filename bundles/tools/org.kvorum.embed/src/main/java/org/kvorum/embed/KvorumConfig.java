@@ -14,11 +14,11 @@ import java.util.stream.IntStream;
 import org.kvorum.settings.Setting;
 
 /**
- * The settings of an embedded server, by the names of etcd's flags; the most common ones have methods. Immutable: each
- * method returns a new object.
+ * The settings of an embedded server, by etcd flag name; the most common ones have methods. Immutable: each method
+ * returns a new object.
  *
  * <p>Settings have etcd's defaults, with these exceptions: clients are served on a free port of {@code 127.0.0.1}, and
- * the server does not listen for other members. Environment variables and system properties are ignored.
+ * the server opens no peer port. Environment variables and system properties are ignored.
  */
 public final class KvorumConfig {
     private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
@@ -40,8 +40,8 @@ public final class KvorumConfig {
     }
 
     /**
-     * Returns the settings for servers that found a cluster together. Each listens at its peer URL, by default on a
-     * free port of {@code 127.0.0.1}, and knows the URLs of all.
+     * Returns the settings for servers that bootstrap a cluster together. Each listens on its peer URL, by default on a
+     * free port of {@code 127.0.0.1}, and knows the peer URLs of the others.
      *
      * @throws KvorumServerException if two members have the same name
      */
@@ -86,14 +86,14 @@ public final class KvorumConfig {
         return text(Setting.NAME, Setting.NAME.byDefault());
     }
 
-    /** Sets the URLs for clients, as in {@code http://127.0.0.1:2379}. Port 0 selects a free port at the start. */
+    /** Sets the client URLs, as in {@code http://127.0.0.1:2379}. Port 0 selects a free port at startup. */
     public KvorumConfig clientUrls(String... urls) {
         return flag(Setting.LISTEN_CLIENT_URLS.flag(), String.join(",", urls));
     }
 
     /**
-     * Sets the URLs for other members. Port 0 selects a free port at the start. The member advertises the same URLs
-     * unless {@code initial-advertise-peer-urls} is set.
+     * Sets the peer URLs. Port 0 selects a free port at startup. The member advertises the same URLs unless
+     * {@code initial-advertise-peer-urls} is set.
      */
     public KvorumConfig peerUrls(String... urls) {
         return flag(Setting.LISTEN_PEER_URLS.flag(), String.join(",", urls));
@@ -101,7 +101,7 @@ public final class KvorumConfig {
 
     /**
      * Sets the initial members of the cluster, as in {@code a=http://127.0.0.1:2380,b=http://127.0.0.1:2381}. The
-     * default is a cluster of this server alone.
+     * default is a single-member cluster.
      */
     public KvorumConfig initialCluster(String members) {
         return flag(Setting.INITIAL_CLUSTER.flag(), members);
@@ -118,8 +118,8 @@ public final class KvorumConfig {
     }
 
     /**
-     * Sets a callback for the case that the server fails after its start, or is removed from its cluster. It is called
-     * once, on a thread of its own. The server no longer serves then, and should be closed; the callback may do that.
+     * Sets a callback that runs if the server fails after its start, or is removed from its cluster. It is called once,
+     * on a dedicated thread. The server has stopped serving by then and should be closed; the callback may do that.
      */
     public KvorumConfig onFailure(Consumer<Throwable> callback) {
         return new KvorumConfig(flags, startTimeout, callback);
@@ -139,7 +139,7 @@ public final class KvorumConfig {
         return onFailure;
     }
 
-    /** Returns the text of a flag, or another text if the flag is not set. */
+    /** Returns the value of a flag, or the fallback if the flag is not set. */
     String text(Setting<?> setting, String otherwise) {
         return flags.getOrDefault(setting.flag(), otherwise);
     }

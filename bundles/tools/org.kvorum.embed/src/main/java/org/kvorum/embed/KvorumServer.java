@@ -73,8 +73,8 @@ public final class KvorumServer implements AutoCloseable {
     }
 
     /**
-     * Starts a server and waits until it serves clients. A member of a cluster needs a running majority of the initial
-     * members for that; to start all of them on one thread, use {@link #launch} or {@link #startAll}.
+     * Starts a server and waits until it serves clients. This requires a running quorum of the initial members; to
+     * start all of them on one thread, use {@link #launch} or {@link #startAll}.
      *
      * @throws KvorumServerException if it cannot start, or is not ready in time; nothing is left open then
      */
@@ -101,7 +101,8 @@ public final class KvorumServer implements AutoCloseable {
     }
 
     /**
-     * Starts a server and returns after it has read its disk. The caller must close it even if it never becomes ready.
+     * Starts a server and returns after it has read its data directory. The caller must close it even if it never
+     * becomes ready.
      *
      * @throws KvorumServerException if it cannot start; nothing is left open then
      */
@@ -133,7 +134,7 @@ public final class KvorumServer implements AutoCloseable {
                 });
     }
 
-    /** Starts the member again, for its repair. */
+    /** Restarts the member for self-repair. */
     private void restart() {
         Edge closing;
         synchronized (lock) {
@@ -222,7 +223,7 @@ public final class KvorumServer implements AutoCloseable {
         return settings.get(Setting.NAME);
     }
 
-    /** Returns the real addresses for clients, as in {@code http://127.0.0.1:39321}. The server must be ready. */
+    /** Returns the actual client URLs, as in {@code http://127.0.0.1:39321}. The server must be ready. */
     public List<URI> clientEndpoints() {
         var urls = Stream.of(Setting.LISTEN_CLIENT_URLS, Setting.LISTEN_CLIENT_HTTP_URLS)
                 .flatMap(setting -> settings.get(setting).stream())
@@ -232,7 +233,7 @@ public final class KvorumServer implements AutoCloseable {
                 .toList();
     }
 
-    /** Returns the first address for clients. The server must be ready. */
+    /** Returns the first client URL. The server must be ready. */
     public URI clientEndpoint() {
         return clientEndpoints().get(0);
     }
@@ -253,8 +254,8 @@ public final class KvorumServer implements AutoCloseable {
     }
 
     /**
-     * Returns a client that uses this member without a network. It may do everything, also when authentication is
-     * enabled. It ends with the server at the latest. The server must be ready.
+     * Returns an in-process client of this member. It has all permissions, even if authentication is enabled, and is
+     * closed together with the server. The server must be ready.
      */
     public Client client() {
         var client = new LocalServices(running(member));
@@ -267,7 +268,7 @@ public final class KvorumServer implements AutoCloseable {
         return running(member).leader();
     }
 
-    /** Returns whether this member leads its cluster. The server must be ready. */
+    /** Returns whether this member is the leader. The server must be ready. */
     public boolean isLeader() {
         return running(member).isLeader();
     }
@@ -290,8 +291,8 @@ public final class KvorumServer implements AutoCloseable {
     }
 
     /**
-     * Transfers leadership if this member leads, closes all calls, and closes all files. Blocks until that is done,
-     * also if another thread is already closing the server. Idempotent.
+     * Transfers leadership if this member is the leader, ends all calls, and closes all files. Blocks until that is
+     * done, also if another thread is already closing the server. Idempotent.
      */
     @Override
     public void close() {
@@ -300,7 +301,7 @@ public final class KvorumServer implements AutoCloseable {
     }
 
     /**
-     * Stops like a killed process: transfers no leadership and tells the other members nothing. For tests. Acknowledged
+     * Stops as if the process had crashed: does not transfer leadership or notify the peers. For tests. Acknowledged
      * writes are on disk, unless {@code unsafe-no-fsync} is set or the engine is not durable.
      */
     public void kill() {

@@ -47,7 +47,7 @@ final class Libraries {
         }
     }
 
-    /** Returns the text for the user; empty if the libraries of the class loader fit. */
+    /** Returns the error message; empty if the libraries of the class loader are compatible. */
     static String problems(ClassLoader loader) {
         var problems = new LinkedHashMap<String, String>();
         var lines = text("libraries.txt")
@@ -113,7 +113,7 @@ final class Libraries {
             }
         }
 
-        /** Returns the version that the jar of a class tells, if any. */
+        /** Returns the version that the jar of a class declares, if any. */
         private @Nullable String version(URL found, String jar) throws IOException {
             try (var in = open(found, jar + "META-INF/MANIFEST.MF")) {
                 var headers = new Manifest(in).getMainAttributes();

@@ -48,7 +48,7 @@ final class ServiceLoaderParts implements PartSource {
         }
     }
 
-    /** Loads the implementations of a port. The module must declare {@code uses} for each port. */
+    /** Loads the implementations of a service interface. The module must declare {@code uses} for each of them. */
     private static <T> List<T> load(Class<T> port) {
         var layer = ServiceLoaderParts.class.getModule().getLayer();
         var loader = layer == null

@@ -30,7 +30,7 @@ final class Settings {
                 : withInitialCluster(complete.orElse(Setting.INITIAL_ADVERTISE_PEER_URLS, peers));
     }
 
-    /** Makes the member found a cluster of its own if no other initial members are configured. */
+    /** Makes the member bootstrap a single-member cluster if no other initial members are configured. */
     private static KvorumConfig withInitialCluster(KvorumConfig config) {
         if (config.flags().keySet().stream().anyMatch(flag -> flag.startsWith("discovery"))) {
             return config;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A member in the caller's JVM: {@link org.kvorum.embed.KvorumServer} starts a complete server. Called by applications
- * and by tests, on any thread. If a server cannot start, it throws a {@link org.kvorum.embed.KvorumServerException}
- * with the same message as in the server's log.
+ * An embedded server: {@link org.kvorum.embed.KvorumServer} runs a complete member in the caller's JVM. Thread-safe. If
+ * a server cannot start, it throws a {@link org.kvorum.embed.KvorumServerException} with the message that the
+ * standalone server would log.
  */
 @Export
 @Version("1.0.0")

@@ -6,7 +6,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
-/** Blocks until a member has answered. */
+/** Blocks until a member has responded. */
 final class BlockingCalls {
     private static final long TIMEOUT_SECONDS = 10;
 

@@ -13,9 +13,9 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.cli.RawArguments;
 
 /**
- * The input of a shell session. A thread of its own reads the connection, so that a closed connection is noticed while
- * a command runs, and interrupts it. The stream is read without a buffer, so that a command such as {@code txn} finds
- * the lines after it.
+ * The input of a shell session. Its own thread reads the connection, so that a closed connection is noticed while a
+ * command runs, and interrupts it. The stream is read without a buffer, so that a command such as {@code txn} finds the
+ * lines after it.
  */
 final class ConnectionInput {
     private static final int PIECE = 4096;

@@ -7,8 +7,8 @@ import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
 
 /**
- * The standard error of a command. Warnings go to the shell at once, the text of a failure is kept for the exception,
- * and log lines in JSON are dropped, since they repeat what the other lines say.
+ * The standard error of a command. Warnings go to the shell immediately, the text of a failure is kept for the
+ * exception, and log lines in JSON are dropped, since they repeat what the other lines say.
  */
 final class ErrorStream extends OutputStream {
     private static final String FAILURE = "Error: ";

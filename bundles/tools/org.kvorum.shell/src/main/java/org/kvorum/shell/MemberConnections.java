@@ -21,8 +21,8 @@ import org.kvorum.tls.TlsFiles;
 
 /**
  * The channel to a member of this process, and connections to the other members for {@code --cluster}. These use the
- * member's own certificate. Without {@code --trusted-ca-file} the member knows no authority, and accepts any
- * certificate: it sends neither keys nor credentials to other members.
+ * member's own certificate. Without {@code --trusted-ca-file} the member knows no CA, and accepts any certificate: it
+ * sends neither keys nor credentials to other members.
  */
 final class MemberConnections implements Connections {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);

@@ -33,7 +33,7 @@ public final class PluginStates implements InstalledPlugins {
 
     /**
      * Kvorum's launcher has a service with the jars of the plugin directories, and the problem of each or an empty
-     * text.
+     * string.
      */
     @Override
     public List<Plugin> list() {

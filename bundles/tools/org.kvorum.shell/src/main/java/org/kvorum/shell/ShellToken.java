@@ -17,7 +17,7 @@ import javax.crypto.KeyGenerator;
 
 /**
  * The secret that authenticates clients of the shell. It is stored in a file that only its owner can read; a file that
- * others can read is refused.
+ * others can read is rejected.
  */
 final class ShellToken {
     /** The default name of the file, in the member's own directory. */

@@ -40,7 +40,7 @@ final class TerminalSession {
     }
 
     /**
-     * Starts a session on a thread of its own.
+     * Starts a session on its own thread.
      *
      * @param end called when the user ends the session
      */

@@ -13,9 +13,9 @@ import java.util.regex.Pattern;
  * Finds Kvorum's commands in a line, and reads their words as they were typed. Gogo would evaluate them: it removes the
  * quotes of {@code {"x":1}}, and gives a meaning to {@code null}, {@code $}, {@code *} and brackets.
  *
- * <p>Blanks separate words. Quotes count only around a whole word, or around the value of {@code --flag=}. Between
- * double quotes, {@code \"} and {@code \\} stand for one character. An operator or {@code #} counts only as a word of
- * its own.
+ * <p>Spaces separate words. Quotes count only around a whole word, or around the value of {@code --flag=}. Between
+ * double quotes, {@code \"} and {@code \\} stand for one character. An operator or {@code #} counts only as its own
+ * word.
  */
 final class TypedLine {
     private static final Set<String> BEFORE_COMMAND = Set.of("|", ";", "&&", "||", "&");
@@ -40,7 +40,7 @@ final class TypedLine {
     }
 
     /**
-     * Returns the line with other texts in the places of some commands and their arguments.
+     * Returns the line with other strings in the places of some commands and their arguments.
      *
      * @param wanted selects commands by their first word
      * @param replacement gets the words of such a command, its name first

@@ -27,7 +27,7 @@ import org.kvorum.client.spi.Watches;
 import org.kvorum.tls.TlsFiles;
 
 /**
- * A client of a cluster of Kvorum or etcd, over the network. Make one for each cluster, and share it. Thread-safe.
+ * A network client for a Kvorum or etcd cluster. Create one per cluster, and share it. Thread-safe.
  *
  * <pre>{@code
  * try (var client = KvorumClient.connect("localhost:2379")) {
@@ -35,9 +35,10 @@ import org.kvorum.tls.TlsFiles;
  * }
  * }</pre>
  *
- * <p>It connects at the first request, and uses one member until that fails. A request waits for a connection and for a
- * leader until its timeout. It is repeated only if that is safe; otherwise {@link KvorumException#isIndeterminate()}
- * says whether a write may have happened. Futures and listeners run on daemon threads of the client, and may block.
+ * <p>It connects on the first request, and uses one member until it fails; then it fails over to another one. A request
+ * waits for a connection and for a leader until its timeout. It is retried only if that is safe; otherwise
+ * {@link KvorumException#isIndeterminate()} says whether a write may have been applied. Futures and listeners run on
+ * daemon threads of the client, and may block.
  */
 public final class KvorumClient extends AbstractClient {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
@@ -66,9 +67,10 @@ public final class KvorumClient extends AbstractClient {
     }
 
     /**
-     * Returns the services on top of existing calls, for tools. Closing the client leaves the connections open.
+     * Returns a client on top of an existing {@link RpcClient}, for tools. Closing the client leaves the connections
+     * open.
      *
-     * @param timeout the time for each request; zero for no limit
+     * @param timeout the request timeout; zero for no limit
      */
     public static KvorumClient over(RpcClient rpc, Duration timeout) {
         return over(rpc, timeout, () -> {});
@@ -113,8 +115,8 @@ public final class KvorumClient extends AbstractClient {
 
         /**
          * Sets the members to connect to. Each is {@code host:port}, or a URL with {@code http}, {@code https},
-         * {@code unix} or {@code unixs}; several may be joined by commas. Without a scheme, TLS is used if a file for
-         * it is set.
+         * {@code unix} or {@code unixs}; several may be joined by commas. Without a scheme, TLS is used if a TLS file
+         * is set.
          *
          * @throws IllegalArgumentException if one is malformed
          */
@@ -128,9 +130,9 @@ public final class KvorumClient extends AbstractClient {
         }
 
         /**
-         * Finds the members by the SRV records {@code _etcd-client-ssl._tcp} of a domain. As in etcd, their
-         * certificates must be valid for the domain. If no file for TLS is set, the records {@code _etcd-client._tcp}
-         * count too.
+         * Discovers the members through the DNS SRV records {@code _etcd-client-ssl._tcp} of a domain. As in etcd,
+         * their certificates must be valid for the domain. If no TLS file is set, the records {@code _etcd-client._tcp}
+         * are used too.
          *
          * @param name the suffix of the service names, as with {@code --discovery-srv-name}; may be empty
          */
@@ -141,28 +143,28 @@ public final class KvorumClient extends AbstractClient {
         }
 
         /**
-         * Makes the client ask the cluster for its members at this interval, and use their advertised URLs. If no
-         * member answers, it adds the first endpoints, or the current SRV records. The default is zero: the endpoints
-         * never change.
+         * Makes the client fetch the member list at this interval, and use their advertised URLs. If no member
+         * responds, it adds the initial endpoints, or the current SRV records. The default is zero: the endpoints never
+         * change.
          */
         public Builder syncEndpoints(Duration interval) {
             syncInterval = notNegative(interval);
             return this;
         }
 
-        /** Sets the time for each request, with its repetitions; zero for no limit. The default is ten seconds. */
+        /** Sets the timeout of each request, including retries; zero for no limit. The default is ten seconds. */
         public Builder timeout(Duration time) {
             timeout = notNegative(time);
             return this;
         }
 
-        /** Logs in as this user, and again whenever the token has expired. */
+        /** Authenticates as this user, and does so again whenever the token has expired. */
         public Builder user(String name, String password) {
             credentials = new Credentials(name, password, "");
             return this;
         }
 
-        /** Sends this token, for example a JWT of your own issuer. The client cannot renew it. */
+        /** Sends this token, for example a JWT from your own issuer. The client cannot renew it. */
         public Builder token(String token) {
             if (!token.matches("[ -~]*")) {
                 throw new IllegalArgumentException("a token must be printable ASCII, without a line break at its end");
@@ -172,15 +174,18 @@ public final class KvorumClient extends AbstractClient {
         }
 
         /**
-         * Sets the PEM file with the authorities of the members' certificates. The default is those of the system. A
-         * changed file is used for the next connection.
+         * Sets the PEM file with the certificate authorities (CAs) that issued the members' certificates. The default
+         * is the system's trust store. A changed file is used for the next connection.
          */
         public Builder trustedCa(Path file) {
             authorities = file.toString();
             return this;
         }
 
-        /** Sets the PEM files that identify this client. Changed files are used for the next connection. */
+        /**
+         * Sets the PEM files of the client certificate and its private key. Changed files are used for the next
+         * connection.
+         */
         public Builder certificate(Path certificateFile, Path keyFile) {
             certificate = certificateFile.toString();
             key = keyFile.toString();
@@ -245,7 +250,7 @@ public final class KvorumClient extends AbstractClient {
             });
         }
 
-        /** Returns the source of the first endpoints. They are also added again whenever no member answers. */
+        /** Returns the source of the initial endpoints. They are also added again whenever no member responds. */
         private static Supplier<List<String>> seeds(
                 List<String> endpoints, String domain, String name, boolean secure) {
             return () -> {

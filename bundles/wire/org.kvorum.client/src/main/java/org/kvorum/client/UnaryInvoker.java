@@ -31,7 +31,9 @@ final class UnaryInvoker {
         this.options = CallOptions.within(timeout).with(CallOptions.REQUIRE_LEADER);
     }
 
-    /** Returns the usual options. With them, a member that is cut off refuses at once, and another one is asked. */
+    /**
+     * Returns the usual options. With them, a member that is partitioned rejects immediately, and another one is tried.
+     */
     CallOptions options() {
         return options;
     }
@@ -48,7 +50,7 @@ final class UnaryInvoker {
             call.completeExceptionally(new KvorumException(ErrorCode.CLIENT_CLOSED));
         }
         var result = new CompletableFuture<T>();
-        // A request that its caller has given up must not be sent later.
+        // A request that its caller has cancelled must not be sent later.
         var unusedEnd = result.whenComplete((value, failure) -> call.cancel(false));
         var unused = call.whenComplete((response, failure) -> running.remove(call))
                 .thenApplyAsync(decoder, rpc.scheduler())
@@ -62,7 +64,7 @@ final class UnaryInvoker {
         return result;
     }
 
-    /** A request that is far too large is refused by gRPC, before the server's own check. */
+    /** A request that is far too large is rejected by gRPC, before the server's own check. */
     private static KvorumException error(Throwable failure) {
         var error = Errors.of(failure);
         return error.getMessage().startsWith("grpc: received message larger than max")
@@ -70,7 +72,10 @@ final class UnaryInvoker {
                 : error;
     }
 
-    /** Gives the running calls a moment to end, because they may release a lock. Then fails them and all later ones. */
+    /**
+     * Gives the running calls a short time to complete, because they may release a lock. Then fails them and all later
+     * ones.
+     */
     void close(Duration waitLimit) {
         var all = CompletableFuture.allOf(running.toArray(CompletableFuture<?>[]::new));
         all.exceptionally(failure -> null)

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * A client for Kvorum and etcd. Begin with {@link KvorumClient}; its services are the interfaces of
+ * A client for Kvorum and etcd. Start with {@link KvorumClient}; its services are the interfaces of
  * {@code org.kvorum.api.client}. {@code org.kvorum.client.recipe} has elections, service discovery and caches. In OSGi,
  * each configuration with the factory PID {@code org.kvorum.client} registers a client as a service.
  */

@@ -11,8 +11,8 @@ import org.kvorum.http.web.HttpRouter;
  * What a server serves at some URLs. If two of them differ only in TLS, one port serves both.
  *
  * @param urls where to listen; may be empty
- * @param calls answers the calls of gRPC; {@code null} to treat them as other requests
- * @param router answers all other requests
- * @param origin who is expected to connect; decides who is refused first when file descriptors are short
+ * @param calls handles gRPC calls; {@code null} to treat them as other requests
+ * @param router handles all other requests
+ * @param origin who is expected to connect; decides who is rejected first when file descriptors are short
  */
 public record Binding(List<ListenUrl> urls, @Nullable CallHandler calls, HttpRouter router, Origin origin) {}

@@ -135,7 +135,7 @@ public final class HttpServer implements AutoCloseable {
         };
     }
 
-    /** Closes all listeners and their connections. Answers that are being sent have half a second to arrive. */
+    /** Closes all listeners and their connections. Responses that are being sent have half a second to arrive. */
     @Override
     public void close() {
         open.forEach(listener -> listener.close(GRACE_MILLIS));

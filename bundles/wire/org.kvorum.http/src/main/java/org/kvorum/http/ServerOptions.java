@@ -9,7 +9,7 @@ import org.kvorum.http.call.ServerErrors;
  *
  * @param limits the limits of connections over HTTP/2
  * @param security TLS; used only if a URL needs it
- * @param sharesPorts whether other processes may listen at the same ports
+ * @param sharesPorts whether other processes may listen on the same ports
  * @param errors the errors of the server itself
  */
 public record ServerOptions(GrpcLimits limits, ServerSecurity security, boolean sharesPorts, ServerErrors errors) {}

@@ -14,13 +14,13 @@ import org.kvorum.tls.TlsProtocols;
 import org.kvorum.tls.TlsProvider;
 
 /**
- * The settings of TLS for clients.
+ * The TLS settings for clients.
  *
  * @param files the configured files
  * @param clientCertificates whether clients need certificates, whose common names are users
  * @param allowedHosts the host names of which a client's certificate must have one; empty for all
  * @param protocols the versions and cipher suites
- * @param provider selects the implementation of TLS
+ * @param provider selects the TLS implementation
  * @param selfSigned where the server keeps a certificate that it creates itself
  * @param selfSignedYears how long that certificate is valid; 0 if the server must not create one
  */

@@ -58,7 +58,7 @@ public final class Changer {
 
     private void apply(List<MemberChangeStep> steps) {
         for (var step : steps) {
-            // A change that was refused after its proposal has the member id 0.
+            // A change that was rejected after its proposal has the member id 0.
             if (step.id() != 0) {
                 switch (step.kind()) {
                     case VOTER -> makeVoter(step.id());

@@ -17,12 +17,12 @@ public record JointQuorum(Majority incoming, Majority outgoing) {
         return Math.min(incoming.committed(reached), outgoing.committed(reached));
     }
 
-    /** Returns whether these members are a majority of both sets. */
+    /** Returns whether these members are a quorum of both sets. */
     public boolean isReachedBy(LongPredicate members) {
         return 0 < committed(id -> members.test(id) ? 1 : 0);
     }
 
-    /** Returns the result of the votes: won if both sets agree, lost if one of them refuses. */
+    /** Returns the result of the votes: won if both sets agree, lost if one of them rejects. */
     public VoteResult result(LongFunction<Vote> votes) {
         var first = incoming.result(votes);
         var second = outgoing.result(votes);

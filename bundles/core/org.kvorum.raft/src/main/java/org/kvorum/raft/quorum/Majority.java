@@ -36,7 +36,7 @@ public final class Majority {
         return ids.length;
     }
 
-    /** Returns the highest index that a majority of the voters has reached. */
+    /** Returns the highest index that a quorum of the voters has reached. */
     public long committed(LongUnaryOperator reached) {
         if (ids.length == 0) {
             return UNLIMITED;
@@ -46,7 +46,7 @@ public final class Majority {
             indexes[i] = reached.applyAsLong(ids[i]);
         }
         Arrays.sort(indexes);
-        // The indexes are in ascending order: this one and all after it form a majority.
+        // The indexes are in ascending order: this one and all after it form a quorum.
         return indexes[(ids.length - 1) / 2];
     }
 

@@ -5,7 +5,7 @@ package org.kvorum.raft.quorum;
 public enum Vote {
     /** Granted. */
     YES,
-    /** Refused. */
+    /** Rejected. */
     NO,
     /** Not answered yet. */
     MISSING

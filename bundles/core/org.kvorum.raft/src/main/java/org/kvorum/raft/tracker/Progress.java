@@ -114,7 +114,7 @@ public final class Progress {
             }
             next = match + 1;
         } else {
-            // Ignore old answers: only one probe is sent at a time, so any other index is an old one. If a member
+            // Ignore old responses: only one probe is sent at a time, so any other index is an old one. If a member
             // rejects an entry that it accepted before, it has lost data. Then wait for the next heartbeat, because an
             // immediate retry would cause an endless exchange.
             if (next - 1 != index || index <= match) {
@@ -142,7 +142,7 @@ public final class Progress {
         return state == ProgressState.SNAPSHOT || paused;
     }
 
-    /** Pauses sending until the member answers. */
+    /** Pauses sending until the member responds. */
     public void pause() {
         paused = true;
     }
@@ -152,7 +152,7 @@ public final class Progress {
         paused = false;
     }
 
-    /** Returns whether the window has no room for entries. */
+    /** Returns whether the window has no space for entries. */
     public boolean isWindowFull() {
         return inflights.isFull();
     }
@@ -187,12 +187,12 @@ public final class Progress {
         return learner;
     }
 
-    /** Returns whether the member has answered since the last check of the quorum. */
+    /** Returns whether the member has responded since the last quorum check. */
     public boolean isRecentlyActive() {
         return recentlyActive;
     }
 
-    /** Records whether the member has answered. */
+    /** Records whether the member has responded. */
     public void setRecentlyActive(boolean active) {
         recentlyActive = active;
     }

@@ -38,7 +38,7 @@ public final class Tracker {
             var known = progress.get(id);
             if (known == null) {
                 var added = new Progress(next, learner, windows.get());
-                // A new member has had no time to answer; the next check of the quorum must not count it as dead.
+                // A new member has had no time to respond; the next quorum check must not count it as dead.
                 added.setRecentlyActive(true);
                 progress.put(id, added);
             } else if (known.isLearner() != learner) {
@@ -81,7 +81,7 @@ public final class Tracker {
         });
     }
 
-    /** Returns whether a quorum has answered since the last check. */
+    /** Returns whether a quorum has responded since the last check. */
     public boolean isQuorumActive() {
         LongFunction<Vote> active = id -> {
             var member = progress.get(id);

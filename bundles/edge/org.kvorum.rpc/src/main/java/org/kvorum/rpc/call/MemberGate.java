@@ -39,7 +39,7 @@ import org.kvorum.http.grpc.MountedMethod;
 import org.kvorum.sockets.UnexpectedErrors;
 
 /**
- * Lets calls wait or refuses them like etcd's interceptors. Takes those to the admission whose handlers do not. Ends
+ * Lets calls wait or rejects them like etcd's interceptors. Takes those to the admission whose handlers do not. Ends
  * streams that require a leader when there has been none for a while.
  */
 public final class MemberGate implements Interceptor, AutoCloseable {
@@ -208,7 +208,7 @@ public final class MemberGate implements Interceptor, AutoCloseable {
         if (refusal != null || method.method().access() == MethodAccess.CHECKED_BY_METHOD) {
             return refusal;
         }
-        // The admission decides at once.
+        // The admission decides immediately.
         return member.admit(
                         request(method), context.caller(), () -> CompletableFuture.<RpcException>completedFuture(null))
                 .exceptionally(RpcException::of)
@@ -235,7 +235,7 @@ public final class MemberGate implements Interceptor, AutoCloseable {
 
     /**
      * A call waits until the member has joined its cluster, through an election if it requires a leader, and for the
-     * login of its token, which may have happened on another member just now.
+     * login of its token, which may have happened on another member now.
      */
     @Override
     public @Nullable CompletableFuture<Void> delay(MountedMethod method, RpcContext context) {

@@ -86,7 +86,7 @@ public final class SlowCalls implements SlowRequests {
         }
     }
 
-    /** Returns a default for malformed requests, because refused calls are logged, too. */
+    /** Returns a default for malformed requests, because rejected calls are logged, too. */
     private static <T> T read(Supplier<T> of, T unreadable) {
         try {
             return of.get();

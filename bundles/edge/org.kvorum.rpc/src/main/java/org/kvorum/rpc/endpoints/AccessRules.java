@@ -14,7 +14,7 @@ import org.kvorum.text.JsonString;
  * @param hosts the hosts that requests may name
  */
 record AccessRules(List<String> origins, List<String> hosts) {
-    /** Answers requests that are refused, and {@code OPTIONS} requests. Returns whether it has answered. */
+    /** Responds to requests that are rejected, and {@code OPTIONS} requests. Returns whether it has responded. */
     boolean answered(HttpExchange exchange) {
         if (refusesHost(exchange)) {
             return true;
@@ -32,7 +32,7 @@ record AccessRules(List<String> origins, List<String> hosts) {
         return false;
     }
 
-    /** Answers a request that names an unknown host. Returns whether it has answered. */
+    /** Responds to a request that names an unknown host. Returns whether it has responded. */
     boolean refusesHost(HttpExchange exchange) {
         var host = HostPort.hostOf(exchange.host());
         if (!hosts.isEmpty()
@@ -53,8 +53,8 @@ record AccessRules(List<String> origins, List<String> hosts) {
     }
 
     /**
-     * Answers a request that a page of another site has sent with the certificate of its browser, unless that origin is
-     * named; an asterisk does not count. Returns whether it has answered.
+     * Responds to a request that a page of another site has sent with the certificate of its browser, unless that
+     * origin is named; an asterisk does not count. Returns whether it has responded.
      */
     boolean refusesOtherSite(HttpExchange exchange) {
         var origin = Objects.requireNonNullElse(exchange.requestHeader("Origin"), "");

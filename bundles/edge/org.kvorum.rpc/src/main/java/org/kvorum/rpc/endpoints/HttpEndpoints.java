@@ -122,7 +122,7 @@ public final class HttpEndpoints {
     }
 
     /**
-     * The gateway identifies users only by tokens. Refuses a certificate that names a user, because the request would
+     * The gateway identifies users only by tokens. Rejects a certificate that names a user, because the request would
      * not be made as that user.
      */
     private boolean refusesCertificate(HttpExchange exchange) {

@@ -19,12 +19,12 @@ import org.kvorum.http.grpc.PacedOutput;
 import org.kvorum.http.web.HttpBody;
 import org.kvorum.http.web.HttpExchange;
 
-/** Answers a unary call as JSON. */
+/** Responds to a unary call as JSON. */
 final class GatewayUnary extends GatewayCall implements UnaryReply, LargeMessageSender.Sink {
     private final RpcMethod.Unary method;
     private final HttpBody body;
 
-    /** The way of a streamed answer; {@code null} if it is sent in one piece. */
+    /** The output of a streamed response; {@code null} if it is sent in one piece. */
     private volatile @Nullable PacedOutput paced;
 
     /** A deadline may answer before the handler does. */

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.kvorum.bytes.Bytes;
 
-/** Splits a body into its JSON objects, with or without white space between them. */
+/** Splits a body into its JSON objects, with or without whitespace between them. */
 final class JsonObjects {
     private ByteArrayOutputStream current = new ByteArrayOutputStream();
     private int depth;
@@ -19,7 +19,7 @@ final class JsonObjects {
         for (int i = 0; i < part.length(); i++) {
             byte next = part.at(i);
             if (depth == 0 && next != '{') {
-                // white space, or invalid text between objects
+                // whitespace, or invalid text between objects
                 continue;
             }
             current.write(next);

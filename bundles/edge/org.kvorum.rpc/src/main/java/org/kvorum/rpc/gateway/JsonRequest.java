@@ -29,7 +29,7 @@ final class JsonRequest {
     /** Enough for the deepest transaction that etcd accepts by default. */
     private static final int NESTING_MAX = 512;
 
-    /** Longer numbers and larger exponents are refused unread, because their conversion takes quadratic time. */
+    /** Longer numbers and larger exponents are rejected unread, because their conversion takes quadratic time. */
     private static final int DIGITS_MAX = 100;
 
     private static final int REASON_CHARS_MAX = 300;
@@ -45,7 +45,7 @@ final class JsonRequest {
     }
 
     /**
-     * Returns the encoded message. A text of white space is an empty message.
+     * Returns the encoded message. A text of whitespace is an empty message.
      *
      * @throws InvalidProtocolBufferException if the text is not such a message, with the reason in one line
      */

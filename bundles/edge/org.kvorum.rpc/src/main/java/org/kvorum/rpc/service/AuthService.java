@@ -166,7 +166,7 @@ public final class AuthService extends MemberRpcService {
         });
     }
 
-    /** Returns a method that answers with names in the field. */
+    /** Returns a method that responds with names in the field. */
     private RpcMethod list(ApiMethod method, int field, Function<AuthStore, List<String>> names) {
         return UnaryReplies.admitted(method, (context, message, reply) -> {
             WireReader.check(message);
@@ -175,7 +175,7 @@ public final class AuthService extends MemberRpcService {
         });
     }
 
-    /** Answers a request for root, or for the user whose own data it asks for. */
+    /** Responds to a request for root, or for the user whose own data it asks for. */
     private void read(
             ApiMethod method,
             String text,

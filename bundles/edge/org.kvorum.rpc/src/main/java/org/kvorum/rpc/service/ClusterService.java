@@ -74,7 +74,7 @@ public final class ClusterService extends MemberRpcService {
                 members(MemberRemoveResponse.MEMBERS_FIELD_NUMBER));
     }
 
-    /** Refuses invalid URLs, like an addition does. etcd accepts any text here, but its members fail on it later. */
+    /** Rejects invalid URLs, like an addition does. etcd accepts any text here, but its members fail on it later. */
     private void update(RpcContext context, Bytes message, UnaryReply reply) {
         var peerUrls = urls(MemberUpdateRequest.PEERURLS_FIELD_NUMBER, message);
         long id = WireReader.findNumber(MemberUpdateRequest.ID_FIELD_NUMBER, message);

@@ -32,14 +32,14 @@ final class Headers {
                 .varint(4, term);
     }
 
-    /** Returns a writer that contains a header, and has room for {@code bodyBytes} more. */
+    /** Returns a writer that contains a header, and has space for {@code bodyBytes} more. */
     WireWriter begin(long revision, int bodyBytes) {
         return write(new WireWriter(BYTES_MAX + bodyBytes), revision);
     }
 
     /** Returns a message that consists only of a header. */
     Bytes only(long revision) {
-        // The writer needs room for the longest varint whenever it writes one.
+        // The writer needs space for the longest varint whenever it writes one.
         return write(new WireWriter(12 + ids.length() + fieldSize(revision) + fieldSize(member.term())), revision)
                 .toBytes();
     }

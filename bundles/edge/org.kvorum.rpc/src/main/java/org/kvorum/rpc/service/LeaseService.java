@@ -190,7 +190,7 @@ public final class LeaseService extends MemberRpcService {
         }
 
         /**
-         * Renews leases until a response is not available at once. This is a loop and not a recursion, because
+         * Renews leases until a response is not available immediately. This is a loop and not a recursion, because
          * thousands of requests may be waiting.
          */
         private void renewAll() {

@@ -36,7 +36,7 @@ final class PairsMessage implements LargeMessage {
             }
 
             /**
-             * Appends successive pairs. The writer must have room for all that follows, because its array must not be
+             * Appends successive pairs. The writer must have space for all that follows, because its array must not be
              * replaced.
              */
             void write(int from, int to, WireWriter out) {
@@ -120,7 +120,7 @@ final class PairsMessage implements LargeMessage {
     }
 
     /**
-     * Returns the whole message. Faster than to collect its parts, because all pairs are read at once, into their
+     * Returns the whole message. Faster than to collect its parts, because all pairs are read immediately, into their
      * places.
      */
     @Override

@@ -21,7 +21,7 @@ import org.kvorum.sockets.UnexpectedErrors;
 
 /**
  * One call of {@code KV.RangeStream}: a large read in chunks. All have the revision of the first one. Each is read only
- * when the transport has room for it.
+ * when the transport has space for it.
  *
  * <p>The chunks grow and shrink so that each is about as large as the largest request.
  */
@@ -42,7 +42,7 @@ final class RangeStream implements RequestStream {
     private long revision;
     private boolean cancelled;
 
-    /** Reads the next chunk, when the transport has room for it. */
+    /** Reads the next chunk, when the transport has space for it. */
     private @Nullable Runnable waiting;
 
     RangeStream(

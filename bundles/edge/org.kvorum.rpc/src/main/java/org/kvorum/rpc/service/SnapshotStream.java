@@ -22,13 +22,15 @@ import org.kvorum.sockets.UnexpectedErrors;
 
 /**
  * One call of {@code Maintenance.Snapshot}: sends the database in chunks, and finally the digest of all chunks. A
- * background loop reads the chunks in runs. A run ends when the transport has no more room; the next one starts when
- * there is room again.
+ * background loop reads the chunks in runs. A run ends when the transport has no more space; the next one starts when
+ * there is space again.
  */
 final class SnapshotStream implements RequestStream {
     private static final int CHUNK_BYTES = 32 * 1024;
 
-    /** These chunks are read at once and sent in a row, so that the transport's loop wakes up once for all of them. */
+    /**
+     * These chunks are read immediately and sent in a row, so that the transport's loop wakes up once for all of them.
+     */
     private static final int PIECE_BYTES = 8 * CHUNK_BYTES;
 
     /** The most pieces of a run, so that other tasks of the same loop do not wait too long. */
@@ -152,7 +154,7 @@ final class SnapshotStream implements RequestStream {
         boolean goOn;
         synchronized (this) {
             running = false;
-            // The transport may have room again since the end of the loop above.
+            // The transport may have space again since the end of the loop above.
             goOn = wanted || out.isReady();
         }
         if (isOver()) {
@@ -162,7 +164,7 @@ final class SnapshotStream implements RequestStream {
         }
     }
 
-    /** Sends chunks while there is room. Returns whether the database is complete. */
+    /** Sends chunks while there is space. Returns whether the database is complete. */
     private boolean sendRun(SnapshotContent source) {
         for (int i = 0; i < RUN_PIECES && 0 < remainingBytes; i++) {
             if (isOver() || !out.isReady()) {

@@ -58,7 +58,7 @@ final class UnaryReplies {
         }));
     }
 
-    /** Refuses the call if there is an error; returns whether it did. */
+    /** Rejects the call if there is an error; returns whether it did. */
     static boolean refused(@Nullable ErrorCode error, UnaryReply reply) {
         if (error == null) {
             return false;

@@ -49,7 +49,7 @@ public final class WatchTimes {
      * Records that messages were sent together.
      *
      * @param eventCount the number of events in them
-     * @param answers whether one of them answers a request to create or cancel a watch
+     * @param answers whether one of them responds to a request to create or cancel a watch
      */
     void sent(long begunNanos, int eventCount, boolean answers) {
         double seconds = (ticker.nanos() - begunNanos) / 1e9;

@@ -48,7 +48,7 @@ enum KeyKind {
     /**
      * A key.
      *
-     * @param id its id in a set of keys, or an empty text
+     * @param id its id in a set of keys, or an empty string
      * @param signing the private or secret part, if it is known
      */
     record Pair(String id, @Nullable Key signing, Key verifying) {}

@@ -4,7 +4,7 @@ package org.kvorum.discovery.fixed;
 import org.kvorum.api.discovery.DiscoveryException;
 import org.kvorum.text.Url;
 
-/** Checks peer URLs with the rules and error texts of etcd. */
+/** Checks peer URLs with the rules and error messages of etcd. */
 final class PeerUrlCheck {
     private PeerUrlCheck() {}
 

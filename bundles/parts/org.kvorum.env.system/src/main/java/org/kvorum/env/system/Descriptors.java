@@ -15,7 +15,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Refuses connections when few file descriptors are left, because a member that cannot open its next file must stop.
+ * Rejects connections when few file descriptors are left, because a member that cannot open its next file must stop.
  * Thread-safe.
  */
 final class Descriptors {
@@ -29,7 +29,7 @@ final class Descriptors {
 
     private final Ticker ticker;
     private final LongSupplier free;
-    /** The time of the last logged refusal. Guarded by {@code this}, like {@link #unchecked}. */
+    /** The time of the last logged rejection. Guarded by {@code this}, like {@link #unchecked}. */
     private final Map<Origin, Long> loggedNanos = new EnumMap<>(Origin.class);
     /** The number of connections that are accepted before the next query to the kernel. */
     private long unchecked;

@@ -68,7 +68,7 @@ final class SystemDisk implements Disk {
 
     @Override
     public void createDirectories(Path directory) throws IOException {
-        // The JDK's own check would refuse a symbolic link to a directory.
+        // The JDK's own check would reject a symbolic link to a directory.
         if (!Files.isDirectory(directory)) {
             Files.createDirectories(directory, mode(directory, "rwx------"));
         }

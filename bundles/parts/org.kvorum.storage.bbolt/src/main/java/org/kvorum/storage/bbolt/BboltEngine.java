@@ -139,7 +139,7 @@ public final class BboltEngine implements StorageEngine {
         output.meta(new Meta(Layout.PAGE_BYTES, root, root + 1, BboltSnapshot.TRANSACTION, counted.seal()));
         output.page(Layout.LEAF, List.of());
         var making = directory.resolve(IN_MAKING);
-        // Leave the remains of a crash alone: the start may still be refused, and must not have changed a file then.
+        // Leave the remains of a crash alone: the start may still be rejected, and must not have changed a file then.
         for (int i = 1; disk.exists(making); i++) {
             making = directory.resolve(IN_MAKING + "." + i);
         }

@@ -35,7 +35,7 @@ final class PageHint {
         checksums = new int[end];
     }
 
-    /** Returns the hint for a file; {@code null} if there is none, or if the file has no seal that could prove it. */
+    /** Returns the hint for a file; {@code null} if there is none, or if the file has no seal that could verify it. */
     static @Nullable PageHint read(Hints hints, Meta meta) throws IOException {
         if (meta.seal() == Meta.NO_SEAL) {
             return null;

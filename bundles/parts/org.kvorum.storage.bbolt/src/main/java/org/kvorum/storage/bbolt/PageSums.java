@@ -5,7 +5,7 @@ import java.util.Arrays;
 import java.util.BitSet;
 
 /**
- * The checksums of the pages of a file. bbolt's pages have no room for one, so they are kept in memory, and only their
+ * The checksums of the pages of a file. bbolt's pages have no space for one, so they are kept in memory, and only their
  * total is stored ({@link Meta}). One thread changes them; a reader may ask for each page of a state that was published
  * to it.
  */

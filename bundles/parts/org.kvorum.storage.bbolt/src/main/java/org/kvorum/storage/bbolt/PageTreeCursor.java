@@ -175,7 +175,7 @@ final class PageTreeCursor {
     }
 
     /**
-     * Returns the leaf that follows the current one. Reads more and more leaves at once, as long as they lie close
+     * Returns the leaf that follows the current one. Reads more and more leaves immediately, as long as they lie close
      * together.
      */
     private TreePage leafBelow(Branch branch) throws IOException {

@@ -166,7 +166,7 @@ final class TreePage {
         return new TreePage(bytes, Header.of(bytes));
     }
 
-    /** Returns an equal page with an array of its own. */
+    /** Returns an equal page with its own array. */
     TreePage copy() {
         return written(Bytes.wrap(Arrays.copyOfRange(array, offset, offset + usedBytes())));
     }

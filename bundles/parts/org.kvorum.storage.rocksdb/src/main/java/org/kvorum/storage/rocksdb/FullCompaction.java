@@ -9,8 +9,8 @@ import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.RocksDBException;
 
 /**
- * Rewrites all files without their garbage. RocksDB does that only in one blocking call, so the call has a thread of
- * its own, and batches are written meanwhile.
+ * Rewrites all files without their garbage. RocksDB does that only in one blocking call, so the call has its own
+ * thread, and batches are written meanwhile.
  */
 final class FullCompaction implements AutoCloseable {
     private static final long STEP_MILLIS = 100;

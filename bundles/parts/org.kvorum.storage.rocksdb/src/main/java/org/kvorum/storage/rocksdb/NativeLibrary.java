@@ -12,8 +12,8 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.util.Environment;
 
 /**
- * Loads the native library of RocksDB from a temporary file, and deletes the file at once. RocksDB's own loader deletes
- * it only when the process ends normally.
+ * Loads the native library of RocksDB from a temporary file, and deletes the file immediately. RocksDB's own loader
+ * deletes it only when the process ends normally.
  */
 final class NativeLibrary {
     /** The system property with the checksum of the library that this process has loaded, by any class loader. */

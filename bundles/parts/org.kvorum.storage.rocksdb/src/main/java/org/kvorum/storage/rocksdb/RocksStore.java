@@ -132,7 +132,7 @@ final class RocksStore implements Store {
 
     /**
      * Returns the free space without which no optional work may write files. After a flush or a compaction has found
-     * the disk full, RocksDB refuses all writes.
+     * the disk full, RocksDB rejects all writes.
      */
     private long roomBytes() {
         return Math.min(ROOM_BYTES, 2 * diskBytes());

@@ -56,7 +56,7 @@ final class Tuning implements AutoCloseable {
             "target_file_size_base", "8M",
             "max_compaction_bytes", "32M",
             "optimize_filters_for_hits", "true",
-            // seconds; otherwise each new file is rewritten at once, only to clear its sequence numbers
+            // seconds; otherwise each new file is rewritten immediately, only to clear its sequence numbers
             "bottommost_file_compaction_delay", "3600");
 
     /** For all other buckets, which are small and often overwritten. */
@@ -80,7 +80,7 @@ final class Tuning implements AutoCloseable {
                 .setCreateIfMissing(create)
                 .setCreateMissingColumnFamilies(create)
                 .setParanoidChecks(true)
-                // all files are opened at the start, so that a missing or truncated one is found then
+                // all files are opened at startup, so that a missing or truncated one is found then
                 .setMaxOpenFiles(-1)
                 .setMaxFileOpeningThreads(1)
                 // The log ends at the first invalid record. BatchCount tells whether that loses a written batch.
@@ -92,7 +92,7 @@ final class Tuning implements AutoCloseable {
                 .setAllowFAllocate(false)
                 // one thread flushes, and one compacts
                 .setMaxBackgroundJobs(2)
-                // a large file is not left to the system at once, which would delay the syncs of the member's log
+                // a large file is not left to the system immediately, which would delay the syncs of the member's log
                 .setBytesPerSync(MIB)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setMaxLogFileSize(MIB)

@@ -28,10 +28,10 @@ import org.kvorum.env.system.SystemEnvironment;
 
 /**
  * The contract of {@link BackupTarget} and {@link ObjectStore} as tests. Every target must pass them: extend this
- * class, and return the target and its places.
+ * class, and return the target and its URLs.
  */
 public abstract class BackupTargetContract {
-    /** More than two parts of a multipart upload, and no multiple of a usual buffer. */
+    /** More than two parts of a multipart upload, and not a multiple of a usual buffer. */
     private static final int LARGE_BYTES = (17 << 20) + 1;
 
     private static final int PAGE = 1000;
@@ -44,16 +44,16 @@ public abstract class BackupTargetContract {
     protected abstract BackupTarget target();
 
     /**
-     * Returns the URL of a place without objects, another one for each name and each test.
+     * Returns the URL of an empty location, a different one for each name and each test.
      *
      * @param name a few letters, for the end of the URL's path
      */
     protected abstract String url(String name);
 
-    /** Returns a well-formed URL whose place cannot be reached, such as that of a closed port. */
+    /** Returns a well-formed URL whose location cannot be reached, such as that of a closed port. */
     protected abstract String unreachableUrl() throws IOException;
 
-    /** Opens the store of a place, with the clock and the disk of the system. */
+    /** Opens the store of a location, with the system clock and the real disk. */
     protected final ObjectStore open(String url) {
         return target().open(url, new SystemEnvironment());
     }
@@ -150,7 +150,7 @@ public abstract class BackupTargetContract {
         }
     }
 
-    /** A put is repeated if its response was lost. */
+    /** A put is retried if its response was lost. */
     @Test
     void aPutCanBeRepeated() throws IOException {
         try (var store = open(url("a"))) {
@@ -263,7 +263,7 @@ public abstract class BackupTargetContract {
         }
     }
 
-    /** Otherwise a member would take a backup that it cannot reach for one that does not exist. */
+    /** Otherwise a member would mistake an unreachable backup for a missing one. */
     @Test
     void aPlaceThatCannotBeReachedIsNotEmpty() throws IOException {
         try (var store = open(unreachableUrl())) {

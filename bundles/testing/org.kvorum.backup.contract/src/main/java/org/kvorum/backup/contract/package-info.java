@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The requirements for backup targets, as tests. The tests of a target extend
- * {@link org.kvorum.backup.contract.BackupTargetContract}; JUnit runs them on its threads.
+ * Contract tests for backup targets. To test a target, extend {@link org.kvorum.backup.contract.BackupTargetContract}.
  */
 @Export
 @Version("1.0.0")

@@ -9,8 +9,8 @@ import org.kvorum.concurrent.Cancellable;
 import org.kvorum.concurrent.EventLoop;
 
 /**
- * A loop without a thread and without a simulation, for tests of one part. It runs each task at once on the thread that
- * brings it, one after the other. Timers never fire. Any thread.
+ * A loop without a thread and without a simulation, for tests of one part. It runs each task immediately on the thread
+ * that submits it, one after the other. Timers never fire. Any thread.
  */
 public final class InlineEventLoop implements EventLoop {
     private final Queue<Runnable> tasks = new ConcurrentLinkedQueue<>();

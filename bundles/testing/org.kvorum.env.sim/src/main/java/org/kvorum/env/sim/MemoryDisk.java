@@ -95,13 +95,13 @@ public final class MemoryDisk implements Disk {
         changesLeft = changes;
     }
 
-    /** Simulates a power failure at once. Called from the hook, it prevents the step. */
+    /** Simulates a power failure immediately. Called from the hook, it prevents the step. */
     public synchronized void cutPower() {
         powerOff = true;
     }
 
     /**
-     * Simulates {@code kill -9} at once. Called from the hook, it prevents the step. All later steps throw
+     * Simulates {@code kill -9} immediately. Called from the hook, it prevents the step. All later steps throw
      * {@link PowerFailure} until {@link SimEnvironment#kill} is called. Unsynced data stays readable, and unsynced.
      */
     public synchronized void killProcess() {
@@ -109,8 +109,8 @@ public final class MemoryDisk implements Disk {
     }
 
     /**
-     * Gives up the unsynced data of a file, as Linux does when a sync fails: the process still reads that data, and
-     * later syncs succeed without writing it. It is gone when the process ends.
+     * Drops the unsynced data of a file, as Linux does when a sync fails: the process still reads that data, and later
+     * syncs succeed without writing it. It is gone when the process ends.
      */
     public synchronized void abandonUnsynced(Path file) {
         if (find(file) instanceof SectorFile content) {
@@ -146,8 +146,8 @@ public final class MemoryDisk implements Disk {
     }
 
     /**
-     * Changes a file behind the back of the process, at once and durably, as a bad disk or an operator does. Creates
-     * the file and its directories if they are missing. Not a step.
+     * Changes a file without the knowledge of the process, immediately and durably, as a bad disk or an operator does.
+     * Creates the file and its directories if they are missing. Not a step.
      *
      * @param content the new content; {@code null} deletes the file
      */

@@ -11,7 +11,7 @@ import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The content of a file in sectors: as programs see it, and as it is on the disk. Missing sectors are zero; sector
+ * The content of a file in sectors: as processes see it, and as it is on the disk. Missing sectors are zero; sector
  * arrays are immutable.
  */
 final class SectorFile {
@@ -24,7 +24,7 @@ final class SectorFile {
     /** The sectors that may differ between both; sorted, so that each run of a seed is the same. */
     private final Set<Long> dirty = new TreeSet<>();
 
-    /** The sectors that a failed sync has given up: programs still see them, but no later sync writes them. */
+    /** The sectors that a failed sync has dropped: processes still see them, but no later sync writes them. */
     private final Set<Long> abandoned = new TreeSet<>();
 
     private long size;
@@ -108,7 +108,7 @@ final class SectorFile {
         dirty.clear();
     }
 
-    /** Shows the sectors that a failed sync has given up as they are on the disk. */
+    /** Shows the sectors that a failed sync has dropped as they are on the disk. */
     void dropAbandoned() {
         abandoned.removeAll(dirty);
         abandoned.forEach(number -> settle(number, false));

@@ -42,7 +42,7 @@ import org.kvorum.bytes.Bytes;
 
 /**
  * The contract of {@link StorageEngine} as tests. Every engine must pass them: extend this class and return the engine
- * from {@link #engine()}. Tests of durability run only for durable engines.
+ * from {@link #engine()}. Durability tests run only for durable engines.
  */
 public abstract class StorageEngineContract {
     private static final long CACHE_BYTES = 32 << 20;
@@ -817,7 +817,7 @@ public abstract class StorageEngineContract {
                 .put(Bucket.KEY, key(500).concat(value("[the key]")), value("v"))
                 .put(Bucket.KEY, key(1000), value("[the value]"))
                 .put(Bucket.KEY, key(1500), value("x".repeat(50_000) + "[the large value]")));
-        // An engine may take corruption in its last batches for an incomplete write, when it opens the store.
+        // An engine may mistake corruption in its last batches for an incomplete write, when it opens the store.
         store.write(numbered(Bucket.KEY, 2000, 3000));
         store.write(numbered(Bucket.KEY, 3000, 4000));
         store.write(new WriteBatch().put(Bucket.KEY, key(4000), value("[the last value]")));
@@ -898,7 +898,7 @@ public abstract class StorageEngineContract {
         return new ArrayList<>(values.values());
     }
 
-    /** Returns the records of the interval, and checks that they are sorted. */
+    /** Returns the records of the range, and checks that they are sorted. */
     private static Map<Bytes, Bytes> range(StoreView view, Bucket bucket, Bytes from, Bytes to) {
         var records = new TreeMap<Bytes, Bytes>();
         try (StoreCursor cursor = view.cursor(bucket, from, to)) {

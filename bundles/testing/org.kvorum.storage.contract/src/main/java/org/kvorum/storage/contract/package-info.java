@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The requirements for storage engines, as tests. The tests of an engine extend
- * {@link org.kvorum.storage.contract.StorageEngineContract}; JUnit runs them on its threads.
+ * Contract tests for storage engines. To test an engine, extend
+ * {@link org.kvorum.storage.contract.StorageEngineContract}.
  */
 @Export
 @Version("1.0.0")

@@ -9,7 +9,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.kvorum.client.diagnosis.Finding.Topic;
 
-/** Says what could not be checked, so that silence is not taken for health. */
+/** Reports what could not be checked, so that a missing result is not mistaken for health. */
 final class AccessChecks {
     private AccessChecks() {}
 

@@ -21,10 +21,10 @@ import org.kvorum.client.diagnosis.Finding.Topic;
  * Finds what is wrong with the continuous backup. A cluster without one gets no finding.
  *
  * @param members those with {@code --backup-to}
- * @param others the names of the members of Kvorum without it
+ * @param others the names of the Kvorum members without it
  */
 record BackupChecks(List<Told> members, List<String> others) {
-    /** After a change of the leader, nobody writes for a moment. */
+    /** After a leader change, there is briefly no writer. */
     private static final Duration LAG_MAX = Duration.ofSeconds(15);
 
     /** Enough for a weekly verification. */

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * How far the clock of a member is ahead of the observer's. The time of a request makes that a range.
+ * How far the clock of a member is ahead of the observer's. The round-trip time of the request makes that a range.
  *
  * @param least the lower bound; negative for a clock that is behind
  * @param most the upper bound

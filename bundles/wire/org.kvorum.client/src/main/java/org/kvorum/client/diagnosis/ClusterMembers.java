@@ -11,9 +11,9 @@ import org.kvorum.api.member.MemberInfo;
 import org.kvorum.command.AlarmRequest;
 
 /**
- * The members of the cluster with their states, and what follows for the majority.
+ * The members of the cluster with their states, and what follows for the quorum.
  *
- * @param members in the order of their names; empty if no endpoint has told the member list
+ * @param members in the order of their names; empty if no endpoint has returned the member list
  * @param strangers the observations of servers that are not members
  */
 record ClusterMembers(List<MemberState> members, List<Observation> strangers) {
@@ -32,7 +32,7 @@ record ClusterMembers(List<MemberState> members, List<Observation> strangers) {
         return new ClusterMembers(members, belong.getOrDefault(false, List.of()));
     }
 
-    /** Returns the member whose list counts: of the cluster that most belong to, the one that is most up to date. */
+    /** Returns the member whose member list is used: the most up-to-date one of the cluster with the most members. */
     private static Optional<Observation> statusSource(List<Observation> all) {
         return all.stream()
                 .filter(seen -> !seen.members().isEmpty())
@@ -57,7 +57,7 @@ record ClusterMembers(List<MemberState> members, List<Observation> strangers) {
         return first == second || first == 0 || second == 0;
     }
 
-    /** Returns what the members have said, once for each. */
+    /** Returns one observation per member. */
     List<Observation> observations() {
         return members.stream().flatMap(member -> member.observation().stream()).toList();
     }
@@ -86,7 +86,10 @@ record ClusterMembers(List<MemberState> members, List<Observation> strangers) {
         return observations().stream().anyMatch(Observation::hasLeader);
     }
 
-    /** Without metrics, members that the observer does not reach may work: then the leader proves a majority. */
+    /**
+     * Without metrics, members that the observer does not reach may work: then the existence of a leader implies a
+     * quorum.
+     */
     boolean majorityWorks() {
         boolean connectionsKnown =
                 observations().stream().anyMatch(seen -> seen.measurements().isPresent());
@@ -103,7 +106,7 @@ record ClusterMembers(List<MemberState> members, List<Observation> strangers) {
     }
 
     static List<Long> alarmed(List<Observation> observations, int kind) {
-        // A member without a leader may not have heard that an alarm is over.
+        // A member without a leader may not know that an alarm was cleared.
         boolean led = observations.stream().anyMatch(Observation::hasLeader);
         return observations.stream()
                 .filter(seen -> seen.hasLeader() || !led)
@@ -114,7 +117,7 @@ record ClusterMembers(List<MemberState> members, List<Observation> strangers) {
                 .toList();
     }
 
-    /** Returns what the members of Kvorum that have a leader, and so are up to date, know about repairs. */
+    /** Returns what the Kvorum members that have a leader, and so are up to date, know about repairs. */
     List<Inspection.Repairs> repairs() {
         return observations().stream()
                 .filter(Observation::hasLeader)
@@ -122,7 +125,7 @@ record ClusterMembers(List<MemberState> members, List<Observation> strangers) {
                 .toList();
     }
 
-    /** Returns the members that have left to be replaced, and have no successor yet. */
+    /** Returns the members that have left to be replaced, and have no replacement yet. */
     List<MemberInfo> pendingReplacements() {
         return repairs().stream()
                 .flatMap(known -> known.pendingReplacements().stream())

@@ -12,7 +12,7 @@ import org.kvorum.api.member.MemberInfo;
 /**
  * The known facts about a cluster.
  *
- * @param observations the latest one of each endpoint that has answered
+ * @param observations the latest one of each endpoint that has responded
  * @param failures why the other endpoints have not, by endpoint
  * @param earlierCommits the commit index of members at least a second before their observation, by id
  * @param hashes the hashes of members at one revision, by id; empty if they were not compared
@@ -23,9 +23,9 @@ public record ClusterObservations(
         Map<Long, Long> earlierCommits,
         Map<Long, KvHash.Value> hashes) {
     /**
-     * Why an endpoint has not answered.
+     * Why an endpoint has not responded.
      *
-     * @param asked false if the observer has no way to ask it, which says nothing against it
+     * @param asked false if the observer cannot query it, which does not indicate a failure
      */
     public record Failure(String reason, boolean asked) {}
 

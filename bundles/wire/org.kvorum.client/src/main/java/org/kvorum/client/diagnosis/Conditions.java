@@ -13,7 +13,7 @@ import org.kvorum.client.diagnosis.MemberState.Condition;
 import org.kvorum.command.AlarmRequest;
 
 /**
- * Decides how each member is.
+ * Determines the condition of each member.
  *
  * @param observations those of members of the cluster
  */
@@ -46,7 +46,7 @@ record Conditions(ClusterObservations facts, List<Observation> observations) {
 
     private record Reason(Condition condition, String detail) {}
 
-    /** A member that answers speaks for itself. For one whose client port is closed, the others do. */
+    /** A member that responds reports its own condition. If its client port is closed, its peers report it. */
     private Stream<Inspection.Report> reports(long id, Optional<Observation> seen) {
         return seen.map(List::of).orElse(observations).stream()
                 .flatMap(statusSource -> statusSource.inspection().stream())

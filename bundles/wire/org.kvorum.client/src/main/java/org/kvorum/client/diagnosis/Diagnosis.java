@@ -9,16 +9,16 @@ import org.kvorum.api.member.RepairEvent;
 import org.kvorum.command.AlarmRequest;
 
 /**
- * The judgement of a cluster.
+ * The result of a cluster health check.
  *
  * @param verdict in one word
  * @param summary the verdict in one sentence, and a second one about the failures that the cluster tolerates
  * @param backup one sentence if the cluster has a backup that works
- * @param failuresTolerated how many more voters may fail while a majority works
+ * @param failuresTolerated how many more voters may fail without loss of quorum
  * @param members in the order of their names
  * @param findings the most urgent first
- * @param actions the last automatic actions of the members that have answered, oldest first
- * @param survivor the member to recover from; empty unless the majority is lost, and one has data that can be trusted
+ * @param actions the last automatic actions of the members that have responded, oldest first
+ * @param survivor the member to recover from; empty unless the quorum is lost, and one has data that can be trusted
  */
 public record Diagnosis(
         Verdict verdict,
@@ -39,14 +39,14 @@ public record Diagnosis(
     }
 
     /**
-     * Something that a member has done by itself.
+     * An automatic action of a member.
      *
      * @param member its name
      * @param event what, when and why
      */
     public record Action(String member, RepairEvent event) {}
 
-    /** Judges a cluster. */
+    /** Diagnoses a cluster. */
     public static Diagnosis of(ClusterObservations facts) {
         var roster = ClusterMembers.of(facts);
         var survivor = roster.majorityLost() ? SurvivingMember.of(roster) : Optional.<SurvivingMember>empty();

@@ -7,8 +7,8 @@ package org.kvorum.client.diagnosis;
  * @param severity how urgent it is
  * @param topic what it is about
  * @param where the name of a member, or an endpoint; empty for the whole cluster
- * @param problem whole sentences
- * @param advice what to do, in whole sentences
+ * @param problem complete sentences
+ * @param advice what to do, in complete sentences
  */
 public record Finding(Severity severity, Topic topic, String where, String problem, String advice) {
     /** How urgent a finding is; the most urgent comes first. */
@@ -23,7 +23,7 @@ public record Finding(Severity severity, Topic topic, String where, String probl
 
     /** The subject of a finding. */
     public enum Topic {
-        /** The majority, and the leader. */
+        /** The quorum, and the leader. */
         QUORUM,
         /** A member that does not work. */
         MEMBER,
@@ -41,11 +41,11 @@ public record Finding(Severity severity, Topic topic, String where, String probl
         NETWORK,
         /** The clocks of the members. */
         CLOCK,
-        /** A certificate near its end. */
+        /** A certificate that expires soon. */
         CERTIFICATE,
         /** The versions of the members. */
         VERSION,
-        /** The room for data. */
+        /** The space for data. */
         SPACE,
         /** The continuous backup. */
         BACKUP,

@@ -11,7 +11,7 @@ import java.util.Comparator;
 import java.util.List;
 import org.kvorum.client.diagnosis.Finding.Topic;
 
-/** Finds slow disks, bad connections, clocks that differ, and certificates near their end. */
+/** Finds slow disks, bad connections, clock skew, and certificates that expire soon. */
 final class HostChecks {
     /** This and the next are the default interval of heartbeats. */
     private static final Duration SYNC_TIME_MAX = Duration.ofMillis(100);
@@ -57,7 +57,7 @@ final class HostChecks {
                         "Give it a faster disk, or one that it does not share. Syncs should take less than 10 ms.")));
     }
 
-    /** Looks only at connections to members that answer: one that is down has its own finding. */
+    /** Checks only connections to members that respond: one that is down has its own finding. */
     private void network(Observation seen, Measurements measured) {
         var missing = new ArrayList<Long>();
         var slow = new ArrayList<String>();

@@ -9,12 +9,12 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * The facts in the metrics of a member.
+ * The values from the metrics of a member.
  *
- * @param syncTime the time that the slowest hundredth of the syncs of its log exceeds; empty if there were too few
- * @param roundTrips the time that half of the round trips to a member exceed, by id
+ * @param syncTime the p99 WAL fsync latency; empty if there were too few samples
+ * @param roundTrips the median round-trip time to each peer, by id
  * @param connected the members to which it has a connection
- * @param certificates the time that its certificates have left, by port: {@code client} or {@code peer}
+ * @param certificates the time until its certificates expire, by port: {@code client} or {@code peer}
  */
 public record Measurements(
         Optional<Duration> syncTime,

@@ -165,7 +165,7 @@ final class MemberChecks {
                 new Finding(severity, topic, member.name(), FindingFormat.because(problem, member.detail()), advice));
     }
 
-    /** Members are not asked at the same instant, so only an earlier commit index shows a lag under any load. */
+    /** Members are not queried at the same time, so only an earlier commit index shows a lag under any load. */
     private static Optional<Finding> lag(ClusterObservations facts, ClusterMembers roster, Observation seen) {
         long committed = roster.members().stream()
                 .mapToLong(member -> facts.earlierCommits().getOrDefault(member.id(), 0L))

@@ -5,27 +5,27 @@ import java.util.Optional;
 import org.kvorum.api.member.MemberInfo;
 
 /**
- * A member of the member list, and how it is.
+ * A member of the member list, and its condition.
  *
  * @param info its entry in the list
- * @param condition how it is
+ * @param condition its condition
  * @param detail the reason for the condition; may be empty
- * @param observation what it has said; empty if it has not answered
+ * @param observation its responses; empty if it has not responded
  * @param votes whether it counts for a quorum, or would as a voter. One with a corrupt store and an intact WAL does
  */
 public record MemberState(
         MemberInfo info, Condition condition, String detail, Optional<Observation> observation, boolean votes) {
-    /** How a member is. */
+    /** The condition of a member. */
     public enum Condition {
-        /** It answers, has a leader, and knows of no fault. */
+        /** It responds, has a leader, and knows of no fault. */
         HEALTHY,
-        /** It does not answer the observer, but another member has a connection to it. */
+        /** It does not respond to the observer, but another member has a connection to it. */
         CONNECTED,
-        /** It answers, and has no leader. */
+        /** It responds, and has no leader. */
         LEADERLESS,
         /** A thread or a disk does not respond, or its health check fails. */
         STALLED,
-        /** Its data is corrupt or differs from that of the majority, and no repair runs. */
+        /** Its data is corrupt or differs from that of the quorum, and no repair runs. */
         CORRUPT,
         /** It needs a repair, and waits until that is safe. */
         WAITING,
@@ -33,9 +33,9 @@ public record MemberState(
         REPAIRING,
         /** It needs a repair, but has had too many. */
         HELD_BACK,
-        /** It needs a repair that only an operator can make or allow. */
+        /** It needs a repair that requires manual intervention. */
         BLOCKED,
-        /** Nobody reaches it. */
+        /** It is unreachable. */
         DOWN
     }
 
@@ -49,12 +49,12 @@ public record MemberState(
         return info.name().isEmpty() ? Long.toHexString(id()) : info.name();
     }
 
-    /** Returns whether it does its part, as far as is known. */
+    /** Returns whether it works, as far as is known. */
     public boolean works() {
         return condition == Condition.HEALTHY || condition == Condition.CONNECTED;
     }
 
-    /** Returns whether it runs with its log, however well. */
+    /** Returns whether it runs with its Raft log, healthy or not. */
     public boolean answers() {
         return observation.isPresent() || votes() || condition == Condition.STALLED;
     }

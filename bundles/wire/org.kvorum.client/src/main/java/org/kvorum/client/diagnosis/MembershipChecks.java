@@ -19,7 +19,7 @@ final class MembershipChecks {
     /** These releases of etcd can lose writes when a member crashes. */
     private static final Set<String> UNSAFE_VERSIONS = Set.of("3.5.0", "3.5.1", "3.5.2");
 
-    /** With fewer voters, the others of one are no majority. */
+    /** With fewer voters, the cluster loses its quorum when one fails. */
     private static final int VOTERS_FOR_REPAIR = 3;
 
     private final ClusterMembers roster;
@@ -147,7 +147,7 @@ final class MembershipChecks {
         }
     }
 
-    /** Members of etcd have no inspection, and no such flag. */
+    /** etcd members have no inspection, and no such flag. */
     private void autoRepair() {
         var off = new ArrayList<Long>();
         var places = new ArrayList<Long>();

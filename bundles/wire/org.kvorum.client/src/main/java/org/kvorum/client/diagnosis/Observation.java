@@ -11,15 +11,15 @@ import org.kvorum.api.member.MemberStatus;
 /**
  * The responses of one endpoint about the member behind it.
  *
- * @param endpoint where it was asked
+ * @param endpoint the queried endpoint
  * @param status its status. If that comes from its metrics, it has no cluster id, term or alarms
  * @param version the version of etcd that it reports
  * @param members its member list; empty if that is unknown. If it comes from its metrics, it has only ids
  * @param fault why it cannot be relied on
- * @param refusal why it has not answered a request for its status; empty if it has
+ * @param refusal why the status request failed; empty if it succeeded
  * @param clock its clock
  * @param measurements its metrics
- * @param inspection the further facts of a member of Kvorum
+ * @param inspection the further facts of a Kvorum member
  */
 public record Observation(
         String endpoint,
@@ -31,7 +31,7 @@ public record Observation(
         Optional<ClockOffset> clock,
         Optional<Measurements> measurements,
         Optional<Inspection> inspection) {
-    /** The leader in the status of a member that has one, but has not said which. */
+    /** The leader in the status of a member that has one, but has not reported which. */
     public static final long UNNAMED_LEADER = -1;
 
     /** Copies the list. */
@@ -49,7 +49,7 @@ public record Observation(
         return status.leader() != 0;
     }
 
-    /** Returns whether the member takes itself for the leader. */
+    /** Returns whether the member considers itself the leader. */
     public boolean leads() {
         return status.leader() == id();
     }

@@ -10,7 +10,7 @@ import org.kvorum.client.diagnosis.Finding.Topic;
 import org.kvorum.client.diagnosis.MemberState.Condition;
 import org.kvorum.command.AlarmRequest;
 
-/** Finds what concerns all members at once: the majority, the leader, and whether they have the same data. */
+/** Finds what concerns the whole cluster: the quorum, the leader, and whether they have the same data. */
 final class QuorumChecks {
     private QuorumChecks() {}
 
@@ -86,7 +86,7 @@ final class QuorumChecks {
                         "Replace the member that differs; 'doctor --hashes' finds it. Then run 'alarm disarm'."));
     }
 
-    /** A member that differs from a majority is corrupt. This is about the differences that remain without those. */
+    /** A member that differs from a quorum is corrupt. This is about the differences that remain without those. */
     private static Optional<Finding> hashes(ClusterObservations facts, ClusterMembers roster) {
         var hashes = roster.members().stream()
                 .filter(member -> member.condition() != Condition.CORRUPT)

@@ -22,7 +22,7 @@ import org.kvorum.command.AlarmRequest;
 import org.kvorum.text.HumanSize;
 import org.kvorum.text.JsonString;
 
-/** Finds members that have run out of room, or soon will. */
+/** Finds members that have run out of space, or soon will. */
 final class SpaceChecks {
     private static final double QUOTA_SHARE_MAX = 0.8;
     private static final Duration FORECAST_WARNING = Duration.ofDays(1);
@@ -58,7 +58,7 @@ final class SpaceChecks {
         return findings;
     }
 
-    /** Under the alarm, nothing is {@code growing}; a forecast still tells which limit was reached. */
+    /** Under the alarm, nothing is {@code growing}; a forecast still shows which limit was reached. */
     private static Optional<Finding> shortage(String name, MemberStatus status, SpaceStatus space, boolean growing) {
         var problems = new StringJoiner(" ");
         var limits = EnumSet.noneOf(Limit.class);
@@ -69,7 +69,7 @@ final class SpaceChecks {
                     + " are in use.");
         }
         for (var forecast : space.forecasts()) {
-            // A defragmentation and a received snapshot need room for a second database.
+            // A defragmentation and a received snapshot need space for a second database.
             boolean cramped = forecast.limit() == Limit.DISK && forecast.freeBytes() < status.dbSizeInUseBytes();
             if (cramped || forecast.secondsUntilFull() < FORECAST_WARNING.toSeconds()) {
                 limits.add(forecast.limit());

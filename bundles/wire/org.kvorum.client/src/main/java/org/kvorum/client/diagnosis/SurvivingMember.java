@@ -7,16 +7,16 @@ import java.util.StringJoiner;
 import org.kvorum.api.member.Inspection;
 
 /**
- * The member from which a cluster without a majority can be made again.
+ * The member from which a cluster without a quorum can be recovered.
  *
  * @param member the member
- * @param observation what it has said
- * @param loss what may be lost then, in whole sentences
+ * @param observation its responses
+ * @param loss what may be lost then, in complete sentences
  */
 public record SurvivingMember(MemberState member, Observation observation, String loss) {
     /**
-     * Chooses the member that keeps the most. {@code --force-new-cluster} discards the entries that a member does not
-     * know to be committed, so the commit index decides, and not the end of the log as in an election. Committed
+     * Chooses the member that loses the least data. {@code --force-new-cluster} discards the entries that a member does
+     * not know to be committed, so the commit index decides, and not the end of the log as in an election. Committed
      * entries are the same on all members: the highest index includes the others.
      */
     static Optional<SurvivingMember> of(ClusterMembers roster) {

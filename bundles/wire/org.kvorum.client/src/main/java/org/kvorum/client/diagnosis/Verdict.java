@@ -7,10 +7,10 @@ public enum Verdict {
     HEALTHY,
     /** It serves requests, but something is wrong. */
     DEGRADED,
-    /** It cannot take writes, although a majority may run. */
+    /** It cannot accept writes, although a quorum may run. */
     UNAVAILABLE,
-    /** No member knows a leader, and fewer than a majority of the voters answer. */
+    /** No member knows a leader, and fewer than a quorum of the voters respond. */
     MAJORITY_LOST,
-    /** No endpoint has told who the members are. */
+    /** No endpoint has returned the member list. */
     UNKNOWN
 }

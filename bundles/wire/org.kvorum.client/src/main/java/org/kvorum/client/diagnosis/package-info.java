@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Judges a cluster of Kvorum or etcd by what its members have answered: {@link Diagnosis#of} turns
- * {@link ClusterObservations} into a verdict, findings with advice, and the survivor of a lost majority.
- * {@code kvorumctl doctor} collects the facts and prints the result. Pure: no clock, no network; all values are
- * immutable.
+ * Diagnoses a Kvorum or etcd cluster from the responses of its members: {@link Diagnosis#of} turns
+ * {@link ClusterObservations} into a verdict, findings with advice, and the member to recover from after quorum loss.
+ * {@code kvorumctl doctor} collects the observations and prints the result. No clock and no network are used; all
+ * values are immutable.
  */
 @Export
 @Version("1.0.0")

@@ -26,9 +26,9 @@ import org.kvorum.client.rpc.Scheduler;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a connection to each endpoint of a cluster, and picks one for each call. It begins with the first call, at the
- * first endpoint. The others follow a quarter of a second later, or as soon as one fails. A lost connection is opened
- * again, after pauses of up to two seconds. Thread-safe; only {@link #close()} blocks.
+ * Keeps a connection to each endpoint of a cluster, and picks one for each call. It connects on the first call,
+ * starting with the first endpoint. The others follow a quarter of a second later, or as soon as one fails. A lost
+ * connection is reopened with a backoff of up to two seconds. Thread-safe; only {@link #close()} blocks.
  */
 @SuppressWarnings("CollectionUndefinedEquality") // a future equals only itself
 public final class Balancer implements ChannelSource, AutoCloseable {
@@ -61,7 +61,7 @@ public final class Balancer implements ChannelSource, AutoCloseable {
     public enum Policy {
         /** All calls go to one member, until it fails. */
         PICK_FIRST,
-        /** The members take turns. */
+        /** Calls go to the members in round-robin order. */
         ROUND_ROBIN
     }
 
@@ -106,7 +106,8 @@ public final class Balancer implements ChannelSource, AutoCloseable {
     }
 
     /**
-     * Lets calls fail with {@link ErrorCode#UNREACHABLE} while all endpoints are known to be so, instead of waiting.
+     * Lets calls fail with {@link ErrorCode#UNREACHABLE} while all endpoints are known to be unreachable, instead of
+     * waiting.
      */
     public synchronized void failFast() {
         failFast = true;
@@ -125,7 +126,7 @@ public final class Balancer implements ChannelSource, AutoCloseable {
     }
 
     /**
-     * Replaces the endpoints. Calls at those that are left out run to their end.
+     * Replaces the endpoints. Running calls on removed endpoints are allowed to complete.
      *
      * @throws IllegalArgumentException if there are none
      */
@@ -329,7 +330,7 @@ public final class Balancer implements ChannelSource, AutoCloseable {
         served.forEach(waiter -> waiter.complete(connection));
     }
 
-    /** Connects again after a pause, unless that has been arranged for this connection. */
+    /** Reconnects after a backoff, unless that is already scheduled for this connection. */
     private synchronized void lost(Subchannel subchannel, @Nullable Connection connection, String problem) {
         if (subchannel.connection == connection && !closed) {
             subchannel.connection = null;
@@ -347,7 +348,7 @@ public final class Balancer implements ChannelSource, AutoCloseable {
 
     /**
      * Closes all connections. All calls fail with {@link ErrorCode#CLIENT_CLOSED}. Waits briefly for the threads,
-     * because a JVM ends 300 ms later while one of them is in a system call.
+     * because a JVM exits 300 ms later while one of them is in a system call.
      */
     @Override
     public void close() {

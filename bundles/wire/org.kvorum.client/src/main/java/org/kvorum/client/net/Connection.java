@@ -37,8 +37,8 @@ import org.kvorum.frames.Http2Error;
 import org.kvorum.text.GoDuration;
 
 /**
- * A connection of HTTP/2 (RFC 9113) for gRPC calls. One thread reads frames and calls the responses; another one writes
- * what {@link Http2Streams} has collected, so callers never wait for the network. Thread-safe.
+ * An HTTP/2 connection (RFC 9113) for gRPC calls. One thread reads frames and calls the response streams; another one
+ * writes what {@link Http2Streams} has collected, so callers never wait for the network. Thread-safe.
  */
 final class Connection implements RpcChannel {
     private static final Duration PING_INTERVAL_MIN = Duration.ofSeconds(10);
@@ -183,7 +183,7 @@ final class Connection implements RpcChannel {
         }
     }
 
-    /** Sends a ping after a long silence, and closes the connection if the silence continues. */
+    /** Sends a ping after a long idle time, and closes the connection if no response arrives. */
     private void ping() {
         if (options.pingInterval().isZero() || abortReason != null) {
             return;

@@ -14,10 +14,10 @@ import org.kvorum.tls.TlsProtocols;
  * @param tls the certificates, for all endpoints that use TLS
  * @param tlsByDefault whether endpoints without a scheme use TLS
  * @param connectTimeout the time for one address to accept a connection, with all handshakes; zero for no limit
- * @param pingInterval the silence after which a connection with calls is checked; zero for no checks. Less than ten
- *     seconds counts as ten, because servers close connections that ask more often
- * @param pingTimeout how long the response to a check may take; zero for twenty seconds
- * @param pingsWhenIdle whether connections without calls are checked too; etcd does not permit that by default
+ * @param pingInterval the idle time after which a connection with calls sends a keepalive ping; zero for no pings. Less
+ *     than ten seconds counts as ten, because servers close connections that ping more often
+ * @param pingTimeout how long the response to a ping may take; zero for twenty seconds
+ * @param pingsWhenIdle whether connections without calls are pinged too; etcd does not permit that by default
  * @param responseBytesMax the largest message that is accepted
  */
 public record ConnectionOptions(

@@ -91,7 +91,7 @@ public final class Dialer {
         return scheduler;
     }
 
-    /** Loads the classes of TLS only if an endpoint needs them. */
+    /** Loads the TLS classes only if an endpoint needs them. */
     private synchronized SocketTls tls() throws IOException {
         if (tls == null) {
             tls = new SocketTls(options.tls(), InstantSource.system());
@@ -104,7 +104,7 @@ public final class Dialer {
      *
      * @param path begins with a slash
      * @param timeout for the whole request; zero for no limit
-     * @throws IOException if the endpoint cannot be reached, or does not answer with the status 200
+     * @throws IOException if the endpoint cannot be reached, or does not respond with status 200
      */
     public HttpGetResponse page(String endpoint, String path, Duration timeout) throws IOException {
         var parsed = Endpoint.parse(endpoint);
@@ -128,7 +128,7 @@ public final class Dialer {
     }
 
     /**
-     * Connects to the first address of an endpoint that works. Asks the name service each time.
+     * Connects to the first address of an endpoint that works. Resolves the name each time.
      *
      * @param first the number of the address to begin with
      * @param timeout for each address; zero for no limit
@@ -142,7 +142,7 @@ public final class Dialer {
             try {
                 return dial(endpoint, address, protocol, timeout, handshake);
             } catch (IOException e) {
-                // An address where a server has answered tells more than one where nothing listens.
+                // An error from a server is more informative than a refused connection.
                 failure = failure == null || failure.getCause() instanceof ConnectException ? e : failure;
             }
         }
@@ -232,7 +232,7 @@ public final class Dialer {
         if (reason.contains("tls: ") || failure instanceof java.net.ProtocolException) {
             return reason;
         }
-        // A server that refuses a certificate may close the connection before its alert is read.
+        // A server that rejects a certificate may close the connection before its alert is read.
         return failure instanceof SSLException && !(failure.getCause() instanceof SocketException)
                 ? "the server does not answer with TLS; if it has none, the endpoint must begin with http://"
                 : "the server has closed the connection during the handshake of TLS; check the scheme of the"

@@ -23,7 +23,7 @@ import org.kvorum.frames.Http2Error;
  * control. Thread-safe. It never calls a {@link ResponseStream} with its lock held.
  */
 final class Http2Streams {
-    /** How much the server may send on one stream, and on all, before it hears from the client. */
+    /** How much the server may send on one stream, and on all, before the client sends a window update. */
     static final int STREAM_WINDOW_BYTES = 1 << 20, CONNECTION_WINDOW_BYTES = 16 << 20;
 
     static final int HEAD_BYTES_MAX = 1 << 20;

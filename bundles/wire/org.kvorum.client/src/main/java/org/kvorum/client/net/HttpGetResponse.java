@@ -16,8 +16,9 @@ import javax.net.ssl.SSLSocket;
  * The response to an HTTP request.
  *
  * @param body its content
- * @param date the server's clock when it answered, rounded down to a second; empty without the header {@code Date}
- * @param certificateEnd when the first of the server's certificates ends; empty without TLS
+ * @param date the server's clock at the time of the response, rounded down to a second; empty without the header
+ *     {@code Date}
+ * @param certificateEnd when the first of the server's certificates expires; empty without TLS
  */
 public record HttpGetResponse(String body, Optional<Instant> date, Optional<Instant> certificateEnd) {
     private static final String DATE = "date:";
@@ -40,7 +41,7 @@ public record HttpGetResponse(String body, Optional<Instant> date, Optional<Inst
         }
     }
 
-    /** Returns when the first of the certificates of the other side ends; empty without TLS. */
+    /** Returns when the first of the certificates of the other side expires; empty without TLS. */
     static Optional<Instant> certificateEndOf(Socket socket) throws IOException {
         if (!(socket instanceof SSLSocket secure)) {
             return Optional.empty();

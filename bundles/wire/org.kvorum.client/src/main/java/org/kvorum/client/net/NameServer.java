@@ -22,7 +22,7 @@ import javax.naming.directory.InitialDirContext;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.text.HostPort;
 
-/** Sends DNS queries to the name servers of the system, or to a configured server. All may block for seconds. */
+/** Sends DNS queries to the system's name servers, or to a configured server. All may block for seconds. */
 public final class NameServer {
     /** Three attempts. Each has twice the timeout of the previous one. */
     private static final String FIRST_TIMEOUT_MILLIS = "500";
@@ -39,7 +39,7 @@ public final class NameServer {
         this.searchDomains = List.copyOf(searchDomains);
     }
 
-    /** Uses the name servers of the system. A name without a trailing dot is also looked up in the search domains. */
+    /** Uses the system's name servers. A name without a trailing dot is also looked up in the search domains. */
     public static NameServer ofSystem() {
         return new NameServer("dns:", false, ResolverFile.searchDomains(Path.of("/etc/resolv.conf")));
     }

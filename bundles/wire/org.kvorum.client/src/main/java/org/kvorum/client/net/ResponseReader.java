@@ -56,7 +56,7 @@ final class ResponseReader {
         }
     }
 
-    /** Refuses a response that is not gRPC, for example that of a proxy, with the codes that gRPC defines for it. */
+    /** Rejects a response that is not gRPC, for example that of a proxy, with the codes that gRPC defines for it. */
     private static void checkHead(String status, String type) {
         if (!status.equals("200") || !type.startsWith("application/grpc")) {
             throw new RpcException(

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The connections of a client: gRPC over HTTP/2 on the JDK's sockets, with TLS, and the choice among the endpoints of a
- * cluster. {@link Balancer} is the entry; give it to a {@code org.kvorum.client.rpc.RpcClient}. Each connection has one
- * daemon thread that reads, and one that writes. {@link NameServer} finds endpoints by SRV records.
+ * cluster. {@link Balancer} is the entry point; pass it to a {@code org.kvorum.client.rpc.RpcClient}. Each connection
+ * has one daemon thread that reads, and one that writes. {@link NameServer} finds endpoints by SRV records.
  */
 @Export
 @Version("1.0.0")

@@ -15,7 +15,7 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.command.KeyRange;
 import org.kvorum.concurrent.Futures;
 
-/** Changes a value without losing the concurrent change of another client. */
+/** Updates a value with optimistic concurrency control (compare-and-swap), so that no concurrent update is lost. */
 public final class CompareAndSet {
     private CompareAndSet() {}
 
@@ -28,10 +28,9 @@ public final class CompareAndSet {
     }
 
     /**
-     * Reads a key, and writes the changed value if the key is still the same. Otherwise begins again. The key keeps its
-     * lease.
+     * Reads a key, and writes the changed value if the key has not changed. Otherwise retries. The key keeps its lease.
      *
-     * @param change returns the new value for the present one, which is empty if the key does not exist; may be called
+     * @param change returns the new value for the current one, which is empty if the key does not exist; may be called
      *     several times
      * @return the value that was written. If it fails with an error that {@linkplain KvorumException#isIndeterminate()
      *     is indeterminate}, the change was made once or not at all

@@ -22,8 +22,8 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.client.spi.LockQueue;
 
 /**
- * An election of one leader among several clients. It is a lock whose key has a value, so {@code etcdctl elect} and
- * Go's {@code concurrency.Election} take part in it too.
+ * Leader election among several clients. It is a lock whose key has a value, so {@code etcdctl elect} and Go's
+ * {@code concurrency.Election} take part in it too.
  */
 public final class Election {
     private final Client client;
@@ -41,17 +41,20 @@ public final class Election {
     }
 
     /**
-     * Completes when this client leads. Close the result to resign; cancel the future to withdraw. Stop acting as the
-     * leader when {@link HeldLock#lost()} completes, and guard writes with {@link HeldLock#isHeld()}.
+     * Completes when this client is the leader. Close the result to resign; cancel the future to withdraw. Stop acting
+     * as the leader when {@link HeldLock#lost()} completes, and guard writes with {@link HeldLock#isHeld()}.
      *
      * @param value what others learn about the leader, such as its address
-     * @param ttl how long there is no new leader after this process dies
+     * @param ttl the TTL of the lease: how long failover takes if this process dies
      */
     public CompletableFuture<HeldLock> campaign(String value, Duration ttl) {
         return client.locks().lock(name, Bytes.utf8(value), ttl);
     }
 
-    /** Changes the value of the leader without a new election. Completes with {@code false} if it leads no longer. */
+    /**
+     * Changes the value of the leader without a new election. Completes with {@code false} if it is no longer the
+     * leader.
+     */
     public CompletableFuture<Boolean> proclaim(HeldLock leadership, String value) {
         var put = Put.of(leadership.key(), Bytes.utf8(value)).lease(leadership.lease());
         return client.keyValue().txn(Txn.when(leadership.isHeld()).then(put)).thenApply(TxnResult::succeeded);
@@ -63,14 +66,14 @@ public final class Election {
     }
 
     /**
-     * Reports the present leader if there is one, and then each new leader, each new value, and when there is none any
-     * more. Completes with a cache of the candidates; close it to stop.
+     * Reports the current leader if there is one, and then each new leader, each new value, and the absence of a
+     * leader. Completes with a cache of the candidates; close it to stop.
      */
     public CompletableFuture<PrefixCache> observe(Consumer<Optional<KvEntry>> observer) {
         return observe(observer, reason -> {});
     }
 
-    /** As {@link #observe(Consumer)}; {@code ended} receives the reason if the election cannot be followed any more. */
+    /** As {@link #observe(Consumer)}; {@code ended} receives the reason if the election cannot be observed any more. */
     public CompletableFuture<PrefixCache> observe(
             Consumer<Optional<KvEntry>> observer, Consumer<KvorumException> ended) {
         var reported = new AtomicReference<Optional<KvEntry>>(Optional.empty());

@@ -26,7 +26,7 @@ import org.kvorum.command.KeyRange;
 import org.slf4j.LoggerFactory;
 
 /**
- * A copy in memory of all keys with a prefix, which a watch keeps current. It always shows the state of one revision,
+ * An in-memory copy of all keys with a prefix, which a watch keeps current. It always shows the state of one revision,
  * and never goes back. While no member is reachable, that is the last one that it has seen. After a compaction, it
  * reads the keys again.
  */
@@ -59,11 +59,11 @@ public final class PrefixCache implements AutoCloseable {
     }
 
     /**
-     * Completes with a cache when it has read the keys. Fails if the first read does; later ones are repeated.
+     * Completes with a cache when it has read the keys. Fails if the first read does; later ones are retried.
      *
-     * @param listener hears of each change after the cache has it, with the previous entries. The keys that exist at
-     *     the beginning come as puts, and what a compaction has hidden comes as the difference. {@code ended} means
-     *     that the cache cannot follow any more
+     * @param listener is notified of each change after the cache has applied it, with the previous entries. The keys
+     *     that exist initially are reported as puts; after a compaction, the difference between the old and the new
+     *     state is reported. {@code ended} means that the cache is no longer updated
      */
     public static CompletableFuture<PrefixCache> open(Client client, String prefix, WatchListener listener) {
         return open(client, KeyRange.prefix(Bytes.utf8(prefix)), cache -> listener);
@@ -84,7 +84,7 @@ public final class PrefixCache implements AutoCloseable {
     /**
      * Returns the entry of a key.
      *
-     * @throws KvorumException if the cache is closed or cannot follow any more, so that nobody uses old data unawares
+     * @throws KvorumException if the cache is closed or no longer updated, so that stale data is not used by accident
      */
     public synchronized Optional<KvEntry> get(String key) {
         return Optional.ofNullable(current().get(Bytes.utf8(key)));
@@ -100,7 +100,7 @@ public final class PrefixCache implements AutoCloseable {
         return revision;
     }
 
-    /** Returns a future that completes with the reason if the cache cannot follow any more, unless it was closed. */
+    /** Returns a future that completes with the reason if the cache is no longer updated, unless it was closed. */
     public CompletableFuture<KvorumException> ended() {
         return ended.copy();
     }

@@ -20,8 +20,8 @@ import org.kvorum.concurrent.Futures;
 import org.slf4j.LoggerFactory;
 
 /**
- * A key that exists as long as this process lives. If its lease is lost or somebody deletes it, it is written again,
- * until the registration or its client is closed.
+ * A key that exists as long as this process lives. If its lease is lost or it is deleted, it is written again, until
+ * the registration or its client is closed.
  */
 public final class Registration implements AutoCloseable {
     private final Client client;
@@ -44,7 +44,7 @@ public final class Registration implements AutoCloseable {
     }
 
     /**
-     * Completes when the key is written. Fails if this first attempt does; later ones are repeated.
+     * Completes when the key is written. Fails if this first attempt does; later ones are retried.
      *
      * @param ttl how long the key stays after this process dies
      */
@@ -55,7 +55,7 @@ public final class Registration implements AutoCloseable {
     /**
      * Opens a registration with a timer of your own.
      *
-     * @param later runs the next attempt, after a pause
+     * @param later runs the next attempt, after a backoff
      */
     public static CompletableFuture<Registration> open(Client client, Put put, Duration ttl, Executor later) {
         var registration = new Registration(client, put, ttl, later);
@@ -118,7 +118,7 @@ public final class Registration implements AutoCloseable {
                     over.complete(null);
                 }
 
-                /** The key may have been deleted unseen. Writing it again leaves no moment without it. */
+                /** The key may have been deleted unseen. Writing it again leaves no gap. */
                 @Override
                 public void compacted(long fromRevision, long nextRevision) {
                     var unusedPut = client.keyValue().put(put.lease(held.id())).exceptionally(failure -> {

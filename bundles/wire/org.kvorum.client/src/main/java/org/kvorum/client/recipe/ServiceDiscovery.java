@@ -16,11 +16,11 @@ import org.kvorum.text.JsonString;
 
 /**
  * The live addresses of a service. An instance has the key {@code SERVICE/ADDRESS}, with a value as Go's package
- * {@code naming/endpoints} writes it, so etcd's resolver for gRPC finds it too. A value that is no JSON object counts
- * as the address itself.
+ * {@code naming/endpoints} writes it, so etcd's resolver for gRPC finds it too. A value that is not a JSON object
+ * counts as the address itself.
  */
 public final class ServiceDiscovery implements AutoCloseable {
-    /** A string of JSON, with its colon if it is a name, or a brace. */
+    /** A JSON string, with its colon if it is a name, or a brace. */
     private static final Pattern TOKEN = Pattern.compile("\"((?:[^\"\\\\]++|\\\\.)*+)\"\\s*(:)?|[{}]");
 
     private static final Pattern ESCAPE = Pattern.compile("\\\\(?:u(\\p{XDigit}{4})|(.))");
@@ -32,7 +32,7 @@ public final class ServiceDiscovery implements AutoCloseable {
     }
 
     /**
-     * Announces an instance of a service, until the result is closed or this process dies.
+     * Registers an instance of a service, until the result is closed or this process dies.
      *
      * @param ttl how long others still find the address after this process dies
      */
@@ -42,15 +42,15 @@ public final class ServiceDiscovery implements AutoCloseable {
         return Registration.open(client, service + "/" + address, value, ttl);
     }
 
-    /** Begins to follow the instances of a service. Completes when it knows the present ones. */
+    /** Starts to watch the instances of a service. Completes when it knows the current ones. */
     public static CompletableFuture<ServiceDiscovery> open(Client client, String service) {
         return open(client, service, addresses -> {});
     }
 
     /**
-     * Begins to follow the instances of a service. Completes when it knows the present ones.
+     * Starts to watch the instances of a service. Completes when it knows the current ones.
      *
-     * @param listener receives all addresses after each change, and at the beginning if there are any
+     * @param listener receives all addresses after each change, and initially if there are any
      */
     public static CompletableFuture<ServiceDiscovery> open(
             Client client, String service, Consumer<List<String>> listener) {
@@ -102,7 +102,7 @@ public final class ServiceDiscovery implements AutoCloseable {
         return "";
     }
 
-    /** Stops following. */
+    /** Stops watching. */
     @Override
     public void close() {
         instances.close();

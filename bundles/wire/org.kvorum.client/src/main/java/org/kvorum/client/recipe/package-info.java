@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Common uses of the store, for any {@code org.kvorum.api.client.Client}: {@link ServiceDiscovery}, {@link Election},
+ * Recipes for common tasks, for any {@code org.kvorum.api.client.Client}: {@link ServiceDiscovery}, {@link Election},
  * {@link PrefixCache}, {@link Registration} and {@link CompareAndSet}. Locks are a service of the client itself. They
- * use the same keys and values as etcd's Go client, so both work together. Thread-safe; nothing blocks.
+ * use the same keys and values as etcd's Go client, so the two interoperate. Thread-safe; nothing blocks.
  */
 @Export
 @Version("1.0.0")

@@ -48,7 +48,7 @@ final class Attempt implements RequestStream, ResponseStream {
     Attempt start(ApiMethod method, Map<String, String> metadata) {
         channel = channels.pick();
         var unused = channel.thenCompose(connected -> {
-                    // not the equals of the record, whose first call takes a tenth of the time of a short program
+                    // not the equals of the record, whose first call takes a tenth of the time of a short command
                     if (!method.path().equals(ApiMethod.AUTHENTICATE.path())) {
                         token = tokens.token();
                     }
@@ -118,7 +118,7 @@ final class Attempt implements RequestStream, ResponseStream {
         var unused = channel.thenAccept(channels::avoid);
     }
 
-    /** Learns from an error. Returns whether the member has refused the token, so that the next attempt logs in. */
+    /** Handles an error. Returns whether the member has rejected the token, so that the next attempt logs in. */
     boolean refused(RpcException error) {
         if (error.code() == StatusCode.UNAVAILABLE || error.text().equals(ErrorCode.LEARNER_UNSUPPORTED.text())) {
             avoidMember();

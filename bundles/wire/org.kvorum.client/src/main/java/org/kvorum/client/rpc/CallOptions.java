@@ -9,11 +9,11 @@ import org.kvorum.api.client.KvorumException;
 /**
  * The options of a unary call.
  *
- * @param timeout the time for the whole call, with connecting, login and repetitions; zero for no limit
+ * @param timeout the time for the whole call, with connecting, login and retries; zero for no limit
  * @param metadata further values by lower-case name
- * @param idempotent whether the call may be repeated after an unknown outcome, although its method can write
- * @param repeats whether the call is repeated where that is safe; if not, only when it could not be sent
- * @param attempts hears of each attempt that fails, also of the last one
+ * @param idempotent whether the call may be retried after an unknown outcome, although its method can write
+ * @param repeats whether the call is retried where that is safe; if not, only when it could not be sent
+ * @param attempts is notified of each attempt that fails, also of the last one
  */
 public record CallOptions(
         Duration timeout,
@@ -21,7 +21,7 @@ public record CallOptions(
         boolean idempotent,
         boolean repeats,
         Consumer<KvorumException> attempts) {
-    /** The metadata with which a member that knows no leader refuses a call at once, and ends a stream. */
+    /** The metadata that makes a member without a leader reject a call immediately, and end a stream. */
     public static final Map<String, String> REQUIRE_LEADER = Map.of("hasleader", "true");
 
     /** Returns options with only a timeout; zero for no limit. */
@@ -34,12 +34,12 @@ public record CallOptions(
         return new CallOptions(timeout, otherMetadata, idempotent, repeats, attempts);
     }
 
-    /** Returns these options for a request that does no harm if it is executed twice, or for one that may. */
+    /** Returns these options for a request that is idempotent, or for one that is not. */
     public CallOptions idempotent(boolean harmless) {
         return new CallOptions(timeout, metadata, harmless, repeats, attempts);
     }
 
-    /** Returns these options for a caller that repeats calls itself, such as a proxy: the first response counts. */
+    /** Returns these options for a caller that retries calls itself, such as a proxy: the first response counts. */
     public CallOptions once() {
         return new CallOptions(timeout, metadata, idempotent, false, attempts);
     }

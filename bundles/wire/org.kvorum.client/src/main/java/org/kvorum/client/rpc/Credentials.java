@@ -2,7 +2,7 @@
 package org.kvorum.client.rpc;
 
 /**
- * Who a client is. A client that is known by its certificate needs none.
+ * The credentials of a client. A client that is authenticated by its certificate needs none.
  *
  * @param user the name of the user who logs in; empty for no login
  * @param password the password of this user

@@ -17,7 +17,7 @@ public final class Errors {
         return Futures.unwrap(failure) instanceof KvorumException error && error.code() == code;
     }
 
-    /** Returns whether a future has failed with an error that may pass. */
+    /** Returns whether a future has failed with a transient error. */
     public static boolean isRetryable(Throwable failure) {
         return Futures.unwrap(failure) instanceof KvorumException error && error.isRetryable();
     }

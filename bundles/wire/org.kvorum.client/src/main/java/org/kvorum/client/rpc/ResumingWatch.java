@@ -19,8 +19,8 @@ import org.osgi.annotation.versioning.ConsumerType;
 
 /**
  * A watch that survives its stream: it continues on another one with the next revision, so nothing is missed and
- * nothing is repeated. It never ends without telling its listener. Each watch has its own stream, so a slow listener
- * delays no other one. Thread-safe.
+ * nothing is duplicated. It never ends without notifying its listener. Each watch has its own stream, so a slow
+ * listener delays no other one. Thread-safe.
  */
 public final class ResumingWatch implements AutoCloseable {
     /** If more than this waits for the listener, the server has to wait. */
@@ -91,7 +91,7 @@ public final class ResumingWatch implements AutoCloseable {
         return new WireWriter(64).bytes(1, keys.key()).bytes(2, keys.rangeEnd()).varint(START_REVISION, startRevision);
     }
 
-    /** Returns the encoded {@code WatchCreateRequest} for one interval, with the options of a request. */
+    /** Returns the encoded {@code WatchCreateRequest} for one range, with the options of a request. */
     public static Bytes request(KeyRange keys, org.kvorum.api.client.WatchRequest options) {
         // With progress notifications, a quiet watch does not fall behind a compaction.
         var request = request(keys, options.startRevision()).bool(4, true).bool(6, options.previous());
@@ -121,7 +121,7 @@ public final class ResumingWatch implements AutoCloseable {
         return resumed;
     }
 
-    /** Tells that the listener is ready again. */
+    /** Signals that the listener is ready again. */
     public void ready() {
         request(RequestStream::ready);
     }

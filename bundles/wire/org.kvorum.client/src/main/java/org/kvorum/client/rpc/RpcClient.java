@@ -18,11 +18,11 @@ import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
 
 /**
- * Calls the methods of a cluster as one user. It logs in, and again when the token is refused. Calls wait for a
+ * Calls the methods of a cluster as one user. It logs in, and again when the token is rejected. Calls wait for a
  * connection.
  *
- * <p>A unary call is repeated, at another member if there is one, only when that is safe: if it was not sent, if the
- * member has refused it before the log, or if it is idempotent.
+ * <p>A unary call is retried, on another member if there is one, only when that is safe: if it was not sent, if the
+ * member has rejected it before proposing it, or if it is idempotent.
  */
 public final class RpcClient {
     private static final Duration WATCH_PAUSE_MAX = Duration.ofSeconds(1);
@@ -71,14 +71,14 @@ public final class RpcClient {
         return new RetryingCall(channels, tokens, scheduler, method, request, options).start(first);
     }
 
-    /** Opens a stream, as {@link RpcChannel#open} does. It is never repeated, and has no deadline. */
+    /** Opens a stream, as {@link RpcChannel#open} does. It is never retried, and has no deadline. */
     public RequestStream open(ApiMethod method, Map<String, String> metadata, ResponseStream responses) {
         return new Attempt(channels, tokens, responses).start(method, metadata);
     }
 
     /** Completes with the client URLs of all voting members, sorted. */
     public CompletableFuture<List<String>> clientUrls(CallOptions options) {
-        // linearizable, because a member that is cut off may know an old cluster
+        // linearizable, because a member that is partitioned may know an old cluster
         return call(ApiMethod.MEMBER_LIST, new WireWriter(2).bool(1, true).toBytes(), options)
                 .thenApply(response -> Messages.repeated(2, response).stream()
                         .filter(member -> WireReader.findNumber(5, member) == 0)
@@ -89,11 +89,11 @@ public final class RpcClient {
     }
 
     /**
-     * Returns the streams for watches. A watch continues, at another member if there is one, after a lost connection, a
-     * lost leader or a refused token.
+     * Returns the streams for watches. A watch continues, on another member if there is one, after a lost connection, a
+     * lost leader or a rejected token.
      *
-     * @param metadata usually {@link CallOptions#REQUIRE_LEADER}; without it, a watch stays silent at a member that is
-     *     cut off
+     * @param metadata usually {@link CallOptions#REQUIRE_LEADER}; without it, a watch stays silent on a partitioned
+     *     member
      */
     public WatchSource watches(Map<String, String> metadata) {
         return new WatchSource() {

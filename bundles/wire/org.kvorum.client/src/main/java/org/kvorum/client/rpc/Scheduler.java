@@ -12,7 +12,7 @@ import org.osgi.annotation.versioning.ConsumerType;
 /** The time, the randomness and the threads of a client. Thread-safe. */
 @ConsumerType
 public interface Scheduler extends Executor, Ticker, AutoCloseable {
-    /** Returns a scheduler with the clock of the system. It starts daemon threads when they are needed. */
+    /** Returns a scheduler with the system's clock. It starts daemon threads when they are needed. */
     static Scheduler system() {
         return new SystemScheduler();
     }
@@ -33,8 +33,8 @@ public interface Scheduler extends Executor, Ticker, AutoCloseable {
     RandomGenerator random();
 
     /**
-     * Returns the pause after a failed attempt. It begins at 10 ms and doubles up to a limit. It has a random part, so
-     * that clients do not try again together.
+     * Returns the backoff after a failed attempt. It begins at 10 ms and doubles up to a limit. It has jitter, so that
+     * clients do not retry at the same time.
      *
      * @param failures how many attempts have failed before this one
      */

@@ -30,7 +30,7 @@ final class TokenCache {
         this.client = client;
     }
 
-    /** Completes with the token; with an empty text if none is needed. */
+    /** Completes with the token; with an empty string if none is needed. */
     CompletableFuture<String> token() {
         if (credentials.user().isEmpty()) {
             return CompletableFuture.completedFuture(credentials.token());
@@ -61,7 +61,7 @@ final class TokenCache {
         return !credentials.user().isEmpty() && STALE.stream().anyMatch(stale -> error.endsWith(stale.text()));
     }
 
-    /** Forgets a token that a member has refused, unless it is already replaced. */
+    /** Forgets a token that a member has rejected, unless it is already replaced. */
     void forget(CompletableFuture<String> token) {
         latest.compareAndSet(token, null);
     }

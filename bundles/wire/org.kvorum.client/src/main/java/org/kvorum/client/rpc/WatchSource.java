@@ -27,7 +27,7 @@ public interface WatchSource {
 
     /**
      * Completes with the revision of the cluster, by a linearizable read of a key. A source that cannot lose its
-     * history under a watch need not look.
+     * history under a watch need not implement this.
      */
     default CompletableFuture<Long> revision(Bytes key) {
         return CompletableFuture.completedFuture(Long.MAX_VALUE);

@@ -25,12 +25,12 @@ public abstract class AbstractLeases implements Leases {
         this.scheduler = scheduler;
     }
 
-    /** Renews a lease as {@link #renew(long)} does, but gives up after the timeout if another member could be asked. */
+    /** Renews a lease as {@link #renew(long)} does, but gives up after the timeout if another member could be tried. */
     protected CompletableFuture<Duration> renew(long id, Duration timeout) {
         return renew(id);
     }
 
-    /** Returns a time to live in whole seconds, rounded up. */
+    /** Returns a TTL in whole seconds, rounded up. */
     protected static long seconds(Duration ttl) {
         return Math.max(1, ttl.plusNanos(999_999_999).toSeconds());
     }
@@ -63,7 +63,7 @@ public abstract class AbstractLeases implements Leases {
         return result;
     }
 
-    /** After a slow answer, the lease is renewed first, because little of its time may be left. */
+    /** After a slow response, the lease is renewed first, because little of its time may be left. */
     private CompletableFuture<LeaseKeeper> keep(LeaseState granted, long askedNanos) {
         long id = granted.id();
         long now = scheduler.nanos();

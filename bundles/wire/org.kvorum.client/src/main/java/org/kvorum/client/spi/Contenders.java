@@ -22,7 +22,7 @@ import org.kvorum.command.KeyRange;
 
 /**
  * The keys of one client in the queues of all locks. Attempts with one lease share a key, which is deleted when the
- * last of them gives up. Requests whose failure would block a queue are repeated here.
+ * last of them gives up. Requests whose failure would block a queue are retried here.
  */
 final class Contenders {
     private static final Duration PAUSE_MAX = Duration.ofSeconds(1);
@@ -31,7 +31,7 @@ final class Contenders {
     private final Watch watch;
     private final Scheduler scheduler;
 
-    /** The attempts that share a key or ask for it. Guarded by itself. */
+    /** The attempts that share a key or request it. Guarded by itself. */
     private final Map<Bytes, Shared> shared = new HashMap<>();
 
     /** The keys that are being deleted. A lease may enter again only afterwards, or the delete would remove its key. */
@@ -51,7 +51,10 @@ final class Contenders {
         this.scheduler = scheduler;
     }
 
-    /** Enters a queue. After an unknown outcome it asks until it knows, so that no key stays there without an owner. */
+    /**
+     * Enters a queue. After an unknown outcome it retries until the outcome is known, so that no key stays there
+     * without an owner.
+     */
     CompletableFuture<Contender> enter(Bytes name, HeldLease lease, Bytes value) {
         Supplier<CompletableFuture<Contender>> entering = () -> queue.enter(name, lease.id(), value);
         return deletions
@@ -75,7 +78,7 @@ final class Contenders {
                         : CompletableFuture.failedFuture(failure));
     }
 
-    /** Returns whether the key is still there, and asks until a member answers. */
+    /** Returns whether the key is still there, and retries until a member responds. */
     CompletableFuture<Boolean> isThere(Contender contender) {
         return retry(() -> queue.find(contender)).thenApply(Optional::isPresent);
     }
@@ -85,7 +88,7 @@ final class Contenders {
         return queue.leave(contender.key(), contender.createRevision()).thenApply(left -> null);
     }
 
-    /** Counts an attempt that is about to ask for the key. */
+    /** Counts an attempt that is about to request the key. */
     void retain(Bytes key) {
         synchronized (shared) {
             shared.computeIfAbsent(key, unused -> new Shared()).attempts++;
@@ -133,7 +136,7 @@ final class Contenders {
         });
     }
 
-    /** Repeats an idempotent request, with a backoff, while its errors may pass. */
+    /** Retries an idempotent request, with a backoff, while its errors are transient. */
     private <T> CompletableFuture<T> retry(Supplier<CompletableFuture<T>> request) {
         var result = new CompletableFuture<T>();
         retry(request, 0, result);

@@ -15,9 +15,9 @@ import org.kvorum.client.rpc.Scheduler;
 import org.kvorum.concurrent.Cancellable;
 
 /**
- * A lease that is renewed three times per time to live. It counts as lost when 95 % of the time to live have passed
- * since the request for the last successful renewal. The leader counts the whole time, and from a later moment, so the
- * client notices the loss before the lease expires.
+ * A lease that is renewed three times per TTL. It counts as lost when 95 % of the TTL have passed since the request for
+ * the last successful renewal. The leader counts the whole time, and starts later, so the client notices the loss
+ * before the lease expires.
  */
 public final class LeaseKeeper implements HeldLease {
     private static final int TRUSTED_PERCENT = 95;
@@ -47,7 +47,7 @@ public final class LeaseKeeper implements HeldLease {
     /**
      * Starts to renew a lease.
      *
-     * @param ttl the time to live that the cluster has granted
+     * @param ttl the TTL that the cluster has granted
      * @param askedNanos when the grant or the last renewal was requested, by the clock of the scheduler
      * @param renewal renews the lease once, within the given time; must fail with {@link ErrorCode#LEASE_NOT_FOUND} if
      *     the lease is gone
@@ -127,8 +127,8 @@ public final class LeaseKeeper implements HeldLease {
     }
 
     /**
-     * Runs the action when a lease is lost, or at once if it already is. Unlike the callback of a future, the action
-     * can be removed: a lease may live long, and the future would keep all callbacks in memory.
+     * Runs the action when a lease is lost, or immediately if it already is. Unlike the callback of a future, the
+     * action can be removed: a lease may live long, and the future would keep all callbacks in memory.
      *
      * @return removes the action
      */
@@ -144,14 +144,14 @@ public final class LeaseKeeper implements HeldLease {
         return () -> kept.listeners.remove(action);
     }
 
-    /** Each listener gets a task of its own, so that one that blocks does not keep the loss from the others. */
+    /** Each listener gets its own task, so that one that blocks does not keep the loss from the others. */
     private void tell(Runnable listener) {
         if (listeners.remove(listener)) {
             scheduler.execute(listener);
         }
     }
 
-    /** Returns a share of the time to live, less the time that has passed since a moment. */
+    /** Returns a share of the TTL, less the time that has passed since the given time. */
     private Duration rest(int percent, long sinceNanos) {
         return Duration.ofMillis(ttl.toMillis() * percent / 100).minusNanos(scheduler.nanos() - sinceNanos);
     }
@@ -176,7 +176,7 @@ public final class LeaseKeeper implements HeldLease {
 
     private void renew(int failures) {
         long askedNanos = scheduler.nanos();
-        // A member that does not answer must leave time to ask two others.
+        // A member that does not respond must leave time to try two others.
         var unused = renewal.apply(rest(25, askedNanos)).whenComplete((answer, failure) -> {
             if (failure == null) {
                 renewed(askedNanos);

@@ -24,8 +24,8 @@ import org.kvorum.command.KeyRange;
 
 /**
  * etcd's queue for locks and elections, which Go's package {@code concurrency} and etcdctl use too. Each contender
- * creates a key below the name, attached to its lease. The oldest key holds the lock or leads. No request is repeated
- * here; futures fail with a {@link KvorumException}.
+ * creates a key below the name, attached to its lease. The oldest key holds the lock or is the leader. No request is
+ * retried here; futures fail with a {@link KvorumException}.
  */
 public final class LockQueue {
     private final KvClient keyValue;
@@ -91,13 +91,13 @@ public final class LockQueue {
                 .map(entry -> found.revision()));
     }
 
-    /** Writes a new value to the key of a contender, unless it is gone; the outcome tells which. */
+    /** Writes a new value to the key of a contender, unless it is gone; the outcome says which. */
     public CompletableFuture<TxnResult> setValue(Bytes key, long createRevision, Bytes value, long lease) {
         return keyValue.txn(
                 Txn.when(createdAt(key, createRevision)).then(Put.of(key, value).lease(lease)));
     }
 
-    /** Deletes the key of a contender, unless it is gone; the outcome tells which. */
+    /** Deletes the key of a contender, unless it is gone; the outcome says which. */
     public CompletableFuture<TxnResult> leave(Bytes key, long createRevision) {
         return keyValue.txn(Txn.when(createdAt(key, createRevision)).then(Delete.of(KeyRange.single(key))));
     }
@@ -108,7 +108,7 @@ public final class LockQueue {
 
     /**
      * One wait. It watches only the contender directly before its own, so that a deleted key wakes one waiter and not
-     * all of them. That waiter looks again, because the contender before it may have given up early.
+     * all of them. That waiter checks again, because the contender before it may have given up early.
      */
     private final class Turn implements ResumingWatch.Listener {
         private final Contender contender;

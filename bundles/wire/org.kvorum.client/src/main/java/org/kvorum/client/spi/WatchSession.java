@@ -18,7 +18,8 @@ import org.kvorum.client.rpc.WatchSource;
 import org.slf4j.LoggerFactory;
 
 /**
- * A watch with a {@link WatchListener}. It tells the listener one revision at a time, and continues after a compaction.
+ * A watch with a {@link WatchListener}. It notifies the listener of one revision at a time, and continues after a
+ * compaction.
  */
 public final class WatchSession implements Watch.Watching {
     private final WatchSource source;
@@ -73,7 +74,7 @@ public final class WatchSession implements Watch.Watching {
         });
     }
 
-    /** Ends the watch after a running call of the listener, and tells the listener the reason. */
+    /** Ends the watch after a running call of the listener, and passes the reason to the listener. */
     public void end(KvorumException reason) {
         serial.execute(() -> endNow(reason));
     }

@@ -11,7 +11,7 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.command.KeyRange;
 
 /**
- * Watches several intervals with one watcher that spans all of them. A member sends the events of one watcher in order,
+ * Watches several ranges with one watcher that spans all of them. A member sends the events of one watcher in order,
  * but does not synchronize several watchers. With a single one, the changes of a revision stay together, and one
  * revision is enough to continue.
  */
@@ -32,7 +32,7 @@ record WatchedKeys(List<KeyRange> keys, KeyRange span) {
         return new WatchedKeys(keys, new KeyRange(first, end));
     }
 
-    /** Returns the first key after the interval, or {@link #OPEN} if the interval has no end. */
+    /** Returns the first key after the range, or {@link #OPEN} if the range has no end. */
     private static Bytes end(KeyRange range) {
         return range.isSingle() ? range.key().concat(OPEN) : range.rangeEnd();
     }
@@ -44,7 +44,7 @@ record WatchedKeys(List<KeyRange> keys, KeyRange span) {
         return end.compareTo(other) >= 0 ? end : other;
     }
 
-    /** Returns the events in the requested intervals, by revision. */
+    /** Returns the events in the requested ranges, by revision. */
     SortedMap<Long, List<KeyEvent>> select(List<KeyEvent> events) {
         var byRevision = new TreeMap<Long, List<KeyEvent>>();
         for (var event : events) {

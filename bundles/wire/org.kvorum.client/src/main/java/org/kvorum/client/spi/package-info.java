@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * What the client over the network and the client in a member's process share: held leases, watches with listeners, and
- * etcd's queue for locks and elections. An implementation brings only its reads, writes and watch streams; see
+ * etcd's queue for locks and elections. An implementation provides only its reads, writes and watch streams; see
  * {@link AbstractClient}. Thread-safe; nothing blocks.
  */
 @Export

@@ -9,7 +9,7 @@ import org.kvorum.bytes.Bytes;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * The transport's side of a call: its headers, and the way to its client. After the end of the call, all output is
+ * The transport's side of a call: its headers, and the output to its client. After the end of the call, all output is
  * ignored. Thread-safe; never blocks.
  */
 @ProviderType
@@ -71,7 +71,7 @@ public interface CallTransport {
     /**
      * Ends the call.
      *
-     * @param code the status code of gRPC
+     * @param code the gRPC status code
      * @param text the description of an error, otherwise empty
      */
     void end(StatusCode code, String text);

@@ -12,7 +12,7 @@ import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.api.env.MemoryBudget.Pool;
 
 /**
- * The memory of connections: their requests until they are answered, whatever those have become, and answers that
+ * The memory of connections: their requests until they are answered, whatever those have become, and responses that
  * clients do not read. Thread-safe.
  *
  * <p>A connection is untrusted until one of its calls shows credentials, or needs none. The limits keep memory free for
@@ -21,7 +21,7 @@ import org.kvorum.api.env.MemoryBudget.Pool;
  * <pre>
  *   0        1/4         1/2                  7/8      1
  *   |---------|-----------|--------------------|-------|
- *   untrusted  small ones; trusted              small connections, and answers
+ *   untrusted  small ones; trusted              small connections, and responses
  *              then the oldest is closed
  * </pre>
  */
@@ -140,7 +140,7 @@ public final class ConnectionMemory {
             oldest = untrustedConnections.iterator().next();
             untrustedConnections.remove(oldest);
         }
-        // Not at once, because it may be the connection that is being read.
+        // Not immediately, because it may be the connection that is being read.
         oldest.eventLoop().execute(() -> {
             var unused = oldest.close();
         });
@@ -158,7 +158,7 @@ public final class ConnectionMemory {
         private boolean untrusted;
 
         /**
-         * Whether answers have taken memory beyond the limit for requests, whose spare part is not for new requests
+         * Whether responses have taken memory beyond the limit for requests, whose spare part is not for new requests
          * either.
          */
         private boolean beyond;
@@ -305,7 +305,7 @@ public final class ConnectionMemory {
          * Notes that the client has left while the server still works for it. The claim lasts until it is closed, at
          * most half a minute.
          *
-         * @param bytes more memory that is in use already, so that it cannot be refused
+         * @param bytes more memory that is in use already, so that it cannot be rejected
          */
         public synchronized void abandon(long bytes) {
             if (!closed && abandoned == null) {

@@ -7,10 +7,10 @@ import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.bytes.Bytes;
 
 /**
- * A received message, or the reason to refuse it.
+ * A received message, or the reason to reject it.
  *
- * @param message the encoded message; empty if it is refused
- * @param refusal the reason to refuse the message, or {@code null}
+ * @param message the encoded message; empty if it is rejected
+ * @param refusal the reason to reject the message, or {@code null}
  */
 public record InboundMessage(Bytes message, @Nullable RpcException refusal) {
     /** Returns a message that was received completely. */
@@ -18,12 +18,12 @@ public record InboundMessage(Bytes message, @Nullable RpcException refusal) {
         return new InboundMessage(message, null);
     }
 
-    /** Returns a refusal. */
+    /** Returns a rejection. */
     public static InboundMessage refused(RpcException error) {
         return new InboundMessage(Bytes.EMPTY, error);
     }
 
-    /** Returns a refusal with a status code of gRPC. */
+    /** Returns a rejection with a gRPC status code. */
     public static InboundMessage refused(StatusCode code, String text) {
         return refused(new RpcException(code, text));
     }

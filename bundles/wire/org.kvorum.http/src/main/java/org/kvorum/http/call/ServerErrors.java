@@ -7,7 +7,7 @@ import org.kvorum.api.client.rpc.RpcException;
 /**
  * The errors with which the server itself ends calls.
  *
- * @param prefix the beginning of their texts, such as the name of the program and a colon
+ * @param prefix the beginning of their messages, such as the name of the executable and a colon
  */
 public record ServerErrors(String prefix) {
     /** Returns the error when the memory of the connections is used up. */

@@ -7,7 +7,7 @@ import org.kvorum.bytes.Bytes;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * A request that is not for gRPC, for example for a page, and the way to its client. After the end, all output is
+ * A request that is not for gRPC, for example for a page, and the output to its client. After the end, all output is
  * ignored. Thread-safe; never blocks.
  */
 @ProviderType

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The contract between a transport and the handlers of its calls: the events of a call, the way to its client, and the
- * memory of its connection. Implemented by HTTP/2 and by transports within the process.
+ * The contract between a transport and the handlers of its calls: the events of a call, the output to its client, and
+ * the memory of its connection. Implemented by HTTP/2 and by transports within the process.
  */
 @Export
 @Version("1.0.0")

@@ -206,7 +206,7 @@ public abstract class CallContext implements RpcContext {
         return true;
     }
 
-    /** Logs the cause of an error for the client if it is a defect of the server. */
+    /** Logs the cause of an error for the client if it is a bug of the server. */
     public static void logDefect(RpcException error) {
         UnexpectedErrors.log("a request has failed by an error in the server", error.getCause());
     }

@@ -62,7 +62,7 @@ public final class GrpcMethods implements CallHandler {
         streams.remove(stream);
     }
 
-    /** Ends a call with the error text of grpc-go. */
+    /** Ends a call with the error message of grpc-go. */
     private CallEvents refuseUnknown(CallTransport call) {
         var name = call.method();
         int slash = name.lastIndexOf('/');

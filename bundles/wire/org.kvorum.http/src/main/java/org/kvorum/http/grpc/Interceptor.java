@@ -13,8 +13,8 @@ import org.osgi.annotation.versioning.ConsumerType;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * What a server does before and after the handlers of its calls. By default, each call reaches its handler at once, and
- * has no user. Thread-safe; never blocks.
+ * What a server does before and after the handlers of its calls. By default, each call reaches its handler immediately,
+ * and has no user. Thread-safe; never blocks.
  */
 @ConsumerType
 public interface Interceptor {
@@ -26,12 +26,12 @@ public interface Interceptor {
         void abort(RpcException error);
     }
 
-    /** Returns a future that completes when a call may be handled or refused; {@code null} if that is now. */
+    /** Returns a future that completes when a call may be handled or rejected; {@code null} if that is now. */
     default @Nullable CompletableFuture<Void> delay(MountedMethod method, RpcContext context) {
         return null;
     }
 
-    /** Passes a unary call to its handler, or fails the reply. The caller answers with an exception that it throws. */
+    /** Passes a unary call to its handler, or fails the reply. The caller responds with an exception that it throws. */
     default void handle(
             MountedMethod mounted, RpcMethod.Unary method, RpcContext context, Bytes request, UnaryReply reply) {
         method.handler().handle(context, request, reply);
@@ -40,14 +40,14 @@ public interface Interceptor {
     /**
      * Called before a stream reaches its handler.
      *
-     * @throws RpcException to refuse it
+     * @throws RpcException to reject it
      */
     default void streamOpened(MountedMethod method, RpcContext context, Stream stream) {}
 
     /** Called at least once when a stream is over, also if it was never opened. */
     default void streamClosed(Stream stream) {}
 
-    /** Called if a request on a stream of gRPC cannot be read. */
+    /** Called if a request on a gRPC stream cannot be read. */
     default void receiveFailed(MountedMethod method) {}
 
     /** Called when a unary call of gRPC is answered; {@code responseBytes} is 0 after an error. */

@@ -17,7 +17,7 @@ import org.kvorum.sockets.UnexpectedErrors;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * Sends long messages. All of them share one memory budget. If it is used up, messages wait, and are refused after a
+ * Sends long messages. All of them share one memory budget. If it is used up, messages wait, and are rejected after a
  * while. No owner can use the whole budget. Thread-safe.
  */
 public final class LargeMessageSender implements AutoCloseable {
@@ -38,7 +38,7 @@ public final class LargeMessageSender implements AutoCloseable {
     private final Semaphore free;
     private final SharedThreads threads;
 
-    /** Limits how many answers are produced at the same time, to keep processors free for short requests. */
+    /** Limits how many responses are produced at the same time, to keep processors free for short requests. */
     private final Semaphore producers =
             new Semaphore(Math.max(1, Runtime.getRuntime().availableProcessors() / 2), true);
 
@@ -69,7 +69,7 @@ public final class LargeMessageSender implements AutoCloseable {
         this(bytesMax, errors, WAIT_MAX);
     }
 
-    /** Creates the budget. Messages that are not sent after {@code waitMax} are refused. */
+    /** Creates the budget. Messages that are not sent after {@code waitMax} are rejected. */
     LargeMessageSender(long bytesMax, ServerErrors errors, Duration waitMax) {
         this.errors = errors;
         this.waitMax = waitMax;
@@ -111,7 +111,7 @@ public final class LargeMessageSender implements AutoCloseable {
                             + "): read the keys in parts, with a limit"));
             return;
         }
-        // Decides between sending and refusing: only one of them can complete it.
+        // Decides between sending and rejecting: only one of them can complete it.
         var begun = new CompletableFuture<Void>();
         var unused = begun.whenComplete(UnexpectedErrors.logged((sent, reason) -> {
             if (reason != null) {

@@ -12,7 +12,7 @@ import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.bytes.Bytes;
 
 /**
- * Sends a long response in pieces, only as fast as the client reads. Other answers can continue while it waits. Only
+ * Sends a long response in pieces, only as fast as the client reads. Other responses can continue while it waits. Only
  * the thread of {@link LargeMessageSender.Sink#stream} may write; {@link #flush} sends the last piece.
  *
  * <p>Writing throws a {@link CancellationException} if the client has canceled the call, and an {@link IOException} if
@@ -25,7 +25,7 @@ public final class PacedOutput extends OutputStream {
     /** After a minute, a client that does not read must no longer occupy memory and a thread. */
     private static final int POLLS_MAX = 600;
 
-    /** The same if other answers are waiting for a thread: ten seconds. */
+    /** The same if other responses are waiting for a thread: ten seconds. */
     private static final int POLLS_MAX_IF_CONTENDED = 100;
 
     private final Semaphore producers;
@@ -39,8 +39,8 @@ public final class PacedOutput extends OutputStream {
     /**
      * Creates the output.
      *
-     * @param producers permits to produce answers; the thread holds one, except while it waits
-     * @param contended returns whether other answers are waiting for a thread
+     * @param producers permits to produce responses; the thread holds one, except while it waits
+     * @param contended returns whether other responses are waiting for a thread
      */
     PacedOutput(
             Semaphore producers,

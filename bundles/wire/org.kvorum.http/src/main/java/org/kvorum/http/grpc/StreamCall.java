@@ -29,7 +29,7 @@ final class StreamCall extends GrpcCall implements ResponseStream, Interceptor.S
     /** Whether a request has arrived; event loop only. */
     private boolean requested;
 
-    /** Whether the next request is held back until there is room for its response; event loop only. */
+    /** Whether the next request is held back until there is space for its response; event loop only. */
     private boolean heldBack;
 
     /** The only request, if it is large and not answered yet: the handler may keep it after the client has left. */
@@ -97,7 +97,7 @@ final class StreamCall extends GrpcCall implements ResponseStream, Interceptor.S
     }
 
     /**
-     * Requests the next message, if there is room for its response. Otherwise, a client that sends without reading
+     * Requests the next message, if there is space for its response. Otherwise, a client that sends without reading
      * would fill the memory with responses.
      */
     private void requestNext() {
@@ -117,7 +117,7 @@ final class StreamCall extends GrpcCall implements ResponseStream, Interceptor.S
             abort(noRequest());
             return;
         }
-        // Set this before reading `requests`: the stream may be opened on another thread just now.
+        // Set this before reading `requests`: the stream may be opened on another thread now.
         halfClosed = true;
         var opened = requests;
         if (opened != null) {

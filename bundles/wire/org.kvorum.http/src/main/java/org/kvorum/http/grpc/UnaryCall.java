@@ -24,13 +24,13 @@ final class UnaryCall extends GrpcCall implements UnaryReply, LargeMessageSender
     /** The client. It is identified only once, because that may mean to verify a signature. */
     private @Nullable Caller caller;
 
-    /** The way of a streamed answer; {@code null} if it is sent in one piece. */
+    /** The output of a streamed response; {@code null} if it is sent in one piece. */
     private volatile @Nullable PacedOutput paced;
 
     /** Releases the memory that was reserved for the response. */
     private volatile @Nullable Runnable whenSent;
 
-    /** Whether the request was refused already, so that no handler may answer it; event loop only. */
+    /** Whether the request was rejected already, so that no handler may answer it; event loop only. */
     private boolean refused;
 
     /** Whether the request is passed on; event loop only. */

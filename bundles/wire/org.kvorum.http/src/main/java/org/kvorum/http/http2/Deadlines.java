@@ -8,7 +8,7 @@ import org.kvorum.api.client.StatusCode;
 import org.kvorum.concurrent.Ticker;
 import org.kvorum.frames.Http2Error;
 
-/** Ends the calls of a connection whose time is over. Event loop only. */
+/** Ends the calls of a connection whose deadline has passed. Event loop only. */
 final class Deadlines {
     /** How long a client may take to end a call itself after its deadline. */
     private static final long OVERDUE_NANOS = 2_000_000_000L;

@@ -9,8 +9,8 @@ import org.kvorum.frames.Http2Error;
 /**
  * Decodes the heads of the requests of one connection.
  *
- * <p>A client usually sends the same few bytes for each call of a method. They have the same meaning until the table of
- * HPACK changes, so their results are cached.
+ * <p>A client usually sends the same few bytes for each call of a method. They have the same meaning until the HPACK
+ * table changes, so their results are cached.
  */
 final class HeaderReader {
     private static final int CACHED_BYTES_MAX = 64;
@@ -21,7 +21,7 @@ final class HeaderReader {
     private final RequestHead[] heads = new RequestHead[CACHED_MAX];
     private int cached;
 
-    /** Creates a reader that refuses requests whose headers are larger. */
+    /** Creates a reader that rejects requests whose headers are larger. */
     HeaderReader(int headBytesMax) {
         decoder = new HeaderDecoder(headBytesMax);
     }

@@ -59,7 +59,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
     private volatile boolean reading;
     private boolean closing;
 
-    /** Whether the client was told that no more calls are accepted. */
+    /** Whether the client was notified that no more calls are accepted. */
     private boolean draining;
 
     private int lastStream;
@@ -73,10 +73,10 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
     /**
      * Creates the handler of one connection.
      *
-     * @param handler answers calls of gRPC; {@code null} for a port without gRPC
-     * @param web answers all other requests
+     * @param handler handles gRPC calls; {@code null} for a port without gRPC
+     * @param web handles all other requests
      * @param certificateUser the user that the certificate of the client names; {@code null} if there is none
-     * @param memory the memory of this connection for requests and answers
+     * @param memory the memory of this connection for requests and responses
      */
     public Http2Connection(
             @Nullable CallHandler handler,
@@ -117,8 +117,8 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
     }
 
     /**
-     * Returns whether the current thread handles data of this client just now. Only then, other methods for streams can
-     * be called without {@link #execute}.
+     * Returns whether the current thread handles data of this client now. Only then, other methods for streams can be
+     * called without {@link #execute}.
      */
     boolean isReading() {
         return reading && context().executor().inEventLoop();
@@ -146,7 +146,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
         return UnexpectedErrors.watched(context().executor().schedule(task, nanos, TimeUnit.NANOSECONDS));
     }
 
-    /** Ends a stream at once, without the rest of its output. Any thread. */
+    /** Ends a stream immediately, without the rest of its output. Any thread. */
     void abort(Http2Stream call) {
         execute(() -> {
             if (streams.containsKey(call.id)) {
@@ -267,7 +267,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
         }
     }
 
-    /** Closes the connection without a word to the client. */
+    /** Closes the connection without notifying the client. */
     void close() {
         closing = true;
         var unused = context().close();
@@ -344,7 +344,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
             return;
         }
         if (draining) {
-            // The client repeats the call on another connection.
+            // The client retries the call on another connection.
             return;
         }
         lastStream = stream;

@@ -27,7 +27,7 @@ final class Http2Stream implements CallTransport, WebExchange {
             AtomicIntegerFieldUpdater.newUpdater(Http2Stream.class, "unsent");
 
     /**
-     * Larger answers are not compressed, because that would block the thread, which serves other clients too, for
+     * Larger responses are not compressed, because that would block the thread, which serves other clients too, for
      * milliseconds.
      */
     private static final int COMPRESSED_BYTES_MAX = 64 * 1024;
@@ -40,7 +40,7 @@ final class Http2Stream implements CallTransport, WebExchange {
 
     private @Nullable CallEvents events;
 
-    /** Whether this is a call of gRPC, and not another request. */
+    /** Whether this is a gRPC call, and not another request. */
     private final boolean isCall;
 
     private final MessageReader messages;
@@ -211,7 +211,7 @@ final class Http2Stream implements CallTransport, WebExchange {
         connection.abort(this);
     }
 
-    /** Returns the head of a response that is not for gRPC, {@code null} for a call of gRPC. */
+    /** Returns the head of a response that is not for gRPC, {@code null} for a gRPC call. */
     @Nullable
     WebHead webHead() {
         return webHead;
@@ -269,7 +269,7 @@ final class Http2Stream implements CallTransport, WebExchange {
         return false;
     }
 
-    /** Returns the message if there is memory to decode it, otherwise a refusal. */
+    /** Returns the message if there is memory to decode it, otherwise a rejection. */
     private InboundMessage admit(InboundMessage received, CallEvents receiver) {
         if (received.refusal() != null || reserve(receiver.decodedBytes(received.message()))) {
             return received;

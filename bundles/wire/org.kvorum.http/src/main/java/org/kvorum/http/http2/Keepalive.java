@@ -77,7 +77,7 @@ final class Keepalive {
         idleTimer = connection.schedule(this::checkIdle, nanos);
     }
 
-    /** Pings a client that has sent nothing for a while, and disconnects it if it does not answer. */
+    /** Pings a client that has sent nothing for a while, and disconnects it if it does not respond. */
     private void checkIdle() {
         long left = limits.keepaliveInterval().toNanos() - (ticker.nanos() - lastReadNanos);
         if (left > 0) {

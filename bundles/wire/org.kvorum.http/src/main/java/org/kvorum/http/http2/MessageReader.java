@@ -12,8 +12,8 @@ import org.kvorum.frames.FrameInput;
 import org.kvorum.http.call.InboundMessage;
 
 /**
- * Assembles the messages of a client, which may begin and end anywhere in a frame. Refuses them with the error texts of
- * grpc-go.
+ * Assembles the messages of a client, which may begin and end anywhere in a frame. Rejects them with the error messages
+ * of grpc-go.
  */
 final class MessageReader {
     private static final int PREFIX_BYTES = 5;
@@ -46,7 +46,7 @@ final class MessageReader {
 
     /**
      * Reads until a message is complete, at most up to the index {@code end} of the buffer. Returns {@code null} if
-     * there is no complete message. After a refusal, the rest of the call is skipped.
+     * there is no complete message. After a rejection, the rest of the call is skipped.
      */
     @Nullable
     InboundMessage next(FrameInput in, int end) {
@@ -70,7 +70,7 @@ final class MessageReader {
             }
             int count = Math.min(length - filled, end - in.position());
             if (filled + count > message.length) {
-                // Allocate memory as the message arrives, because the announced length may be a lie.
+                // Allocate memory as the message arrives, because the announced length may be wrong.
                 message = Arrays.copyOf(message, (int) Math.min(length, Math.max(2L * message.length, filled + count)));
             }
             in.read(message, filled, count);

@@ -54,7 +54,7 @@ final class RequestHead {
             }
             valid &= HttpSyntax.isValue(field.value());
             if (earlier != null && name.equals("cookie")) {
-                // Clients may send each cookie in a field of its own.
+                // Clients may send each cookie in its own field.
                 cookies = (cookies == null ? new StringJoiner("; ").add(earlier) : cookies).add(field.value());
             }
             size += FIELD_BYTES + name.length() + field.value().length();
@@ -129,7 +129,7 @@ final class RequestHead {
         return bytes;
     }
 
-    /** Returns whether the request is a call of gRPC. */
+    /** Returns whether the request is a gRPC call. */
     boolean isCall() {
         var type = header("content-type");
         return "POST".equals(header(":method")) && type != null && type.startsWith(CONTENT_TYPE);

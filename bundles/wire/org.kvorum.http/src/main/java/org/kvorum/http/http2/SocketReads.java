@@ -8,8 +8,8 @@ import io.netty.channel.DefaultMaxMessagesRecvByteBufAllocator;
 
 /**
  * Provides the buffers into which one channel reads. They are small at first, because other handlers may keep them
- * until a message is complete. A connection for gRPC without TLS copies everything at once, so it can use the buffer of
- * its event loop.
+ * until a message is complete. A connection for gRPC without TLS copies everything immediately, so it can use the
+ * buffer of its event loop.
  */
 public final class SocketReads extends DefaultMaxMessagesRecvByteBufAllocator {
     private static final int BYTES_MIN = 2 * 1024;

@@ -39,7 +39,7 @@ public interface HttpBody {
     }
 
     /**
-     * Called when there is no memory for further parts. Must release the memory, and refuse the request at its end or
+     * Called when there is no memory for further parts. Must release the memory, and reject the request at its end or
      * before.
      */
     default void refuse(RpcException reason) {}
@@ -52,7 +52,7 @@ public interface HttpBody {
         return false;
     }
 
-    /** Returns whether the response may last for ever, so that a server that stops does not wait for its end. */
+    /** Returns whether the response may last forever, so that a server that stops does not wait for its end. */
     default boolean isStream() {
         return false;
     }
@@ -60,6 +60,6 @@ public interface HttpBody {
     /** Called when the connection is closed. */
     default void disconnected() {}
 
-    /** Called when the connection has room again. */
+    /** Called when the connection has space again. */
     default void ready() {}
 }

@@ -37,7 +37,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     private boolean bodyComplete;
     private boolean answeredEarly;
 
-    /** Whether the connection ends with the current answer. */
+    /** Whether the connection ends with the current response. */
     private boolean ending;
 
     /** How much memory the received parts of the current request use. */
@@ -172,7 +172,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         var unused = ctx.close();
     }
 
-    /** Answers a malformed request and closes the connection, because the start of the next request is unknown. */
+    /** Responds to a malformed request and closes the connection, because the start of the next request is unknown. */
     private void refuse(ChannelHandlerContext ctx, FullHttpResponse answer) {
         last = true;
         bodyComplete = true;
@@ -210,7 +210,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     private void take(ChannelHandlerContext ctx, Object message) {
         try {
             if (message instanceof BadRequest bad) {
-                // A client of HTTP/2 with a wrong preface would take the text of a response for a frame.
+                // An HTTP/2 client with a wrong preface would parse the text of a response as a frame.
                 if (answering || (bad.isOtherProtocol() && ctx.pipeline().get(SslHandler.class) == null)) {
                     close(ctx);
                 } else {
@@ -254,7 +254,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         headBytes = 0;
         var unused = use(0);
         if (takingHeld) {
-            // A held request was answered at once. The loop below takes the next one, so that the stack does not grow.
+            // A held request was answered immediately. The loop below takes the next one, so that the stack does not
+            // grow.
             return;
         }
         takingHeld = true;

@@ -159,13 +159,13 @@ public final class HttpExchange {
         extraHeaders.set(name, value);
     }
 
-    /** Answers with a short text like Go's {@code http.Error}. */
+    /** Responds with a short text like Go's {@code http.Error}. */
     public void text(int status, String text) {
         header("X-Content-Type-Options", "nosniff");
         answer(status, "text/plain; charset=utf-8", Bytes.utf8(text));
     }
 
-    /** Redirects a request with a path such as {@code //a/../b} to the clean path. Returns whether it has answered. */
+    /** Redirects a request with a path such as {@code //a/../b} to the clean path. Returns whether it has responded. */
     public boolean redirectToCleanPath() {
         var clean = clean(uri.rawPath());
         if (clean.equals(uri.rawPath())) {
@@ -191,12 +191,12 @@ public final class HttpExchange {
         return path.endsWith("/") && !segments.isEmpty() ? clean + "/" : clean;
     }
 
-    /** Answers with only headers. */
+    /** Responds with only headers. */
     public void empty(int status) {
         answer(status, "", Bytes.EMPTY);
     }
 
-    /** Answers. An empty body may have no content type. */
+    /** Responds. An empty body may have no content type. */
     public void answer(int status, String contentType, Bytes body) {
         var content = Unpooled.wrappedBuffer(body.backingArray(), body.backingOffset(), body.length());
         var response = new DefaultFullHttpResponse(version(), HttpResponseStatus.valueOf(status), content);
@@ -220,7 +220,7 @@ public final class HttpExchange {
         output.write(response);
     }
 
-    /** Sends a part at once. */
+    /** Sends a part immediately. */
     public void part(Bytes bytes) {
         var content = Unpooled.wrappedBuffer(bytes.backingArray(), bytes.backingOffset(), bytes.length());
         output.write(new DefaultHttpContent(isHead() ? Unpooled.EMPTY_BUFFER : content));
@@ -232,7 +232,7 @@ public final class HttpExchange {
     }
 
     /**
-     * Upgrades the connection to a WebSocket, over which the router serves a stream. Answers with an error if the
+     * Upgrades the connection to a WebSocket, over which the router serves a stream. Responds with an error if the
      * request is invalid.
      */
     public void upgradeToWebSocket(HttpRouter router, int frameBytesMax) {
@@ -251,7 +251,7 @@ public final class HttpExchange {
         output.abort();
     }
 
-    /** Returns whether there is room to send more. */
+    /** Returns whether there is space to send more. */
     public boolean isReady() {
         return output.isReady();
     }

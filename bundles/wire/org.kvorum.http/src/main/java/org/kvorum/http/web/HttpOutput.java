@@ -3,7 +3,7 @@ package org.kvorum.http.web;
 
 import io.netty.handler.codec.http.HttpObject;
 
-/** The way of one response to the client. Thread-safe; never blocks. */
+/** The output of one response to the client. Thread-safe; never blocks. */
 interface HttpOutput {
     /** Sends the head, which may wait for the first part, or a part. */
     void write(HttpObject next);
@@ -15,7 +15,7 @@ interface HttpOutput {
      */
     void end(HttpObject last, boolean keepAlive);
 
-    /** Returns whether there is room to send more. */
+    /** Returns whether there is space to send more. */
     boolean isReady();
 
     /** Ends the response early, so that the client notices that it is incomplete. */

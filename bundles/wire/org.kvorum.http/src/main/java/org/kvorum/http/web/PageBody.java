@@ -19,7 +19,7 @@ final class PageBody {
 
     private PageBody() {}
 
-    /** Returns a receiver that answers the request when its body is complete. */
+    /** Returns a receiver that responds to the request when its body is complete. */
     static HttpBody of(WebPages pages, HttpExchange exchange) {
         return new WholeBody(
                 BODY_BYTES_MAX,

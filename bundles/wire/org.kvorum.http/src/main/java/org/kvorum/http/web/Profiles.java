@@ -54,7 +54,7 @@ public final class Profiles implements AutoCloseable {
         loop.close();
     }
 
-    /** Answers a request for such a path. Thread-safe; never blocks. */
+    /** Responds to a request for such a path. Thread-safe; never blocks. */
     public void serve(HttpExchange exchange) {
         switch (exchange.path().substring(PREFIX.length())) {
             case "" -> exchange.text(200, INDEX);

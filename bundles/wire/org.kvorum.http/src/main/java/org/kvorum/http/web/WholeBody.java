@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.bytes.Bytes;
 
-/** Collects a body up to a limit and passes it on in one piece, or refuses it with a reason. */
+/** Collects a body up to a limit and passes it on in one piece, or rejects it with a reason. */
 final class WholeBody implements HttpBody {
     private final int bytesMax;
     private final Consumer<Bytes> whenComplete;

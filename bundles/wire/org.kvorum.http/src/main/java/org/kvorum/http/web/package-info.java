@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Requests that are not for gRPC, with the same routers over HTTP/1.1, HTTP/2 and WebSockets. Routers run on the event
- * loop of the connection and must not block; any thread may answer.
+ * loop of the connection and must not block; any thread may respond.
  */
 @Export
 @Version("1.0.0")
