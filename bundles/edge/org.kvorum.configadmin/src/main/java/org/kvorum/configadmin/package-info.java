@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Members as configurations of the factory {@code org.kvorum.member}: they change the settings of the first member, and
- * define additional members in the same framework.
+ * Configuration Admin support. Each configuration of the factory {@code org.kvorum.member} changes the settings of the
+ * first member, or defines an additional member in the same framework.
  */
 @NullMarked
 package org.kvorum.configadmin;

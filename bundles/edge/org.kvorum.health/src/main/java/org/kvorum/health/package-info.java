@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The checks of {@code /livez} and {@code /readyz} as Felix health checks. Their executor calls them on its own
- * threads, which they may block.
+ * Exposes the checks of {@code /livez} and {@code /readyz} as Felix Health Checks. They run on the threads of the
+ * health check executor, and may block.
  */
 @NullMarked
 package org.kvorum.health;

@@ -33,7 +33,7 @@ public final class LocalKeyValue implements KvClient {
     /**
      * Creates the service.
      *
-     * @param caller returns the client that makes a request; called for each one, because a login may end
+     * @param caller returns the client that makes a request; called for each one, because a token may expire
      */
     public LocalKeyValue(KvorumMember member, Supplier<Caller> caller) {
         this.caller = caller;

@@ -10,8 +10,8 @@ import org.kvorum.client.spi.AbstractClient;
 import org.kvorum.client.spi.Watches;
 
 /**
- * The client of a member in the same process. It is trusted: it may do everything, also when authentication is enabled.
- * An OSGi framework has it as a service, and an embedded server returns it. Thread-safe.
+ * The client of a member in the same process. It is trusted: it has all permissions, even if authentication is enabled.
+ * It is registered as an OSGi service, and returned by an embedded server. Thread-safe.
  */
 public final class LocalServices extends AbstractClient {
     private final Scheduler scheduler;
@@ -21,7 +21,7 @@ public final class LocalServices extends AbstractClient {
         this(member, Scheduler.system());
     }
 
-    /** Creates the client with other time and threads. It closes the scheduler at its end. */
+    /** Creates the client with a custom scheduler, which it closes when it is closed. */
     public LocalServices(KvorumMember member, Scheduler scheduler) {
         super(
                 new LocalKeyValue(member, Caller::process),

@@ -16,7 +16,7 @@ import org.kvorum.api.member.ApplyResult;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.client.rpc.Messages;
 
-/** Converts answers of the member to results of the client API. */
+/** Converts responses of the member to results of the client API. */
 final class Results {
     private Results() {}
 

@@ -50,7 +50,7 @@ final class Subscription implements WatchListener {
         this.lookForSource = lookForSource;
     }
 
-    /** Starts to watch at one of the sources, if there is no current watch. */
+    /** Starts to watch on one of the sources, if there is no current watch. */
     synchronized void attach(Collection<WatchedMember> sources) {
         if (over || watching != null) {
             return;

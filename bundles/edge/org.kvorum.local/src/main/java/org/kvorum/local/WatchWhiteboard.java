@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs the watches of all {@link WatchListener} services. Each listener receives each revision once. If its member
- * disappears, the watch continues at another member of the same cluster, or at the same one when it is back.
+ * disappears, the watch continues on another member of the same cluster, or on the same one when it is back.
  */
 @Component(
         service = {},
@@ -35,7 +35,7 @@ public final class WatchWhiteboard {
     @Activate
     public WatchWhiteboard() {}
 
-    /** Adds a member at which listeners can watch. */
+    /** Adds a member on which listeners can watch. */
     @Reference(
             cardinality = ReferenceCardinality.MULTIPLE,
             policy = ReferencePolicy.DYNAMIC,

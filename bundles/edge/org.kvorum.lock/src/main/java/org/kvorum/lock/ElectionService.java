@@ -13,7 +13,10 @@ import org.kvorum.client.rpc.Messages;
 import org.kvorum.client.spi.Contender;
 import org.kvorum.client.spi.LockQueue;
 
-/** {@code v3electionpb.Election}: the oldest key below the name leads, and its value is what the leader proclaims. */
+/**
+ * {@code v3electionpb.Election}: the oldest key below the name is the leader, and its value is what the leader
+ * proclaims.
+ */
 public final class ElectionService extends QueueService {
     /** Creates the service. */
     public ElectionService(KvorumMember member, Environment environment) {

@@ -8,7 +8,7 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireWriter;
 
 /**
- * The proof of leadership that the winner of an election receives ({@code v3electionpb.LeaderKey}).
+ * The leader key that the winner of an election receives ({@code v3electionpb.LeaderKey}).
  *
  * @param name the election
  * @param key the candidate's key

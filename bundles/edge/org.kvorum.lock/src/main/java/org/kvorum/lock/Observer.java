@@ -20,12 +20,12 @@ import org.kvorum.command.KeyRange;
  * One {@code Observe} call.
  *
  * <pre>
- *   look --none--> wait for the first put below the prefix --+
- *    ^ \--found----------------------------------------------+--> tell --> follow that key, telling every put
+ *   read --none--> wait for the first put below the prefix --+
+ *    ^ \--found----------------------------------------------+--> send --> watch that key, sending every put
  *    +------------------------------- deleted <--------------------------------+
  * </pre>
  *
- * If a compaction has removed revisions while its watch was interrupted, it looks again.
+ * If a compaction has removed revisions while its watch was interrupted, it reads again.
  */
 final class Observer implements RequestStream, ResumingWatch.Listener {
     private final LocalClient client;

@@ -119,7 +119,7 @@ final class ClientEdge implements ClientEdgeFactory.Edge {
         for (var listener : server.listeners(Origin.OPERATION)) {
             LOG.atInfo().addKeyValue("address", listener.url().text()).log("serving metrics");
         }
-        // Scripts wait for these lines, so write them only when they are true.
+        // Scripts wait for these lines, so write them only when the listeners are open.
         Runnable report = () -> server.listeners(Origin.CLIENT).forEach(listener -> logServed(listener, settings));
         var joined = member.joined();
         this.ready = joined.isDone() ? joined.thenRun(report) : joined.thenRunAsync(report, loop);

@@ -26,8 +26,8 @@ import org.kvorum.http.call.CallTransport;
 import org.kvorum.http.call.InboundMessage;
 
 /**
- * A channel to the member's services without a socket, for other bundles. Its calls may do everything, unless they are
- * made for a caller. Thread-safe.
+ * A channel to the member's services without a socket, for other bundles. Its calls have all permissions, unless they
+ * are made for a caller. Thread-safe.
  */
 final class LocalChannel implements RpcChannel, CallerChannels, AutoCloseable {
     private final CallHandler methods;

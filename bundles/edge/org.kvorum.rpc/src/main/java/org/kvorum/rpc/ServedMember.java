@@ -99,7 +99,7 @@ final class ServedMember implements AutoCloseable {
         return name;
     }
 
-    /** Opens the listeners. If that fails for the main member, ends the process. */
+    /** Opens the listeners. If that fails for the main member, exits the process. */
     void serve(EventLoops loops, IntConsumer exit) {
         exposition.open();
         settings.open();

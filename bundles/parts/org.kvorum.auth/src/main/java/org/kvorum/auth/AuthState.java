@@ -12,8 +12,8 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.command.KeyPermission;
 
 /**
- * All users and roles, in memory and in the backend. The rights of a user are computed at its first request after a
- * change. Changed on the apply loop, read on any thread.
+ * All users and roles, in memory and in the backend. The permissions of a user are computed at its first request after
+ * a change. Changed on the apply loop, read on any thread.
  */
 final class AuthState {
     private static final Bytes ENABLED_KEY = Bytes.utf8("authEnabled");
@@ -38,10 +38,10 @@ final class AuthState {
 
     private volatile long restoredRevision;
 
-    /** Written after the users and roles, so that rights computed for a revision are never older than it. */
+    /** Written after the users and roles, so that permissions computed for a revision are never older than it. */
     private volatile long revision;
 
-    /** The rights of a user at a revision. */
+    /** The permissions of a user at a revision. */
     record Rights(long revision, boolean root, KeySet readable, KeySet writable) {}
 
     AuthState(Backend backend) {
@@ -66,7 +66,7 @@ final class AuthState {
                     storedRoles.put(role.name(), role);
                 }
             }
-            // Requests are checked meanwhile: never take away what stays.
+            // Requests are checked meanwhile: never remove entries that remain valid.
             replace(users, storedUsers);
             replace(roles, storedRoles);
             var storedRevision = view.get(Bucket.AUTH, REVISION_KEY);

@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Identifies callers and checks their rights. {@link AuthState} has the users and roles; {@link AuthChanges} changes
- * them.
+ * Identifies callers and checks their permissions. {@link AuthState} has the users and roles; {@link AuthChanges}
+ * changes them.
  */
 final class BackendAuthStore implements AuthStore {
     private static final Logger LOG = LoggerFactory.getLogger(BackendAuthStore.class);

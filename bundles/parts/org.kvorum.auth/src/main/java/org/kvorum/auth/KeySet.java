@@ -10,8 +10,7 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.command.KeyRange;
 
 /**
- * A set of keys: the union of intervals. Overlapping and adjacent intervals are merged, so that a check is one binary
- * search.
+ * A set of keys: the union of ranges. Overlapping and adjacent ranges are merged, so that a check is one binary search.
  *
  * <pre>
  *   granted   [a ... f)   [f ... k)        [p .. q)   s          covers [c, h)?  yes
@@ -59,7 +58,7 @@ final class KeySet {
         return new KeySet(merged);
     }
 
-    /** Returns the intervals, sorted. */
+    /** Returns the ranges, sorted. */
     List<KeyRange> ranges() {
         return intervals.stream()
                 .map(interval -> new KeyRange(interval.begin, interval.end == null ? ZERO : interval.end))
@@ -67,8 +66,8 @@ final class KeySet {
     }
 
     /**
-     * Returns whether the set contains all keys of the interval. An empty interval is covered if the set contains its
-     * first key; etcd sometimes rejects it then.
+     * Returns whether the set contains all keys of the range. An empty range is covered if the set contains its first
+     * key; etcd sometimes rejects it then.
      */
     boolean covers(KeyRange range) {
         int low = 0;

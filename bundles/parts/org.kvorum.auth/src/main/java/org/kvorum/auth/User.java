@@ -25,7 +25,7 @@ import org.kvorum.proto.authpb.UserAddOptions;
  * @param roles its roles, sorted
  */
 record User(String name, Bytes password, boolean noPassword, List<String> roles) {
-    /** The order of names in etcd's answers. */
+    /** The order of names in etcd's responses. */
     static final Comparator<String> BYTE_ORDER = Comparator.comparing(Bytes::utf8);
 
     User {

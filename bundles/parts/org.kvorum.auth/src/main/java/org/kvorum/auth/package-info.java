@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Users and roles in memory, with their records in the backend; permissions as merged intervals; simple tokens; bcrypt.
+ * Authentication and role-based access control (RBAC): users and roles in memory and in the backend, permissions as
+ * merged key ranges, simple tokens, and bcrypt password hashes.
  */
 @NullMarked
 package org.kvorum.auth;

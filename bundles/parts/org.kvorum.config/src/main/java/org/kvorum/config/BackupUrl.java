@@ -6,8 +6,8 @@ import java.util.regex.Pattern;
 import org.kvorum.text.Url;
 
 /**
- * Checks what all URLs of {@code --backup-to} have in common; the rest is up to their targets. The URL is in logs and
- * in the list of processes, so it must have no secret.
+ * Checks what all URLs of {@code --backup-to} have in common; the rest is up to their targets. The URL appears in logs
+ * and in the process list, so it must not contain a secret.
  */
 final class BackupUrl {
     /** A password may have slashes, so any {@code @} counts, except in the path of a directory. */

@@ -20,21 +20,21 @@ public sealed interface CommandLineAction {
         }
     }
 
-    /** Print {@link HelpText} and end with status 0. */
+    /** Print {@link HelpText} and exit with status 0. */
     record Help() implements CommandLineAction {}
 
-    /** Print the version and end with status 0. */
+    /** Print the version and exit with status 0. */
     record Version() implements CommandLineAction {}
 
     /**
-     * The command line is invalid: print the reason and the usage as plain text, and end with status 2.
+     * The command line is invalid: print the reason and the usage as plain text, and exit with status 2.
      *
      * @param reason one line
      */
     record Misuse(String reason) implements CommandLineAction {}
 
     /**
-     * The settings contradict each other or are out of bounds: log the notices and end with status 1.
+     * The settings contradict each other or are out of bounds: log the notices and exit with status 1.
      *
      * @param notices log messages; the last one contains the reason
      */

@@ -163,7 +163,7 @@ public final class FlagSyntax {
         return String.join(",", parts);
     }
 
-    /** Checks a list of URLs and returns it sorted and without retries. */
+    /** Checks a list of URLs and returns it sorted and without duplicates. */
     private static String urls(String text) {
         var urls = new TreeSet<String>();
         for (var part : text.split(",", -1)) {

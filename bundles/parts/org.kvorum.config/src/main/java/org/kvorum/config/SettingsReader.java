@@ -26,7 +26,7 @@ public final class SettingsReader {
     /**
      * Reads a command line.
      *
-     * @param args the arguments after the program's name
+     * @param args the arguments after the name of the executable
      * @param environment the environment variables
      */
     public CommandLineAction read(List<String> args, Map<String, String> environment) {
@@ -91,7 +91,7 @@ public final class SettingsReader {
     }
 
     /**
-     * Reads settings from a map with the names of flags as its keys. For programs and configuration services.
+     * Reads settings from a map with the names of flags as its keys. For applications and configuration services.
      *
      * @param given flags with values as on a command line
      * @throws IllegalArgumentException if they contradict each other or are out of bounds

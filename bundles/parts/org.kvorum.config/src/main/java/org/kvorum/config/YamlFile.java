@@ -16,7 +16,7 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 
 /**
  * Parses a configuration file. Its keys are the names of flags in upper or lower case, except for TLS, discovery and
- * sockets. Unknown keys are ignored. If a key is retried, the last one counts.
+ * sockets. Unknown keys are ignored. If a key is repeated, the last one counts.
  */
 final class YamlFile {
     private YamlFile() {}

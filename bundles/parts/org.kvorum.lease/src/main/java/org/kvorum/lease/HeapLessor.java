@@ -48,7 +48,7 @@ final class HeapLessor implements Lessor {
 
     /**
      * From this number of leases on, expiry times are spread when leadership changes, so that not all expired leases
-     * are revoked immediately.
+     * are revoked at the same time.
      */
     private static final int SPREAD_FROM_LEASES = 1000;
 

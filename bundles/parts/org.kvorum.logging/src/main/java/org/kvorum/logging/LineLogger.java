@@ -18,8 +18,8 @@ final class LineLogger extends LegacyAbstractLogger implements LoggingEventAware
     private static final long serialVersionUID = 1L;
 
     /**
-     * Netty logs an error here if a connection ends after its event loop. That can happen whenever a process stops, and
-     * has no effect.
+     * Netty logs an error here if a connection ends after its event loop. That can happen whenever a process shuts
+     * down, and has no effect.
      */
     private static final String AFTER_THE_END = "io.netty.util.concurrent.DefaultPromise.rejectedExecution";
 

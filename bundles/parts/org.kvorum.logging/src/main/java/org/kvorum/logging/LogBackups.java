@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.text.RotatingFile;
 
 /**
- * The old files of the log. They have the time in their names, as those of etcd:
- * {@code kvorum-2026-01-31T12-00-00.000.log}. Its own thread compresses and deletes them.
+ * The old files of the log. They have the time in their names, as in etcd: {@code kvorum-2026-01-31T12-00-00.000.log}.
+ * A dedicated thread compresses and deletes them.
  */
 final class LogBackups implements RotatingFile.Backups {
     private static final String TIME = "yyyy-MM-dd'T'HH-mm-ss.SSS";

@@ -4,7 +4,7 @@ package org.kvorum.logging;
 import java.util.Locale;
 import org.slf4j.event.Level;
 
-/** etcd's log levels. Lines with the last two are never dropped, because the process ends after them. */
+/** etcd's log levels. Lines with the last two are never dropped, because the process exits after them. */
 enum LogLevel {
     DEBUG,
     INFO,
@@ -13,7 +13,7 @@ enum LogLevel {
     PANIC,
     FATAL;
 
-    /** The marker of an error after which the process ends. */
+    /** The marker of an error after which the process exits. */
     static final String FATAL_MARKER = "fatal";
 
     private final String word = name().toLowerCase(Locale.ROOT);

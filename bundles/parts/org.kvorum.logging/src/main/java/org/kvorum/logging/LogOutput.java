@@ -4,7 +4,7 @@ package org.kvorum.logging;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/** A place to which the log is written. Not thread-safe. */
+/** A destination of the log output. Not thread-safe. */
 @FunctionalInterface
 interface LogOutput {
     /** Writes a line, including its end. */
@@ -19,8 +19,7 @@ interface LogOutput {
     }
 
     /**
-     * Returns the output to a stream that systemd reads for its journal. A number before each line tells it the
-     * priority.
+     * Returns the output to a stream that systemd reads for its journal. A number before each line gives the priority.
      */
     static LogOutput journal(OutputStream stream) {
         return (level, line) -> {

@@ -25,7 +25,7 @@ final class ProcessMetrics {
     private static final double TICKS_PER_SECOND = 100;
 
     /**
-     * Fields of {@code /proc/self/stat} after the name of the program, which is the second and may contain anything.
+     * Fields of {@code /proc/self/stat} after the name of the executable, which is the second and may contain anything.
      */
     private static final int USER_TICKS = 11, SYSTEM_TICKS = 12, VIRTUAL_BYTES = 20;
 

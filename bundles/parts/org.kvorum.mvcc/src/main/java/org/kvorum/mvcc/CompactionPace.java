@@ -4,12 +4,12 @@ package org.kvorum.mvcc;
 import java.time.Duration;
 
 /**
- * Decides how long a compaction pauses between two slices. Beside many writes it takes a small share of the time, but
- * it checks at least one record for each write. On a recovering member, it only pauses for the configured interval.
+ * Decides how long a compaction pauses between two slices. Under a high write load it takes a small share of the time,
+ * but it checks at least one record for each write. On an idle member, it only pauses for the configured interval.
  */
 final class CompactionPace {
     /**
-     * Beside many writes, a pause is this many times as long as its slice. The engine needs about as long for the
+     * Under a high write load, a pause is this many times as long as its slice. The engine needs about as long for the
      * deletions as the slice to find them, so a compaction takes a tenth of one processor.
      */
     private static final int PAUSE_FACTOR = 20;

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * ({@link CompactionPace}), but only for the configured interval while the next compaction waits.
  *
  * <p>The apply loop compacts the index itself, but only up to {@link #indexFloor()}: until then the index is needed to
- * tell which records to keep.
+ * determine which records to keep.
  */
 final class Compactor {
     private static final Logger LOG = LoggerFactory.getLogger(Compactor.class);
@@ -102,7 +102,10 @@ final class Compactor {
         unfinished.incrementAndGet();
     }
 
-    /** Starts an announced job after all earlier ones. Call it after the compaction was published; Not thread-safe. */
+    /**
+     * Starts an announced job after all earlier ones. Call it after the compaction was published, from one thread at a
+     * time.
+     */
     void start(Job job) {
         var before = last;
         last = job.removed;

@@ -16,7 +16,7 @@ import org.kvorum.bytes.WireWriter;
 
 /**
  * A copy of the index at a revision, in the file {@code index-0.hint} or {@code index-1.hint}. This record is also the
- * {@link Backend#stamp} that verifies it.
+ * {@link Backend#stamp} that validates it.
  *
  * <p>A store with the stamp had exactly these changes when the copy was made. Since then, it has only appended later
  * revisions and deleted compacted ones. So the copy and the later records give the whole index, if none of these

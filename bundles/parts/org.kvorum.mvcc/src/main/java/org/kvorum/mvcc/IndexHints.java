@@ -62,7 +62,8 @@ final class IndexHints {
     }
 
     /**
-     * Asks for a new hint: the last one is useless after a compaction of a later revision, be it this one or the next.
+     * Requests a new hint: the last one is useless after a compaction of a later revision, whether that is the current
+     * compaction or the next.
      */
     void compacted() {
         compacted = true;
@@ -110,7 +111,7 @@ final class IndexHints {
             warn(e);
             abandon();
         } catch (RecordGoneException compactedMeanwhile) {
-            // That compaction has made this hint useless, and asks for the next one.
+            // That compaction has made this hint useless, and requests the next one.
             abandon();
         }
     }

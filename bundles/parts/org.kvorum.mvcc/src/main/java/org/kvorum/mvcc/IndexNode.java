@@ -86,7 +86,7 @@ abstract sealed class IndexNode permits IndexLeaf, IndexBranch {
     }
 
     /**
-     * Visits the entries of an interval in key order until the visitor stops.
+     * Visits the entries of a range in key order until the visitor stops.
      *
      * @param from the first key, {@code null} for no limit
      * @param to the end, exclusive, {@code null} for no limit
@@ -95,12 +95,12 @@ abstract sealed class IndexNode permits IndexLeaf, IndexBranch {
      */
     abstract boolean walk(@Nullable Bytes from, @Nullable Bytes to, boolean liveOnly, Visitor visitor);
 
-    /** Counts the existing keys of an interval. */
+    /** Counts the existing keys of a range. */
     abstract int countLive(@Nullable Bytes from, @Nullable Bytes to);
 
     /**
-     * Returns the size in bytes of the existing keys of an interval, with their values. It may include changes after
-     * the publication.
+     * Returns the size in bytes of the existing keys of a range, with their values. It may include changes after the
+     * publication.
      */
     abstract long measureLive(@Nullable Bytes from, @Nullable Bytes to);
 

@@ -23,14 +23,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class KeyHistory extends KeyEntry {
     /**
-     * The maximum number of changes in a chunk. Short chunks leave little room unused, and long ones need fewer
+     * The maximum number of changes in a chunk. Short chunks leave little space unused, and long ones need fewer
      * headers.
      */
     static final int CHUNK = 32;
 
     /**
-     * The first room in each chunk after the first. A key with so many changes will get more, and each larger copy
-     * prolongs the next collections of the heap.
+     * The initial capacity of each chunk after the first. A key with so many changes will get more, and each larger
+     * copy prolongs the next garbage collections.
      */
     private static final int LATER_ROOM = CHUNK / 4;
 

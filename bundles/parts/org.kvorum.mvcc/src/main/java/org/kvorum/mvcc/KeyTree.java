@@ -141,7 +141,7 @@ final class KeyTree {
             leaf.insert(place, entry);
             return null;
         }
-        // Keys that arrive in order fill their leaves; otherwise split in the middle, to leave room on both sides.
+        // Keys that arrive in order fill their leaves; otherwise split in the middle, to leave space on both sides.
         var right = leaf.splitAt(place == FANOUT ? FANOUT : FANOUT / 2);
         if (place <= leaf.size && place < FANOUT) {
             leaf.insert(place, entry);

@@ -10,8 +10,8 @@ import org.kvorum.api.kv.PrefixSize;
 import org.kvorum.bytes.Bytes;
 
 /**
- * Groups keys by prefixes that tell an operator where to look. A prefix is replaced by longer ones if a few of them
- * hold nearly all its bytes: {@code /registry/events/} says more than {@code /registry/}.
+ * Groups keys by prefixes that show an operator where the space is used. A prefix is replaced by longer ones if a few
+ * of them hold nearly all its bytes: {@code /registry/events/} says more than {@code /registry/}.
  */
 final class Prefixes {
     private static final int DEPTH_MAX = 3;

@@ -13,7 +13,7 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.command.KeyRange;
 import org.kvorum.command.RangeRequest;
 
-/** Reads intervals, with all of etcd's options. Thread-safe. */
+/** Reads ranges, with all of etcd's options. Thread-safe. */
 final class RangeReads {
     /** The numbers of {@code SortOrder} in requests. */
     private static final int NONE = 0;
@@ -39,7 +39,7 @@ final class RangeReads {
     }
 
     /**
-     * Reads an interval.
+     * Reads a range.
      *
      * @param snapshot the index; its revision goes into the header of the response
      * @param at the revision to read at
@@ -91,7 +91,7 @@ final class RangeReads {
     }
 
     /**
-     * Visits every key of the interval that existed at the revision, with its state at that time.
+     * Visits every key of the range that existed at the revision, with its state at that time.
      *
      * @param visitor receives the states in key order; returns whether to continue
      */
@@ -102,7 +102,7 @@ final class RangeReads {
         });
     }
 
-    /** Visits the entry of every key of the interval that existed at the revision. */
+    /** Visits the entry of every key of the range that existed at the revision. */
     static boolean walkEntries(PublishedState snapshot, long at, KeyRange range, IndexNode.Visitor visitor) {
         if (range.isEmpty()) {
             return true;
@@ -149,7 +149,7 @@ final class RangeReads {
         return count[0];
     }
 
-    /** Returns the number and size of the existing keys of an interval. */
+    /** Returns the number and size of the existing keys of a range. */
     static KeyUsage usage(IndexNode root, KeyRange range) {
         if (range.isEmpty()) {
             return new KeyUsage(0, 0);

@@ -17,7 +17,7 @@ import org.kvorum.bytes.Bytes;
 final class Records {
     private static final int READ_SLOTS = 1 << 16;
 
-    /** Few, because a collection of the heap copies those that were written since the last one. */
+    /** Few, because a garbage collection copies those that were written since the last one. */
     private static final int WRITTEN_SLOTS = 1 << 10;
 
     /**

@@ -109,8 +109,7 @@ final class Restorer {
     }
 
     /**
-     * Reads the index like {@link #restore(StoreView, long)}, but from the hint of the stamp, as far as that is
-     * verified.
+     * Reads the index like {@link #restore(StoreView, long)}, but from the hint of the stamp, as far as that is valid.
      */
     static Restored restore(StoreView view, long bytesMax, Hints hints, Bytes stamp) {
         var hint = IndexHint.ofStamp(stamp);

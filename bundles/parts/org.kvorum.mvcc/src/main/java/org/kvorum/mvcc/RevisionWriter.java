@@ -59,7 +59,7 @@ final class RevisionWriter {
         return tree.root();
     }
 
-    /** Estimates the heap size of the index, with room to delete its long keys. */
+    /** Estimates the heap size of the index, with space to delete its long keys. */
     long indexBytes() {
         return tree.bytes() + tree.deletionBytes();
     }

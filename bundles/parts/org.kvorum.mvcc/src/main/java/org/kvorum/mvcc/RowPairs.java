@@ -10,7 +10,7 @@ import org.kvorum.bytes.Bytes;
 
 /** The encoded pairs of index rows, read on demand. */
 final class RowPairs extends AbstractList<Bytes> implements StoredPairs {
-    /** The size of the pieces that are read immediately; a piece ends with the pair that reaches it. */
+    /** The size of the pieces that are read together; a piece ends with the pair that reaches it. */
     private static final long PIECE_BYTES = 256L << 10;
 
     private final List<KeyState> rows;

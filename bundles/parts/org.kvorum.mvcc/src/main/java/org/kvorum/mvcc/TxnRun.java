@@ -18,8 +18,8 @@ import org.kvorum.command.RequestOp;
 import org.kvorum.command.TxnRequest;
 
 /**
- * One run of a transaction. First evaluates all guards, including those of nested transactions, on the state before.
- * Then checks everything that could fail on the chosen branches. Only after that executes the operations.
+ * One run of a transaction. First evaluates all conditions, including those of nested transactions, on the state
+ * before. Then checks everything that could fail on the chosen branches. Only after that executes the operations.
  */
 final class TxnRun {
     private final Records records;
@@ -30,7 +30,7 @@ final class TxnRun {
     private final boolean wantReads;
     private final StoreSeries series;
 
-    /** The results of the guards of all transactions on the chosen branches, outer transactions first. */
+    /** The results of the conditions of all transactions on the chosen branches, outer transactions first. */
     private final List<Boolean> path = new ArrayList<>();
 
     /** The results with pairs that are still in the store. */
@@ -45,7 +45,7 @@ final class TxnRun {
     private boolean answerTooLarge;
 
     private int steps;
-    /** The number of reads that the writer does not count: guards, and reads of a transaction without writes. */
+    /** The number of reads that the writer does not count: conditions, and reads of a transaction without writes. */
     private int readOperations;
 
     private TxnRun(

@@ -16,8 +16,8 @@ import org.kvorum.text.GoDuration;
 
 /**
  * How much of its limits one user has used, or the requests for the keys of one prefix. Methods throw a
- * {@link RequestException} if a limit is reached. Running requests count as if they had succeeded, so that many at once
- * cannot pass a limit. Thread-safe.
+ * {@link RequestException} if a limit is reached. Running requests count as if they had succeeded, so that concurrent
+ * requests cannot exceed a limit. Thread-safe.
  */
 final class Account implements RequestPolicy.WatchCount {
     private static final long MILLISECOND_NANOS = 1_000_000;

@@ -34,7 +34,7 @@ final class AuditFile implements AutoCloseable {
         };
     }
 
-    /** The program {@code systemd-cat} copies its input to the journal, and ends when this process does. */
+    /** The command {@code systemd-cat} copies its input to the journal, and exits when this process does. */
     private static OutputStream journal() throws IOException {
         return new ProcessBuilder("systemd-cat", "--identifier=kvorum-audit")
                 .redirectOutput(ProcessBuilder.Redirect.DISCARD)

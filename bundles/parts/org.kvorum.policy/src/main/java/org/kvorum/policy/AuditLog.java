@@ -173,8 +173,8 @@ final class AuditLog implements AutoCloseable {
         }
 
         /**
-         * Lists what a transaction has really changed, because its text was cut. These lines cost their client space in
-         * the database, so it cannot flood with them.
+         * Lists what a transaction has really changed, because its text was truncated. These lines cost their client
+         * space in the database, so it cannot flood with them.
          */
         private void addChanges(TxnRequest txn, WriteResult.Txn result, StringBuilder keys) {
             var branch = result.succeeded() ? txn.success() : txn.failure();
@@ -243,7 +243,7 @@ final class AuditLog implements AutoCloseable {
         }
     }
 
-    /** Returns the error that a member answers as a result; {@code null} for none. */
+    /** Returns the error that a member returns as a result; {@code null} for none. */
     private static @Nullable RequestException refusalIn(@Nullable Object answer) {
         var result = answer instanceof ApplyResult.Kv kv ? kv.result() : answer;
         if (result instanceof WriteResult.Refused refused) {

@@ -91,7 +91,7 @@ final class LimitsFile {
         }
     }
 
-    /** Stops looking for changes. */
+    /** Stops polling for changes. */
     void close() {
         EventLoop closing;
         synchronized (this) {

@@ -12,8 +12,8 @@ import java.util.Set;
 import java.util.function.Function;
 
 /**
- * An object in a file with rules. Its methods throw an {@link IllegalArgumentException} with a text for the operator if
- * a value is not valid.
+ * An object in a file with rules. Its methods throw an {@link IllegalArgumentException} with a message for the operator
+ * if a value is not valid.
  */
 final class RuleObject {
     private final JsonObject json;
@@ -89,7 +89,7 @@ final class RuleObject {
         return list(name, element -> text("each element of " + quoted(name), element));
     }
 
-    /** Returns a text; empty if it is missing. */
+    /** Returns a string; empty if it is missing. */
     String text(String name) {
         return json.has(name) ? text(quoted(name), json.get(name)) : "";
     }
@@ -104,7 +104,7 @@ final class RuleObject {
         return value.getAsBoolean();
     }
 
-    /** Returns a whole number above 0, or the default if it is missing. */
+    /** Returns an integer above 0, or the default if it is missing. */
     long count(String name, long otherwise) {
         if (!json.has(name)) {
             return otherwise;

@@ -2,8 +2,8 @@
 package org.kvorum.policy;
 
 /**
- * Allows an amount per second, and up to the amount of one second immediately. Something whose size is known only
- * afterwards may exceed that; then the next one has to wait longer. Not thread-safe.
+ * Allows an amount per second, with bursts of up to one second's amount. Something whose size is known only afterwards
+ * may exceed that; then the next one has to wait longer. Not thread-safe.
  */
 final class TokenBucket {
     private static final double NANOS_PER_SECOND = 1e9;

@@ -43,7 +43,7 @@ final class UsageAccounts {
     private static final long LARGE_READ_BYTES = 1 << 20;
 
     /**
-     * Clients that are no users share this many accounts, by their address. So one of them cannot use up the logins of
+     * Unauthenticated clients share this many accounts, by their address. So one of them cannot use up the logins of
      * all.
      */
     private static final int ANONYMOUS_ACCOUNTS = 1024;
@@ -61,7 +61,7 @@ final class UsageAccounts {
     static final class Hold implements RequestPolicy.Completion {
         private final List<Consumer<@Nullable Object>> releases = new ArrayList<>(1);
 
-        /** Gives them back. There is no result if the request has failed. */
+        /** Releases them. There is no result if the request has failed. */
         @Override
         public void end(@Nullable Object result, @Nullable Throwable unused) {
             releases.forEach(release -> release.accept(result));

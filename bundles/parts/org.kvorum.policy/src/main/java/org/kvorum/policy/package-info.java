@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Limits by user and by prefix, and the audit log. Both are configured by files in JSON. */
+/** Rate limits and quotas by user and by key prefix, and the audit log. Both are configured in JSON files. */
 @NullMarked
 package org.kvorum.policy;
 

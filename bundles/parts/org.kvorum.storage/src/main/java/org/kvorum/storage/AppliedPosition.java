@@ -33,7 +33,7 @@ record AppliedPosition(long index, long term) {
         batch.put(Bucket.META, INDEX, Bytes.bigEndian(index)).put(Bucket.META, TERM, Bytes.bigEndian(term));
     }
 
-    /** Returns those of the two records that are in the interval. */
+    /** Returns those of the two records that are in the range. */
     Source source(Bytes from, Bytes to) {
         var records = new BucketBuffer(Bucket.META, 2);
         records.write(INDEX, Bytes.bigEndian(index), 1);

@@ -106,9 +106,7 @@ final class BucketBuffer {
         return versions != null || (size.getAcquire() > 0 && run.keys[0].compareTo(key) <= 0);
     }
 
-    /**
-     * Returns the records of the interval at the sequence number; for equal keys, the first source has the valid one.
-     */
+    /** Returns the records of the range at the sequence number; for equal keys, the first source has the valid one. */
     List<Source> sources(Bytes from, Bytes to, int upTo) {
         var sources = new ArrayList<Source>(2);
         var map = versions;

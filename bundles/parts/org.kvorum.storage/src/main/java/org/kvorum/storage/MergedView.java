@@ -10,7 +10,7 @@ import org.kvorum.api.storage.StoreCursor;
 import org.kvorum.api.storage.StoreView;
 import org.kvorum.bytes.Bytes;
 
-/** The state at one moment: the writes of the active buffer up to then, the flushing buffer, and the engine. */
+/** The state at one point in time: the writes of the active buffer up to then, the flushing buffer, and the engine. */
 final class MergedView implements StoreView {
     private final BackendState state;
     private final @Nullable AppliedPosition applied;

@@ -21,7 +21,7 @@ import org.kvorum.bytes.Bytes;
  * defragmentation.
  *
  * <p>The counters are stored in a bucket of their own, in the same batch as the records, together with the consistent
- * index. Another program, such as etcd, changes the records and this index, but not the counters. So counters with
+ * index. Other software, such as etcd, changes the records and this index, but not the counters. So counters with
  * another index than that of the store are obsolete. Protected by the engine lock.
  */
 final class SizeEstimate {
@@ -45,12 +45,12 @@ final class SizeEstimate {
     private Sizes sizes = new Sizes(0, 0, 0);
     private long index;
 
-    /** Whether the counters were counted from the records, and no other program can have written since. */
+    /** Whether the counters were counted from the records, and no other software can have written since. */
     private boolean exact;
 
     private Bytes foundStamp = Bytes.EMPTY;
 
-    /** Whether the store has a stamp that the next batch must delete, because it verifies nothing any more. */
+    /** Whether the store has a stamp that the next batch must delete, because it is no longer valid. */
     private boolean stampIsStale;
 
     /** The total size of a bucket's records. */
@@ -72,7 +72,7 @@ final class SizeEstimate {
     private SizeEstimate() {}
 
     /**
-     * Reads the counters, or counts all records. A store that no other program writes is counted unless it is
+     * Reads the counters, or counts all records. A store that no other software writes is counted unless it is
      * {@linkplain Store#isComplete complete}, and must agree with its counters: checksums alone do not show that
      * records or whole buckets are missing.
      *
@@ -110,7 +110,7 @@ final class SizeEstimate {
         return accounts;
     }
 
-    /** Returns the stamp that the store had when it was opened; empty if there was none that verifies anything. */
+    /** Returns the stamp that the store had when it was opened; empty if there was none that is valid. */
     Bytes foundStamp() {
         return foundStamp;
     }

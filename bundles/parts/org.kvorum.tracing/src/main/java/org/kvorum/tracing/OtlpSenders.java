@@ -65,7 +65,7 @@ public final class OtlpSenders implements GrpcSenderProvider {
                 failed.accept(e);
                 return;
             }
-            // OTLP asks clients to repeat an export while the collector is unavailable.
+            // OTLP asks clients to retry an export while the collector is unavailable.
             var method = new ApiMethod(config.getFullMethodName(), false, MethodAccess.EVERYBODY);
             var unused = rpc.call(method, Bytes.wrap(request.toByteArray()), CallOptions.within(config.getTimeout()))
                     .handle((response, failure) -> failure == null

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Sends traces of requests to a collector, with the SDK of OpenTelemetry. Its classes are loaded only if tracing is
- * enabled.
+ * Distributed tracing: sends request spans to a collector with the OpenTelemetry SDK. Its classes are loaded only if
+ * tracing is enabled.
  */
 @NullMarked
 package org.kvorum.tracing;

@@ -57,7 +57,7 @@ final class DeletedSegments implements Closeable {
         return !open.isEmpty();
     }
 
-    /** Returns {@code false} if the rest must be freed immediately. */
+    /** Returns {@code false} if the rest must be freed in one step. */
     private boolean shorten(DiskFile file) {
         try {
             long rest = file.size() - options.segmentBytes() / STEPS;
@@ -71,7 +71,7 @@ final class DeletedSegments implements Closeable {
         }
     }
 
-    /** Frees all space immediately. */
+    /** Frees all space in one step. */
     @Override
     public synchronized void close() throws IOException {
         for (var file = open.poll(); file != null; file = open.poll()) {

@@ -98,7 +98,7 @@ public final class FileWalFactory implements WalFactory {
         var directory = options.walDirectory();
         var names = SegmentName.listAll(disk, directory);
         for (int first = names.size() - 1; first >= 0; first--) {
-            // Each round reads to the end of the log, because only its last records tell what is committed. Snapshot
+            // Each round reads to the end of the log, because only its last records show what is committed. Snapshot
             // records are in ascending order, so the newest one in the last segments is the newest of all.
             var newest = committedSnapshots(disk, directory, names.subList(first, names.size())).stream()
                     .filter(snapshot -> snapshot.index() <= upTo)
@@ -180,7 +180,7 @@ public final class FileWalFactory implements WalFactory {
         }
     }
 
-    /** Copies a file before its incomplete last record is partitioned. */
+    /** Copies a file before its incomplete last record is truncated. */
     private static void keepBroken(Disk disk, WalOptions options, Path path, long offset) throws IOException {
         var copy = path.resolveSibling(path.getFileName() + ".broken");
         LOG.atWarn()

@@ -2,8 +2,8 @@
 package org.kvorum.wal;
 
 /**
- * The bytes of a {@code walpb.Record} before its data. They contain the record's length a second time, which tells a
- * corrupt length from an incomplete record.
+ * The bytes of a {@code walpb.Record} before its data. They contain the record's length a second time, which
+ * distinguishes a corrupt length from an incomplete record.
  */
 final class RecordHeader {
     /** The maximum size of type, checksum and data length, with their tags. */

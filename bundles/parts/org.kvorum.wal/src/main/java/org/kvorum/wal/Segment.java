@@ -58,7 +58,7 @@ final class Segment implements Closeable {
     /**
      * Opens a segment for writing from the position on, and changes nothing yet.
      *
-     * @param beforeCut runs before {@link #prepare} cuts off the content after the position
+     * @param beforeCut runs before {@link #prepare} truncates the content after the position
      */
     static Segment open(
             Disk disk, Path path, WalOptions options, long position, WalSeries series, FileWal.Step beforeCut)
@@ -70,7 +70,7 @@ final class Segment implements Closeable {
     }
 
     /**
-     * At the first call, cuts off the content after the position, durably after the next {@link #sync}. Call it before
+     * At the first call, truncates the content after the position, durably after the next {@link #sync}. Call it before
      * the first write.
      */
     void prepare() throws IOException {
@@ -88,7 +88,7 @@ final class Segment implements Closeable {
         return beforeCut == null;
     }
 
-    /** Writes the frames and clears the encoder. After a failure, cuts off what was written, if possible. */
+    /** Writes the frames and clears the encoder. After a failure, truncates what was written, if possible. */
     void write(FrameEncoder frames) throws IOException {
         if (frames.length() == 0) {
             return;

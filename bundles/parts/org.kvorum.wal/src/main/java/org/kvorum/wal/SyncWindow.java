@@ -3,7 +3,7 @@ package org.kvorum.wal;
 
 /**
  * The records between two syncs. Both etcd and {@link FileWal} sync an entry at the latest with the next hard state. So
- * a record after these two verifies that everything before the entry was on disk, and a gap there is corruption.
+ * a record after these two shows that everything before the entry was on disk, and a gap there is corruption.
  */
 final class SyncWindow {
     private boolean hasEntry;

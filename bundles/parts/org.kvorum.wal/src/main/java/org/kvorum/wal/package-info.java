@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The write-ahead log and the snapshot files, in etcd's formats. Called through {@link org.kvorum.api.wal.WalFactory}
- * by the member at start and by its log loop. The factory is public for programs that assemble a member without a
+ * by the member at startup and by its log loop. The factory is public for applications that assemble a member without a
  * framework.
  *
  * <pre>
@@ -14,7 +14,7 @@
  *
  * <p>A frame is an eight-byte length, a {@code walpb.Record} and zeros up to a multiple of eight. So a length never
  * crosses a sector boundary. After a power failure, each sector that was not synced is either complete or still zero,
- * which tells an incomplete write from corruption.
+ * which distinguishes an incomplete write from corruption.
  */
 @Export
 @Version("1.0.0")

@@ -22,7 +22,7 @@ record Delivery(List<WatchMessage.Event> events, Bytes encoded) {
         for (var event : events) {
             bytes += fieldBytes(event);
         }
-        // Reserve room for the longest varint, which the writer requires; up to 16 unused bytes cost no copy.
+        // Reserve space for the longest varint, which the writer requires; up to 16 unused bytes cost no copy.
         var out = new WireWriter(bytes + 10);
         for (var event : events) {
             out.rawVarint(EVENTS_FIELD << 3 | BYTES_TYPE)

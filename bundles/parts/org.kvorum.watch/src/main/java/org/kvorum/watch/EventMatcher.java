@@ -12,9 +12,9 @@ import org.kvorum.bytes.Bytes;
  */
 final class EventMatcher {
     /**
-     * The most selections of a round beyond one for each event. Watchers of different intervals share none, so they
-     * could need one for each watcher and event. Above the limit, the events of a watcher are only selected when they
-     * are sent.
+     * The most selections of a round beyond one for each event. Watchers of different ranges share none, so they could
+     * need one for each watcher and event. Above the limit, the events of a watcher are only selected when they are
+     * sent.
      */
     private static final int SELECTIONS_MAX = 100_000;
 

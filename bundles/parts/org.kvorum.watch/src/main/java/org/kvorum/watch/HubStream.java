@@ -21,7 +21,7 @@ import org.kvorum.concurrent.Cancellable;
 
 /** The watchers of one stream. Public methods only enqueue tasks; all other methods run on the hub's loop. */
 final class HubStream implements WatchStream {
-    /** The maximum size of the messages in one round, before the sink is asked again whether it is ready. */
+    /** The maximum size of the messages in one round, before the sink is checked for readiness again. */
     private static final long ROUND_BYTES_MAX = 4L << 20;
 
     /** The estimated size of a response's fields other than its events. */
@@ -246,7 +246,7 @@ final class HubStream implements WatchStream {
         if (sink.isReady()) {
             send(progressMessage(NO_WATCHER, revision));
         } else {
-            // Answer all requests until then with one message. Otherwise a client that sends requests but does not
+            // Respond to all requests until then with one message. Otherwise a client that sends requests but does not
             // read could fill the memory.
             progressOwed = true;
         }

@@ -7,8 +7,8 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.command.KeyRange;
 
 /**
- * Finds the watchers of a key by their intervals. This is a search tree over the starts of the intervals. Each node
- * stores the furthest end below it, so that a search skips branches that end before the key.
+ * Finds the watchers of a key by their ranges. This is a search tree over the starts of the ranges. Each node stores
+ * the furthest end below it, so that a search skips branches that end before the key.
  *
  * <pre>
  *              [g, t) furthest t            watchers of "h"?  [g, t); perhaps left, as "k" is after "h";

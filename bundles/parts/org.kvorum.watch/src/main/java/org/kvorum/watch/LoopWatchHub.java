@@ -354,7 +354,7 @@ final class LoopWatchHub implements WatchHub {
     }
 
     /**
-     * Answers progress requests. A response must not be older than a revision that the client may have read, so it
+     * Responds to progress requests. A response must not be older than a revision that the client may have read, so it
      * waits until the feed has reached that revision.
      */
     private void answerProgressRequests() {

@@ -4,7 +4,7 @@ package org.kvorum.watch;
 import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
-/** All watchers of one interval, unordered. Each watcher stores its index, so that removal is fast. */
+/** All watchers of one range, unordered. Each watcher stores its index, so that removal is fast. */
 final class WatcherBucket {
     private @Nullable Watcher[] watchers = new Watcher[2];
     private int size;

@@ -7,8 +7,7 @@ import java.util.random.RandomGenerator;
 import org.kvorum.bytes.Bytes;
 
 /**
- * Finds the watchers of a key: a hash map for single keys, a tree for intervals. A watcher is in only one index at a
- * time.
+ * Finds the watchers of a key: a hash map for single keys, a tree for ranges. A watcher is in only one index at a time.
  */
 final class WatcherIndex {
     private final Map<Bytes, WatcherBucket> singles = new HashMap<>();

@@ -32,7 +32,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The commands that change bundles, in Kvorum's own shell. They replace those of Felix, which say nothing, and whose
+ * The commands that change bundles, in Kvorum's own shell. They replace those of Felix, which print nothing, and whose
  * {@code refresh} and {@code resolve} fail. As a converter, it lets all commands take a bundle by number or by name.
  */
 final class BundleCommands implements Converter {

@@ -145,7 +145,7 @@ final class ConfigCommand {
             if (kept == null) {
                 kept = admin.getFactoryConfiguration(FACTORY_PID, member, "?");
             }
-            // keep properties that are no settings, such as the file of File Install
+            // keep properties that are not settings, such as the file of File Install
             var properties = new TreeMap<String, Object>(String.CASE_INSENSITIVE_ORDER);
             var before = kept.getProperties();
             if (before != null) {

@@ -4,7 +4,7 @@ package org.kvorum.shell;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Turns the failures of commands into strings for operators, without the names of Java classes. */
+/** Turns the failures of commands into messages for operators, without the names of Java classes. */
 final class ErrorFormatter {
     private static final String ERROR = "Error: ";
 

@@ -44,7 +44,7 @@ public final class RemoteShell {
     private static final String BUSY =
             "refused: " + SESSIONS_MAX + " sessions are open, or the process has too few free file descriptors\n";
 
-    /** The pause after accept has failed, for example because the process has no free file descriptors. */
+    /** The backoff after accept has failed, for example because the process has no free file descriptors. */
     private static final long PAUSE_NANOS = 100_000_000;
 
     private final ShellSessions sessions;

@@ -177,7 +177,7 @@ final class ShellHelp {
                 others.length == 1 ? Stream.of() : Stream.of(others[1].split("[, )]+")));
     }
 
-    /** Returns the error for a word that is no command. */
+    /** Returns the error for a word that is not a command. */
     static String unknown(String word) {
         return "unknown command \"" + word + "\"" + Commands.suggestion(word, names())
                 + "\nRun 'help' for all commands.";

@@ -56,7 +56,7 @@ final class ShellSession implements AutoCloseable {
             @Override
             public void write(byte[] bytes, int offset, int length) {
                 if (interrupted) {
-                    // only complaints about the interrupt
+                    // only errors caused by the interrupt
                     return;
                 }
                 var text = ErrorFormatter.ofPrinted(new String(bytes, offset, length, StandardCharsets.UTF_8));

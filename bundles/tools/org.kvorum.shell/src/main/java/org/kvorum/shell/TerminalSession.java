@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
 final class TerminalSession {
     private static final Logger LOG = LoggerFactory.getLogger(TerminalSession.class);
 
-    /** How long a stop waits until the terminal has its settings back. */
+    /** How long a stop waits until the terminal settings are restored. */
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     private final ShellSessions sessions;
@@ -151,7 +151,7 @@ final class TerminalSession {
         }
     }
 
-    /** Ends the session without ending the process. */
+    /** Ends the session without exiting the process. */
     void close() {
         closed = true;
         thread.interrupt();

@@ -22,7 +22,7 @@ public final class TerminalShell {
     /**
      * Opens the terminal if the flag is set.
      *
-     * @param exit ends the process; a framework that also runs other applications does not have it
+     * @param exit exits the process; a framework that also runs other applications does not have it
      */
     @Activate
     public TerminalShell(

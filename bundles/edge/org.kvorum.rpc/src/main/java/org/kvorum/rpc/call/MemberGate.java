@@ -39,7 +39,7 @@ import org.kvorum.http.grpc.MountedMethod;
 import org.kvorum.sockets.UnexpectedErrors;
 
 /**
- * Lets calls wait or rejects them like etcd's interceptors. Takes those to the admission whose handlers do not. Ends
+ * Delays or rejects calls, like etcd's interceptors. Runs admission control for the calls whose handlers do not. Ends
  * streams that require a leader when there has been none for a while.
  */
 public final class MemberGate implements Interceptor, AutoCloseable {
@@ -58,7 +58,7 @@ public final class MemberGate implements Interceptor, AutoCloseable {
      */
     private static final int LEADERLESS_CHECKS = 2;
 
-    /** The only methods that are served before the member has joined: they tell an operator why the others wait. */
+    /** The only methods that are served before the member has joined: they show an operator why other calls wait. */
     private static final Set<String> ALWAYS_SERVED = Set.of(ApiMethod.STATUS.path(), ApiMethod.INSPECT.path());
 
     /** Clients can send any version, and its series in the metrics stays. Further versions share one. */
@@ -235,7 +235,7 @@ public final class MemberGate implements Interceptor, AutoCloseable {
 
     /**
      * A call waits until the member has joined its cluster, through an election if it requires a leader, and for the
-     * login of its token, which may have happened on another member now.
+     * login of its token, which may have happened on another member just before.
      */
     @Override
     public @Nullable CompletableFuture<Void> delay(MountedMethod method, RpcContext context) {

@@ -10,7 +10,7 @@ import org.kvorum.text.JsonString;
 /**
  * Checks the origin and the host of requests. An asterisk, or an empty list of hosts, allows all.
  *
- * @param origins the origins whose pages may read answers
+ * @param origins the origins whose pages may read responses
  * @param hosts the hosts that requests may name
  */
 record AccessRules(List<String> origins, List<String> hosts) {

@@ -37,7 +37,7 @@ final class HealthChecks {
                 "type");
     }
 
-    /** Answers {@code /health} with the first problem. */
+    /** Serves {@code /health} with the first problem. */
     void health(HttpExchange exchange) {
         var query = exchange.query();
         boolean serializable = query.getOrDefault("serializable", List.of()).contains("true");
@@ -68,12 +68,12 @@ final class HealthChecks {
         }
     }
 
-    /** Answers {@code /livez}. */
+    /** Serves {@code /livez}. */
     void livez(HttpExchange exchange) {
         checks(exchange, "livez", MemberCheck.live());
     }
 
-    /** Answers {@code /readyz}. */
+    /** Serves {@code /readyz}. */
     void readyz(HttpExchange exchange) {
         checks(exchange, "readyz", MemberCheck.ready());
     }

@@ -112,7 +112,7 @@ final class Pages {
         shownVersion = clusterVersion;
     }
 
-    /** Answers with the variables of Go's expvar package, as far as they are meaningful here. */
+    /** Responds with the variables of Go's expvar package, as far as they are meaningful here. */
     void variables(HttpExchange exchange) {
         var unused = CompletableFuture.supplyAsync(this::fileLimit, loop)
                 .whenComplete(UnexpectedErrors.logged((limit, failure) -> {

@@ -111,7 +111,7 @@ abstract sealed class GatewayCall extends CallContext implements HttpBody permit
         requestBytes = counted;
     }
 
-    /** Continues to count the request of a client that has left, until the handler answers. */
+    /** Continues to count the request of a client that has left, until the handler responds. */
     void abandon() {
         if (converted) {
             abandon(0);

@@ -27,7 +27,7 @@ final class GatewayUnary extends GatewayCall implements UnaryReply, LargeMessage
     /** The output of a streamed response; {@code null} if it is sent in one piece. */
     private volatile @Nullable PacedOutput paced;
 
-    /** A deadline may answer before the handler does. */
+    /** A deadline may expire before the handler responds. */
     private final AtomicBoolean answered = new AtomicBoolean();
 
     GatewayUnary(

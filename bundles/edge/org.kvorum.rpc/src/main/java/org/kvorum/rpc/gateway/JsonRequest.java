@@ -23,7 +23,7 @@ import org.kvorum.bytes.WireWriter;
  * proportion to the text. Unknown fields and unknown names of enum values are ignored, as in etcd.
  */
 final class JsonRequest {
-    /** A conversion needs at most this many times the size of the text, for a moment. */
+    /** A conversion needs at most this many times the size of the text, temporarily. */
     static final int COPIES = 4;
 
     /** Enough for the deepest transaction that etcd accepts by default. */

@@ -24,7 +24,7 @@ public final class HealthService implements RpcService {
     private static final int NOT_SERVING = 2;
     private static final int SERVICE_UNKNOWN = 3;
 
-    /** How often a watch looks for a new status. */
+    /** How often a watch polls for a new status. */
     private static final Duration INTERVAL = Duration.ofMillis(500);
 
     private final BooleanSupplier healthy;
@@ -64,7 +64,7 @@ public final class HealthService implements RpcService {
         }
     }
 
-    /** Answers with the statuses of all services by name. The server as a whole is the only one. */
+    /** Responds with the statuses of all services by name. The server as a whole is the only one. */
     private void list(RpcContext context, Bytes message, UnaryReply reply) {
         WireReader.check(message);
         reply.send(new WireWriter(16)

@@ -18,7 +18,7 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.raft.RaftStatus;
 
-/** {@code kvorum.Member}: the facts for a diagnosis, and the past, that etcd's methods do not have. */
+/** {@code kvorum.Member}: diagnostic data and historical reads, which etcd's API does not offer. */
 public final class InspectionService extends MemberRpcService {
     private final InstantSource clock;
     private final long learnersMax;
@@ -55,7 +55,7 @@ public final class InspectionService extends MemberRpcService {
         WireReader.check(message);
         var fault = member.fault();
         boolean root = member.users().auth().checkRoot(context.caller()) == null;
-        // The raft loop of a member with a fault may never answer.
+        // The raft loop of a member with a fault may never respond.
         CompletableFuture<Long> lastIndex = fault.isPresent()
                 ? CompletableFuture.completedFuture(0L)
                 : member.diagnostics().raft().thenApply(RaftStatus::lastIndex);

@@ -5,7 +5,7 @@ import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.rpc.RpcService;
 import org.kvorum.bytes.WireWriter;
 
-/** A service that answers for one member, with its header in each response. */
+/** A service that serves one member, with its header in each response. */
 abstract class MemberRpcService implements RpcService {
     final KvorumMember member;
     final Headers headers;
@@ -22,7 +22,7 @@ abstract class MemberRpcService implements RpcService {
         return name;
     }
 
-    /** Begins a response at the current revision, with room for {@code bodyBytes} after its header. */
+    /** Begins a response at the current revision, with space for {@code bodyBytes} after its header. */
     final WireWriter begin(int bodyBytes) {
         return headers.begin(member.keys().store().revision(), bodyBytes);
     }

@@ -120,8 +120,8 @@ final class PairsMessage implements LargeMessage {
     }
 
     /**
-     * Returns the whole message. Faster than to collect its parts, because all pairs are read immediately, into their
-     * places.
+     * Returns the whole message. Faster than to collect its parts, because all pairs are read in one pass, directly
+     * into the buffer.
      */
     @Override
     public Bytes gather() {

@@ -28,9 +28,7 @@ import org.kvorum.sockets.UnexpectedErrors;
 final class SnapshotStream implements RequestStream {
     private static final int CHUNK_BYTES = 32 * 1024;
 
-    /**
-     * These chunks are read immediately and sent in a row, so that the transport's loop wakes up once for all of them.
-     */
+    /** These chunks are read together and sent in a row, so that the transport's loop wakes up once for all of them. */
     private static final int PIECE_BYTES = 8 * CHUNK_BYTES;
 
     /** The most pieces of a run, so that other tasks of the same loop do not wait too long. */

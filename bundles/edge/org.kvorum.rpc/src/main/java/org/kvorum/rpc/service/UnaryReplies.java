@@ -19,7 +19,7 @@ import org.kvorum.sockets.UnexpectedErrors;
 final class UnaryReplies {
     private UnaryReplies() {}
 
-    /** Returns a method whose calls the gate admits, by the facts of the table. */
+    /** Returns a method whose calls the gate admits, according to the method table. */
     static RpcMethod admitted(ApiMethod method, UnaryHandler handler) {
         return new RpcMethod.Unary(method.name(), method.access(), handler);
     }
@@ -35,7 +35,7 @@ final class UnaryReplies {
     }
 
     /**
-     * Answers like {@link #answer(CompletableFuture, UnaryReply, Function)}.
+     * Responds like {@link #answer(CompletableFuture, UnaryReply, Function)}.
      *
      * @param longEncoder returns the response if it is a long one, otherwise {@code null}
      */

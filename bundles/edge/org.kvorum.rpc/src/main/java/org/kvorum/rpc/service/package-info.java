@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * etcd's services as handlers over encoded messages: decode, check, ask the member, encode. They do not depend on a
+ * etcd's services as handlers over encoded messages: decode, check, call the member, encode. They do not depend on a
  * transport.
  */
 @NullMarked

@@ -103,7 +103,7 @@ final class JwtTokens implements Tokens {
                 LOG.warn("refused a JWT token: its signature does not match the keys");
             } else if (claims.getClaim("username") instanceof String username
                     && claims.getClaim("revision") instanceof Number revision
-                    // Revision 0 stands for a caller whose rights cannot be out of date, which no token may claim.
+                    // Revision 0 stands for a caller whose permissions cannot be out of date, which no token may claim.
                     && revision.longValue() > 0) {
                 return new Known(
                         new Identity(username, revision.longValue()),

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * JSON Web Tokens: users who have logged in carry a signed token, which every member can verify without a memory of
- * logins.
+ * JSON Web Tokens (JWT): an authenticated user has a signed token, which every member can verify without keeping
+ * session state.
  */
 @NullMarked
 package org.kvorum.auth.jwt;

@@ -12,7 +12,7 @@ import org.kvorum.settings.Setting;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Repeats the DNS queries until all records resolve, with increasing pauses. */
+/** Retries the DNS queries with an increasing backoff until all records resolve. */
 final class SrvSearch {
     private static final Logger LOG = LoggerFactory.getLogger(SrvSearch.class);
     private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);

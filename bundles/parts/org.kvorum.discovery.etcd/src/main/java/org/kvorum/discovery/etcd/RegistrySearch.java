@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 final class RegistrySearch {
     private static final Logger LOG = LoggerFactory.getLogger(RegistrySearch.class);
 
-    /** The longest pause between two attempts is this power of two. */
+    /** The longest backoff between two attempts is this power of two. */
     private static final int LONGEST_PAUSE_EXPONENT = 8;
 
     /** Errors that a retry cannot solve. */
@@ -48,7 +48,7 @@ final class RegistrySearch {
      * Creates a search.
      *
      * @param memberId the id of the member, which is part of its key
-     * @param pauseUnit the unit of the pauses between attempts, which grow by powers of two
+     * @param pauseUnit the unit of the backoff between attempts, which grows by powers of two
      */
     RegistrySearch(
             DiscoveryRequest request, KvorumClient client, RegistryKeys keys, long memberId, Duration pauseUnit) {

@@ -111,7 +111,7 @@ final class SystemDisk implements Disk {
                 && Files.getAttribute(file, "unix:nlink").equals(1);
     }
 
-    /** Does not ask a {@code FileStore}, which needs a mount point that some containers do not show. */
+    /** Does not query a {@code FileStore}, which needs a mount point that some containers do not show. */
     @Override
     public OptionalLong freeBytes(Path directory) {
         var file = directory.toFile();

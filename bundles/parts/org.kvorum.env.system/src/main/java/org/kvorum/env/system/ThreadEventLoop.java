@@ -14,8 +14,8 @@ import org.kvorum.env.system.TimerQueue.Timer;
 /**
  * An event loop with its own thread.
  *
- * <p>Callers push tasks on a lock-free stack; the thread takes the whole stack immediately and reverses it. A caller
- * wakes the thread only if its {@link #parked} flag is set, so a task for a busy loop costs no system call.
+ * <p>Callers push tasks on a lock-free stack; the thread takes the whole stack at once and reverses it. A caller wakes
+ * the thread only if its {@link #parked} flag is set, so a task for a busy loop costs no system call.
  */
 final class ThreadEventLoop implements EventLoop {
     /** Longer than any process runs, but short enough that deadlines can be compared by subtraction. */

@@ -12,7 +12,7 @@ import org.kvorum.api.storage.StoreView;
 final class BboltSnapshot implements SnapshotContent {
     /**
      * The meta page 0 is the valid one, with an even transaction number, as bbolt does it. So the first transaction of
-     * a program that opens the file writes page 1 and keeps page 0.
+     * a process that opens the file writes page 1 and keeps page 0.
      */
     static final long TRANSACTION = 2;
 

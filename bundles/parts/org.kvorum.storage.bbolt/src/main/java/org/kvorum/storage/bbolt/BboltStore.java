@@ -68,7 +68,7 @@ final class BboltStore implements Store {
 
     private boolean failed;
 
-    /** The seal begins with the first batch, in which the backend takes note that another program has written. */
+    /** The seal begins with the first batch, in which the backend takes note that other software has written. */
     private boolean sealing;
 
     /** Whether this run of reclaiming has copied the data to the end of the file. */
@@ -120,7 +120,7 @@ final class BboltStore implements Store {
         return new BboltStore(file, path, lock, options, cache, state.verifiedBy(space.sums(), cache), space);
     }
 
-    /** Returns {@code null} if there is no hint that the seal confirms. */
+    /** Returns {@code null} if there is no hint that the seal validates. */
     private static @Nullable PageSpace hintedSpace(PageFile state, Hints hints) {
         try {
             var hint = PageHint.read(hints, state.meta());
@@ -294,7 +294,7 @@ final class BboltStore implements Store {
         failed = true;
         try {
             if (state.meta().freelist() != Meta.NO_FREELIST) {
-                // This transaction may overwrite the list that another program has written.
+                // This transaction may overwrite the list that other software has written.
                 finish(state.root());
             }
             space.free(views.oldest());

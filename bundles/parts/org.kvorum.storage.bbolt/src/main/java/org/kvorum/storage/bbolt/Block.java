@@ -11,7 +11,7 @@ package org.kvorum.storage.bbolt;
  */
 record Block(TreePage branch, int first, int count, int pages) {
     /**
-     * The largest distance of neighbours, in pages. A branch does not tell whether overflow pages or foreign ones lie
+     * The largest distance of neighbours, in pages. A branch does not show whether overflow pages or foreign ones lie
      * between them.
      */
     private static final int DISTANCE_MAX = 8;

@@ -10,7 +10,7 @@ import org.kvorum.bytes.Bytes;
  * The value of a bucket in the root tree.
  *
  * @param root the root page of the bucket's own tree; 0 if it has none
- * @param sequence a number that programs may keep in a bucket; etcd does not use it
+ * @param sequence a number that applications may keep in a bucket; etcd does not use it
  * @param inline the only page of a small bucket, which is stored in the value
  */
 record BucketValue(long root, long sequence, @Nullable TreePage inline) {

@@ -106,7 +106,7 @@ final class PageFile {
         return kept;
     }
 
-    /** Reads a block into the array immediately, and checks its pages, without caching them. */
+    /** Reads a block into the array in one read, and checks its pages, without caching them. */
     List<TreePage> read(Block block, byte[] buffer) throws IOException {
         int pageSize = meta.pageSize();
         int length = block.pages() * pageSize;

@@ -13,8 +13,8 @@ import org.slf4j.LoggerFactory;
  * The place, length and checksum of each page of an earlier state of a database, from the file {@code pages.hint}. With
  * it, {@link TreeReader} need not read the leaves below an unchanged branch.
  *
- * <p>That is only a guess: a leaf and its branch may both have been written twice, and be back in their places. The
- * proof is the seal of the meta page, which is the total of the true checksums.
+ * <p>That is only a guess: a leaf and its branch may both have been written twice, and be back in their places. It is
+ * verified against the seal of the meta page, which is the total of the true checksums.
  */
 final class PageHint {
     private static final Logger LOG = LoggerFactory.getLogger(PageHint.class);

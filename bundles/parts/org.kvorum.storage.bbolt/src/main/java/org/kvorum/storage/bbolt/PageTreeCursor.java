@@ -33,7 +33,7 @@ final class PageTreeCursor {
     private TreePage leaf;
     private int index;
 
-    /** The index after the last record of the leaf that belongs to the interval. */
+    /** The index after the last record of the leaf that belongs to the range. */
     private int end;
 
     private static final class Branch {
@@ -47,7 +47,7 @@ final class PageTreeCursor {
     }
 
     /**
-     * Creates a cursor before the first record of the interval.
+     * Creates a cursor before the first record of the range.
      *
      * @param from the first key, inclusive
      * @param to the end, exclusive; empty for no end
@@ -69,7 +69,7 @@ final class PageTreeCursor {
      * Creates a cursor whose keys and values are only valid until it moves, because it reads all leaves into the same
      * memory.
      *
-     * @param buffer with room for a page, and for {@link #BLOCK_BYTES_MAX}
+     * @param buffer with space for a page, and for {@link #BLOCK_BYTES_MAX}
      */
     static PageTreeCursor overwriting(PageFile pages, TreePage root, Bytes from, byte[] buffer) throws IOException {
         return new PageTreeCursor(pages, root, from, Bytes.EMPTY, buffer);
@@ -98,7 +98,7 @@ final class PageTreeCursor {
     private void enter(int first) {
         index = first - 1;
         end = leaf.count();
-        // Only the last leaf of the interval has keys to compare.
+        // Only the last leaf of the range has keys to compare.
         if (end > 0 && !to.isEmpty() && leaf.compareKey(end - 1, to) >= 0) {
             end = leaf.firstFrom(to);
             branches.clear();
@@ -120,7 +120,7 @@ final class PageTreeCursor {
      * Moves to the record with the key, and returns whether there is one. Otherwise, the cursor is before the next
      * record.
      *
-     * @param key not less than that of the current record, and below the end of the interval
+     * @param key not less than that of the current record, and below the end of the range
      */
     boolean find(Bytes key) throws IOException {
         int next = index + 1;
@@ -137,7 +137,7 @@ final class PageTreeCursor {
         return found;
     }
 
-    /** Moves to the leaf in whose interval the key lies, unless that is the current one. */
+    /** Moves to the leaf in whose range the key lies, unless that is the current one. */
     private void moveToLeafOf(Bytes key) throws IOException {
         Branch turn = null;
         for (var branch : branches) {
@@ -161,7 +161,7 @@ final class PageTreeCursor {
         return false;
     }
 
-    /** Moves to the leaf in whose interval the key lies, below a later child of the branch. */
+    /** Moves to the leaf in whose range the key lies, below a later child of the branch. */
     private void moveTo(Branch branch, int child, Bytes key) throws IOException {
         boolean aboveLeaves = branches.element() == branch;
         while (branches.element() != branch) {
@@ -175,7 +175,7 @@ final class PageTreeCursor {
     }
 
     /**
-     * Returns the leaf that follows the current one. Reads more and more leaves immediately, as long as they lie close
+     * Returns the leaf that follows the current one. Reads more and more leaves at a time, as long as they lie close
      * together.
      */
     private TreePage leafBelow(Branch branch) throws IOException {

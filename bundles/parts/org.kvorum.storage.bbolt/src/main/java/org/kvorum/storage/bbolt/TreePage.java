@@ -159,7 +159,7 @@ final class TreePage {
     }
 
     /**
-     * Returns a page without checking the order of its keys: this program has just encoded it, or compares its
+     * Returns a page without checking the order of its keys: this process has just encoded it, or compares its
      * checksum.
      */
     static TreePage written(Bytes bytes) {
@@ -210,7 +210,7 @@ final class TreePage {
         return low;
     }
 
-    /** Returns the index of the child page in whose interval the key lies. */
+    /** Returns the index of the child page in whose range the key lies. */
     int childFor(Bytes key) {
         int next = firstFrom(key);
         return next < count() && compareKey(next, key) == 0 ? next : Math.max(0, next - 1);

@@ -2,8 +2,8 @@
 /**
  * etcd's database format, which is that of bbolt: a storage engine that works on a database in place, and snapshot
  * files. Called through {@link org.kvorum.api.storage.StorageEngine} and
- * {@link org.kvorum.api.snapshot.SnapshotFormat}. Both classes are public for programs that assemble a member without a
- * framework.
+ * {@link org.kvorum.api.snapshot.SnapshotFormat}. Both classes are public for applications that assemble a member
+ * without a framework.
  *
  * <pre>
  * page 0, 1   meta: magic, version, page size, root, freelist (none), end, transaction, checksum, seal

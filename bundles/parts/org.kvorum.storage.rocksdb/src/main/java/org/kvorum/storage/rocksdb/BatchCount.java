@@ -11,7 +11,7 @@ import org.kvorum.api.storage.CorruptStoreException;
 import org.rocksdb.RocksDBException;
 
 /**
- * Finds out whether batches are lost. RocksDB takes a corrupt or missing end of its log or its manifest for an
+ * Finds out whether batches are lost. RocksDB treats a corrupt or missing end of its log or its manifest as an
  * incomplete write, and opens without it.
  *
  * <p>Each batch adds one to a record, so the record is the number of batches that the database has, also if some in the

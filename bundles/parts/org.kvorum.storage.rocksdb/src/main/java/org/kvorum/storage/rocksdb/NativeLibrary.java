@@ -13,7 +13,7 @@ import org.rocksdb.util.Environment;
 
 /**
  * Loads the native library of RocksDB from a temporary file, and deletes the file immediately. RocksDB's own loader
- * deletes it only when the process ends normally.
+ * deletes it only when the process exits normally.
  */
 final class NativeLibrary {
     /** The system property with the checksum of the library that this process has loaded, by any class loader. */
@@ -84,7 +84,7 @@ final class NativeLibrary {
 
     /**
      * The JVM unloads a library with its class loader, as after an update of the plugin. But every thread that has used
-     * RocksDB calls it again when it ends. A hook that does nothing keeps the class loader alive.
+     * RocksDB calls it again when it exits. A hook that does nothing keeps the class loader alive.
      */
     private static void keepUntilExit() {
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {}, "kvorum-rocksdb-library"));

@@ -8,7 +8,7 @@ import org.kvorum.api.storage.StorageException;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
-/** Turns the errors of RocksDB into those of the port. */
+/** Turns the errors of RocksDB into the exceptions of the storage SPI. */
 final class RocksErrors {
     private static final String DENIED = "Permission denied";
 

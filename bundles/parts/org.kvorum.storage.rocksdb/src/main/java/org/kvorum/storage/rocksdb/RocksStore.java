@@ -42,7 +42,7 @@ final class RocksStore implements Store {
         this.writing = new WriteOptions().setSync(fsync);
     }
 
-    /** @param freeBytes tells the space that is left on the disk of the store */
+    /** @param freeBytes returns the space that is left on the disk of the store */
     static RocksStore open(StoreOptions options, LongSupplier freeBytes) {
         try {
             long expected = BatchCount.expected(options.directory());

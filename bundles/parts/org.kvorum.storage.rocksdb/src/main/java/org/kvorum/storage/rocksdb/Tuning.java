@@ -83,7 +83,7 @@ final class Tuning implements AutoCloseable {
                 // all files are opened at startup, so that a missing or truncated one is found then
                 .setMaxOpenFiles(-1)
                 .setMaxFileOpeningThreads(1)
-                // The log ends at the first invalid record. BatchCount tells whether that loses a written batch.
+                // The log ends at the first invalid record. BatchCount detects whether that loses a written batch.
                 .setWalRecoveryMode(WALRecoveryMode.PointInTimeRecovery)
                 // both column families are flushed together, so that neither keeps old logs
                 .setAtomicFlush(true)
@@ -92,7 +92,8 @@ final class Tuning implements AutoCloseable {
                 .setAllowFAllocate(false)
                 // one thread flushes, and one compacts
                 .setMaxBackgroundJobs(2)
-                // a large file is not left to the system immediately, which would delay the syncs of the member's log
+                // a large file is not left to the operating system all at once, which would delay the member's WAL
+                // fsyncs
                 .setBytesPerSync(MIB)
                 .setInfoLogLevel(InfoLogLevel.WARN_LEVEL)
                 .setMaxLogFileSize(MIB)
