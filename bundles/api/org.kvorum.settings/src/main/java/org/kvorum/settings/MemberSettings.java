@@ -104,8 +104,8 @@ public final class MemberSettings {
     }
 
     /**
-     * Returns the directory for all files that etcd does not know. It is below {@code member}, because other programs
-     * keep their files next to that.
+     * Returns the directory for all files that etcd does not know. It is below {@code member}, because other tools keep
+     * their files next to that.
      */
     public Path ownDirectory() {
         return ownDirectory(dataDirectory());

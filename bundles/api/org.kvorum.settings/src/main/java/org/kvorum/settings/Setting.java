@@ -660,7 +660,7 @@ public final class Setting<T> {
         GATES;
 
         /**
-         * Returns the name for people: {@code text}, {@code bool}, {@code number}, {@code duration} or {@code list}.
+         * Returns the name for humans: {@code text}, {@code bool}, {@code number}, {@code duration} or {@code list}.
          */
         public String word() {
             return switch (this) {

@@ -32,7 +32,7 @@ public interface EventLoop extends Executor, AutoCloseable {
 
     /**
      * Like {@link #close()}, but returns after the timeout if a task hangs. The enqueued tasks may then still run
-     * later. A loop without a thread of its own ignores the timeout.
+     * later. A loop without its own thread ignores the timeout.
      */
     default void close(Duration timeout) {
         close();

@@ -11,7 +11,7 @@ import java.util.function.Function;
 public final class Futures {
     private Futures() {}
 
-    /** Returns {@code source.thenApply(function)}, except that giving up the result also cancels the source. */
+    /** Returns {@code source.thenApply(function)}, except that cancelling the result also cancels the source. */
     public static <T, R> CompletableFuture<R> map(CompletableFuture<T> source, Function<T, R> function) {
         var result = source.thenApply(function);
         var unused = result.whenComplete((value, failure) -> source.cancel(false));

@@ -4,26 +4,26 @@ package org.kvorum.api.client;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * All services of one cluster. A program that uses only this interface runs unchanged over the network
+ * All services of one cluster. An application that uses only this interface runs unchanged over the network
  * ({@code org.kvorum.client.KvorumClient}) and with a member in the same process. Thread-safe.
  */
 @ProviderType
 public interface Client extends AutoCloseable {
-    /** Returns the keys. */
+    /** Returns the key-value API. */
     KvClient keyValue();
 
-    /** Returns the watches. */
+    /** Returns the watch API. */
     Watch watch();
 
-    /** Returns the leases. */
+    /** Returns the lease API. */
     Leases leases();
 
-    /** Returns the locks. */
+    /** Returns the lock API. */
     Locks locks();
 
     /**
-     * Ends all watches, and tells their listeners. Stops renewing held leases: they and their locks count as lost, and
-     * expire after their time to live. Does nothing for a client that is an OSGi service.
+     * Ends all watches, and notifies their listeners. Stops renewing held leases: they and their locks count as lost,
+     * and expire after their TTL. Does nothing for a client that is an OSGi service.
      */
     @Override
     void close();

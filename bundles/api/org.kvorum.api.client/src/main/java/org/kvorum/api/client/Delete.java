@@ -7,26 +7,26 @@ import org.kvorum.command.KeyRange;
 /**
  * Deletes keys.
  *
- * @param keys the keys
+ * @param keys the key or key range
  * @param previous whether to return the deleted entries
  */
 public record Delete(KeyRange keys, boolean previous) implements Op {
-    /** Returns a delete of an interval. */
+    /** Returns a request to delete a key range. */
     public static Delete of(KeyRange keys) {
         return new Delete(keys, false);
     }
 
-    /** Returns a delete of one key. */
+    /** Returns a request to delete one key. */
     public static Delete key(String key) {
         return of(KeyRange.single(Bytes.utf8(key)));
     }
 
-    /** Returns a delete of all keys with the prefix. */
+    /** Returns a request to delete all keys with the prefix. */
     public static Delete prefix(String prefix) {
         return of(KeyRange.prefix(Bytes.utf8(prefix)));
     }
 
-    /** Returns this delete, which also returns the deleted entries. */
+    /** Returns a copy of this request that also returns the deleted entries. */
     public Delete withPrevious() {
         return new Delete(keys, true);
     }

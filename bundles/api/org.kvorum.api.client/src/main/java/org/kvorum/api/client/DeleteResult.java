@@ -6,7 +6,7 @@ import java.util.List;
 /**
  * The result of a delete.
  *
- * @param revision the revision it made; the current one if nothing was deleted
+ * @param revision the revision that it created; the current one if nothing was deleted
  * @param deleted how many keys were deleted
  * @param previous the deleted entries in key order, if requested
  */

@@ -1,7 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.api.client;
 
-/** The reasons to refuse a request. Status and text are etcd's, also where etcd answers {@code Unknown} by mistake. */
+/**
+ * The reasons to reject a request. The status codes and messages are etcd's, even where etcd returns {@code Unknown} by
+ * mistake.
+ */
 public enum ErrorCode {
     EMPTY_KEY(StatusCode.INVALID_ARGUMENT, "etcdserver: key is not provided"),
     KEY_NOT_FOUND(StatusCode.INVALID_ARGUMENT, "etcdserver: key not found"),
@@ -19,7 +22,7 @@ public enum ErrorCode {
     NOT_PRIMARY_LESSOR(StatusCode.UNKNOWN, "not a primary lessor"),
     REQUEST_TOO_LARGE(StatusCode.INVALID_ARGUMENT, "etcdserver: request is too large"),
     TOO_MANY_REQUESTS(StatusCode.UNKNOWN, "etcdserver: too many requests"),
-    /** etcd has no such error. The text of the exception names the limit. */
+    /** etcd has no such error. The message names the limit. */
     LIMIT_REACHED(StatusCode.RESOURCE_EXHAUSTED, "etcdserver: limit reached"),
     NO_LEADER(StatusCode.UNAVAILABLE, "etcdserver: no leader"),
     LEADER_CHANGED(StatusCode.UNAVAILABLE, "etcdserver: leader changed"),
@@ -87,7 +90,7 @@ public enum ErrorCode {
     TOKENS_MISSING(StatusCode.UNKNOWN, "auth: no token provider for --auth-token is installed"),
     /** etcd has no such error. */
     NO_BACKUP(StatusCode.FAILED_PRECONDITION, "etcdserver: this member has no backup"),
-    /** etcd has no such error. The text of the exception says why, and which moment can be reached. */
+    /** etcd has no such error. The message gives the reason and the recovery window. */
     BACKUP_UNREADABLE(StatusCode.FAILED_PRECONDITION, "etcdserver: cannot read the backup"),
     /** Only in clients: no member could be reached, so the request was not sent. */
     UNREACHABLE(StatusCode.UNAVAILABLE, "no endpoint is reachable"),
@@ -95,7 +98,7 @@ public enum ErrorCode {
     CONNECTION_LOST(StatusCode.UNAVAILABLE, "the connection was lost"),
     /** Only in clients: the client is closed. */
     CLIENT_CLOSED(StatusCode.CANCELED, "the client is closed"),
-    /** Only in clients: an error whose text is not in this list. */
+    /** Only in clients: an error whose message is not in this list. */
     OTHER(StatusCode.UNKNOWN, "unknown error");
 
     private final StatusCode status;
@@ -106,7 +109,9 @@ public enum ErrorCode {
         this.text = text;
     }
 
-    /** Returns the error that has this text, possibly followed by a colon and details; {@link #OTHER} if none has. */
+    /**
+     * Returns the error that has this message, possibly followed by a colon and details; {@link #OTHER} if none has.
+     */
     public static ErrorCode ofText(String text) {
         for (var error : values()) {
             if (text.equals(error.text) || text.startsWith(error.text + ": ")) {
@@ -121,7 +126,7 @@ public enum ErrorCode {
         return status;
     }
 
-    /** Returns etcd's error text. */
+    /** Returns etcd's error message. */
     public String text() {
         return text;
     }

@@ -5,16 +5,16 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.command.KeyRange;
 
 /**
- * Reads keys. The read is linearizable by default: it sees every write that was acknowledged before.
+ * A request to read keys. It is linearizable by default: it sees every write that was acknowledged before it started.
  *
- * @param keys the keys
+ * @param keys the key or key range
  * @param limit the maximum number of entries; 0 for all
  * @param revision the revision to read at; 0 for the current one
  * @param sortBy the sort key; used only with an order
  * @param order the order of the entries
- * @param serializable whether to read only what this member has applied: faster, needs no majority, may be stale
+ * @param serializable whether to read the member's local state: faster, needs no quorum, may be stale
  * @param content which parts of the entries to return
- * @param maxCreateRevision leaves out keys that were created after this revision; 0 for none
+ * @param maxCreateRevision excludes keys that were created after this revision; 0 for no limit
  */
 public record Get(
         KeyRange keys,
@@ -58,57 +58,57 @@ public record Get(
         }
     }
 
-    /** Returns a read of an interval. */
+    /** Returns a request to read a key range. */
     public static Get of(KeyRange keys) {
         return new Get(keys, 0, 0, SortBy.KEY, Order.NATURAL, false, Content.ALL, 0);
     }
 
-    /** Returns a read of one key. */
+    /** Returns a request to read one key. */
     public static Get key(String key) {
         return of(KeyRange.single(Bytes.utf8(key)));
     }
 
-    /** Returns a read of all keys with the prefix; an empty prefix reads all keys. */
+    /** Returns a request to read all keys with the prefix; an empty prefix reads all keys. */
     public static Get prefix(String prefix) {
         return of(KeyRange.prefix(Bytes.utf8(prefix)));
     }
 
-    /** Returns a read of the keys from {@code from} (inclusive) to {@code to} (exclusive). */
+    /** Returns a request to read the keys from {@code from} (inclusive) to {@code to} (exclusive). */
     public static Get range(String from, String to) {
         return of(new KeyRange(Bytes.utf8(from), Bytes.utf8(to)));
     }
 
-    /** Returns this read with a maximum number of entries. */
+    /** Returns a copy of this request with a maximum number of entries. */
     public Get limit(long entries) {
         return new Get(keys, entries, revision, sortBy, order, serializable, content, maxCreateRevision);
     }
 
-    /** Returns this read at a revision. */
+    /** Returns a copy of this request that reads at a past revision. */
     public Get at(long wantedRevision) {
         return new Get(keys, limit, wantedRevision, sortBy, order, serializable, content, maxCreateRevision);
     }
 
-    /** Returns this read with its entries sorted. */
+    /** Returns a copy of this request that sorts the entries. */
     public Get sorted(SortBy by, Order wantedOrder) {
         return new Get(keys, limit, revision, by, wantedOrder, serializable, content, maxCreateRevision);
     }
 
-    /** Returns this read as a serializable one: it returns what this member has applied. */
+    /** Returns a serializable copy of this request: it reads the member's local state, which may be stale. */
     public Get local() {
         return new Get(keys, limit, revision, sortBy, order, true, content, maxCreateRevision);
     }
 
-    /** Returns this read without the keys that were created after a revision. */
+    /** Returns a copy of this request that excludes keys created after a revision. */
     public Get createdUpTo(long lastRevision) {
         return new Get(keys, limit, revision, sortBy, order, serializable, content, lastRevision);
     }
 
-    /** Returns this read without the values. */
+    /** Returns a copy of this request that omits the values. */
     public Get keysOnly() {
         return new Get(keys, limit, revision, sortBy, order, serializable, Content.KEYS, maxCreateRevision);
     }
 
-    /** Returns this read so that it returns only the number of keys. */
+    /** Returns a copy of this request that returns only the number of keys. */
     public Get countOnly() {
         return new Get(keys, limit, revision, sortBy, order, serializable, Content.COUNT, maxCreateRevision);
     }

@@ -10,7 +10,7 @@ import java.util.Optional;
  * @param revision the current revision of the store at the time of the read, even if an older one was requested
  * @param entries the entries
  * @param more whether the limit left out further entries
- * @param count the number of matching keys, also those beyond the limit
+ * @param count the number of matching keys, including those beyond the limit
  */
 public record GetResult(long revision, List<KvEntry> entries, boolean more, long count) implements OpResult {
     public GetResult {

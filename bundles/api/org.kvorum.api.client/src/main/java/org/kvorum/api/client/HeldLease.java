@@ -11,7 +11,7 @@ public interface HeldLease extends AutoCloseable {
     /** Returns the id, for attaching keys. */
     long id();
 
-    /** Returns the granted time to live: if this process dies, the keys are deleted after this time. */
+    /** Returns the granted TTL: if this process dies, the keys are deleted after this time. */
     Duration ttl();
 
     /**
@@ -21,8 +21,8 @@ public interface HeldLease extends AutoCloseable {
     CompletableFuture<Void> lost();
 
     /**
-     * Returns whether the lease is neither lost nor released. This reads the clock, so after a pause of the process it
-     * is {@code false} even before {@link #lost()} completes.
+     * Returns whether the lease is neither lost nor released. This reads the clock, so after a process pause, such as a
+     * long garbage collection, it is {@code false} even before {@link #lost()} completes.
      */
     boolean isHeld();
 

@@ -6,9 +6,9 @@ import org.kvorum.bytes.Bytes;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * A lock that this client holds. Like every lock kept in a store it can be lost without the holder noticing at once.
- * Therefore make each write a transaction with the condition {@link #isHeld()}, and give {@link #revision()} to other
- * systems as a fencing token. Thread-safe.
+ * A lock that this client holds. Like every distributed lock, it can be lost before the holder notices. Therefore make
+ * each write a transaction with the condition {@link #isHeld()}, and give {@link #revision()} to other systems as a
+ * fencing token. Thread-safe.
  */
 @ProviderType
 public interface HeldLock extends AutoCloseable {

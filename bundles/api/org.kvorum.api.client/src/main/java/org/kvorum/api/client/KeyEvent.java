@@ -7,7 +7,7 @@ import java.util.Optional;
  * A change of a key.
  *
  * @param kind the kind of change
- * @param entry the entry after it; of a deleted key only the key and the revision that deleted it
+ * @param entry the entry after it; for a deleted key, only the key and the revision that deleted it
  * @param previous the entry before it, if requested and existing
  */
 public record KeyEvent(Kind kind, KvEntry entry, Optional<KvEntry> previous) {

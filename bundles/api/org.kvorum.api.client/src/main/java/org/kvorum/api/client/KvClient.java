@@ -8,7 +8,7 @@ import org.kvorum.command.KeyRange;
 import org.kvorum.concurrent.Futures;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** The keys of a cluster. Thread-safe; see the package for errors and threads. */
+/** The key-value API of a cluster. Thread-safe; see the package documentation for errors and threading. */
 @ProviderType
 public interface KvClient {
     /**
@@ -55,7 +55,8 @@ public interface KvClient {
     CompletableFuture<TxnResult> txn(Txn request);
 
     /**
-     * Makes all revisions below this one unreadable; completes with the current revision.
+     * Compacts the history, so that revisions below this one can no longer be read; completes with the current
+     * revision.
      *
      * @param physical whether to wait until the records are removed from the engine
      */

@@ -6,8 +6,8 @@ import java.util.EnumSet;
 import java.util.Set;
 
 /**
- * A request that was refused or whose outcome is unknown. The message is the server's error text, or says why no server
- * has answered. Has no stack trace.
+ * A request that was rejected or whose outcome is unknown. The message is the server's error message, or says why no
+ * server has responded. Has no stack trace.
  */
 public final class KvorumException extends RuntimeException {
     @Serial
@@ -26,7 +26,7 @@ public final class KvorumException extends RuntimeException {
             ErrorCode.CONNECTION_LOST,
             ErrorCode.CLIENT_CLOSED);
 
-    /** The codes of gRPC that no server uses for a request that it has executed. */
+    /** The gRPC codes that no server uses for a request that it has executed. */
     private static final Set<StatusCode> REFUSALS = EnumSet.of(
             StatusCode.INVALID_ARGUMENT,
             StatusCode.NOT_FOUND,
@@ -37,7 +37,7 @@ public final class KvorumException extends RuntimeException {
             StatusCode.UNIMPLEMENTED,
             StatusCode.UNAUTHENTICATED);
 
-    /** The errors that pass, in addition to those with the codes Unavailable and DeadlineExceeded. */
+    /** The transient errors, in addition to those with the codes Unavailable and DeadlineExceeded. */
     private static final Set<ErrorCode> TEMPORARY = EnumSet.of(
             ErrorCode.NOT_LEADER,
             ErrorCode.NOT_PRIMARY_LESSOR,
@@ -46,19 +46,19 @@ public final class KvorumException extends RuntimeException {
             ErrorCode.LIMIT_REACHED,
             ErrorCode.REQUEST_CANCELED);
 
-    /** What a member of etcd answers while it is removed. */
+    /** The error of an etcd member that is being removed. */
     private static final String RAFT_STOPPED = "raft: stopped";
 
     private final ErrorCode code;
     private final StatusCode status;
     private final boolean sent;
 
-    /** Creates the exception with the usual text of the error. */
+    /** Creates the exception with the standard message of the error. */
     public KvorumException(ErrorCode code) {
         this(code, code.status(), code.text(), true);
     }
 
-    /** Creates the exception with details, which follow the text of the error. */
+    /** Creates the exception with details, which follow the message of the error. */
     public KvorumException(ErrorCode code, String details) {
         this(code, code.status(), code.text() + ": " + details, true);
     }
@@ -85,7 +85,7 @@ public final class KvorumException extends RuntimeException {
         return code;
     }
 
-    /** Returns the status code of gRPC. */
+    /** Returns the gRPC status code. */
     public StatusCode status() {
         return status;
     }
@@ -95,13 +95,13 @@ public final class KvorumException extends RuntimeException {
         return String.valueOf(super.getMessage());
     }
 
-    /** Returns whether the outcome is unknown: a write may have been applied or not. A read can simply be repeated. */
+    /** Returns whether the outcome is unknown: a write may have been applied or not. A read can simply be retried. */
     public boolean isIndeterminate() {
         return sent && (code == ErrorCode.OTHER ? !REFUSALS.contains(status) : INDETERMINATE.contains(code));
     }
 
     /**
-     * Returns whether the same request may succeed later. If {@link #isIndeterminate()} is also true, a repeated write
+     * Returns whether the same request may succeed later. If {@link #isIndeterminate()} is also true, a retried write
      * may be applied twice: guard it with a {@link TxnCondition}.
      */
     public boolean isRetryable() {

@@ -9,7 +9,7 @@ import org.kvorum.bytes.Bytes;
  * The state of a lease.
  *
  * @param id the lease
- * @param granted the granted time to live; may be longer than requested
+ * @param granted the granted TTL; may be longer than requested
  * @param remaining the time left, in whole seconds
  * @param keys the attached keys, if requested
  */

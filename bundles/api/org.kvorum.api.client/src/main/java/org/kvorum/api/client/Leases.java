@@ -7,8 +7,8 @@ import java.util.concurrent.CompletableFuture;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * The leases of a cluster, accessed through one of its members. When a lease ends, the keys attached to it are deleted.
- * Times to live are rounded up to whole seconds. Thread-safe.
+ * The leases of a cluster, accessed through one of its members. When a lease expires or is revoked, the keys attached
+ * to it are deleted. TTLs are rounded up to whole seconds. Thread-safe.
  */
 @ProviderType
 public interface Leases {
@@ -19,12 +19,12 @@ public interface Leases {
     CompletableFuture<LeaseState> grant(Duration ttl);
 
     /**
-     * Resets a lease to its full time to live, and completes with that time. Fails with {@code LEASE_NOT_FOUND} if the
-     * lease is gone.
+     * Resets a lease to its full TTL, and completes with that time. Fails with {@code LEASE_NOT_FOUND} if the lease is
+     * gone.
      */
     CompletableFuture<Duration> renew(long id);
 
-    /** Ends a lease and deletes its keys. Fails with {@code LEASE_NOT_FOUND} if the lease is gone. */
+    /** Revokes a lease and deletes its keys. Fails with {@code LEASE_NOT_FOUND} if the lease is gone. */
     CompletableFuture<Void> revoke(long id);
 
     /** Returns the state of a lease. Fails with {@code LEASE_NOT_FOUND} if the lease is gone. */

@@ -8,16 +8,15 @@ import org.kvorum.bytes.Bytes;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * Exclusive locks for the whole cluster, granted in the order of the requests. They follow etcd's recipe, so
- * {@code etcdctl lock} and {@code v3lockpb.Lock} wait in the same queue. Cancelling an incomplete future leaves the
- * queue. Thread-safe.
+ * Distributed exclusive locks, granted in the order of the requests. They follow etcd's recipe, so {@code etcdctl lock}
+ * and {@code v3lockpb.Lock} wait in the same queue. Cancelling an incomplete future leaves the queue. Thread-safe.
  */
 @ProviderType
 public interface Locks {
     /**
      * Waits for the lock.
      *
-     * @param ttl how long the lock stays taken after this process dies
+     * @param ttl the TTL of the lock's lease: how long the lock stays held after this process dies
      */
     default CompletableFuture<HeldLock> lock(Bytes name, Duration ttl) {
         return lock(name, Bytes.EMPTY, ttl);
@@ -35,14 +34,14 @@ public interface Locks {
 
     /**
      * Waits for the lock with an existing lease, which stays open when the lock is released. A lease has one place in
-     * the queue: if it already holds the lock, this completes at once.
+     * the queue: if it already holds the lock, this completes immediately.
      */
     CompletableFuture<HeldLock> lock(Bytes name, HeldLease lease);
 
-    /** Takes the lock only if it is free and has no queue. */
+    /** Acquires the lock only if no other client holds it or waits for it. */
     CompletableFuture<Optional<HeldLock>> tryLock(Bytes name, Duration ttl);
 
-    /** Takes the lock only if it is free and has no queue. */
+    /** Acquires the lock only if no other client holds it or waits for it. */
     default CompletableFuture<Optional<HeldLock>> tryLock(String name, Duration ttl) {
         return tryLock(Bytes.utf8(name), ttl);
     }

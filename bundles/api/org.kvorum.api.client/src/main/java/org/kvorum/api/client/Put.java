@@ -4,7 +4,7 @@ package org.kvorum.api.client;
 import org.kvorum.bytes.Bytes;
 
 /**
- * Writes a key.
+ * A request to write a key.
  *
  * @param key the key
  * @param value the new value
@@ -12,22 +12,22 @@ import org.kvorum.bytes.Bytes;
  * @param previous whether to return the previous entry
  */
 public record Put(Bytes key, Bytes value, long lease, boolean previous) implements Op {
-    /** Returns a plain write. */
+    /** Returns a request to write a key without a lease. */
     public static Put of(Bytes key, Bytes value) {
         return new Put(key, value, 0, false);
     }
 
-    /** Returns a plain write. */
+    /** Returns a request to write a key without a lease. */
     public static Put of(String key, String value) {
         return of(Bytes.utf8(key), Bytes.utf8(value));
     }
 
-    /** Returns this write with the key attached to a lease. */
+    /** Returns a copy of this request that attaches the key to a lease. */
     public Put lease(long id) {
         return new Put(key, value, id, previous);
     }
 
-    /** Returns this write, which also returns the previous entry. */
+    /** Returns a copy of this request that also returns the previous entry. */
     public Put withPrevious() {
         return new Put(key, value, lease, true);
     }

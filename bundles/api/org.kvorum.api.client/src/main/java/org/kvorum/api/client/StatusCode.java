@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.api.client;
 
-/** The status codes of gRPC, in the order of their numbers. */
+/** The gRPC status codes, in the order of their numbers. */
 public enum StatusCode {
     OK("OK", 200),
     CANCELED("Canceled", 499),
@@ -42,12 +42,12 @@ public enum StatusCode {
         return ordinal();
     }
 
-    /** Returns the name in etcd's metrics and error texts, such as {@code PermissionDenied}. */
+    /** Returns the name in etcd's metrics and error messages, such as {@code PermissionDenied}. */
     public String label() {
         return label;
     }
 
-    /** Returns the status with which the JSON gateway answers. */
+    /** Returns the HTTP status that the JSON gateway uses for this code. */
     public int httpStatus() {
         return httpStatus;
     }

@@ -4,9 +4,9 @@ package org.kvorum.api.client;
 import java.util.List;
 
 /**
- * Runs one of two branches atomically, as one revision.
+ * A transaction: runs one of two branches atomically, as one revision.
  *
- * @param conditions the guards
+ * @param conditions the conditions that select the branch
  * @param success the operations to run if all conditions hold
  * @param failure the operations to run otherwise
  */

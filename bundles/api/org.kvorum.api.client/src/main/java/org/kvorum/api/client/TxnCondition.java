@@ -5,8 +5,8 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.command.KeyRange;
 
 /**
- * A guard of a transaction: of every key of the interval, {@code target relation operand} must hold. A missing key has
- * revisions and version 0, and no value equals it.
+ * A condition of a transaction: for every key in the range, {@code target relation operand} must hold. A missing key
+ * has revisions and version 0, and no value equals it.
  *
  * @param keys the keys
  * @param target what is compared

@@ -10,12 +10,12 @@ import org.osgi.annotation.versioning.ProviderType;
 public interface Watch {
     /**
      * Starts a watch. Without a start revision, it reports every later write of this client, and all others after
-     * {@link Watching#created()}. The listener may block; it delays no other one. About one mebibyte of unread changes
-     * is buffered; the others stay in the store. After a lost connection or a replaced bundle, the watch continues with
-     * the next revision.
+     * {@link Watching#created()}. The listener may block; this does not delay other listeners. About 1 MiB of unread
+     * changes is buffered; the others stay in the store. After a lost connection or a replaced bundle, the watch
+     * continues with the next revision.
      *
-     * <p>Several intervals are watched as one interval from the first key to the last, so that each revision is
-     * reported as a whole. For intervals that are far apart, use two watches.
+     * <p>Several key ranges are watched as one range from the first key to the last, so that each revision is reported
+     * atomically. For ranges that are far apart, use two watches.
      */
     Watching watch(WatchRequest request, WatchListener listener);
 

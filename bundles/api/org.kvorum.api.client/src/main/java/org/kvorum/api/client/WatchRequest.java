@@ -9,7 +9,7 @@ import org.kvorum.command.KeyRange;
 /**
  * A request to watch keys.
  *
- * @param keys the intervals of keys, at least one
+ * @param keys the key ranges, at least one
  * @param startRevision the first revision to report; 0 for changes after this call
  * @param puts whether to report puts
  * @param deletes whether to report deletes
@@ -26,44 +26,44 @@ public record WatchRequest(List<KeyRange> keys, long startRevision, boolean puts
         }
     }
 
-    /** Returns a watch of intervals. */
+    /** Returns a request to watch key ranges. */
     public static WatchRequest of(KeyRange... keys) {
         return new WatchRequest(List.of(keys), 0, true, true, false);
     }
 
-    /** Returns a watch of one key. */
+    /** Returns a request to watch one key. */
     public static WatchRequest key(String key) {
         return of(KeyRange.single(Bytes.utf8(key)));
     }
 
-    /** Returns a watch of all keys with the prefix; an empty prefix watches all keys. */
+    /** Returns a request to watch all keys with the prefix; an empty prefix watches all keys. */
     public static WatchRequest prefix(String prefix) {
         return of(KeyRange.prefix(Bytes.utf8(prefix)));
     }
 
-    /** Returns this watch with further keys. */
+    /** Returns a copy of this request that watches additional keys. */
     public WatchRequest and(KeyRange more) {
         var all = new ArrayList<>(keys);
         all.add(more);
         return new WatchRequest(all, startRevision, puts, deletes, previous);
     }
 
-    /** Returns this watch starting at a revision, which may be in the past. */
+    /** Returns a copy of this request that starts at a revision, which may be in the past. */
     public WatchRequest from(long revision) {
         return new WatchRequest(keys, revision, puts, deletes, previous);
     }
 
-    /** Returns this watch without deletes. */
+    /** Returns a copy of this request that reports only puts. */
     public WatchRequest putsOnly() {
         return new WatchRequest(keys, startRevision, true, false, previous);
     }
 
-    /** Returns this watch without puts. */
+    /** Returns a copy of this request that reports only deletes. */
     public WatchRequest deletesOnly() {
         return new WatchRequest(keys, startRevision, false, true, previous);
     }
 
-    /** Returns this watch with the entries before the changes. */
+    /** Returns a copy of this request that also reports the previous entries. */
     public WatchRequest withPrevious() {
         return new WatchRequest(keys, startRevision, puts, deletes, true);
     }

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Kvorum and etcd for Java: keys, watches, leases and locks, all reached from a {@link Client}. Implemented by
- * {@code org.kvorum.client} over the network, and by {@code org.kvorum.local} for a member in the same process. Any
- * thread may call; nothing blocks. In the same process, futures complete on the member's event loops, so dependent
- * stages must not block: use the {@code Async} methods, or call {@code join} on a thread of your own.
+ * The Java client API for Kvorum and etcd: keys, watches, leases and locks, all obtained from a {@link Client}.
+ * Implemented by {@code org.kvorum.client} over the network, and by {@code org.kvorum.local} for a member in the same
+ * process. All methods are thread-safe and non-blocking. In the same process, futures complete on the member's event
+ * loops, so dependent stages must not block: use the {@code Async} methods, or call {@code join} on a thread of your
+ * own.
  *
- * <p>A request that is refused, or whose outcome is unknown, completes its future with {@link KvorumException}.
+ * <p>A request that is rejected, or whose outcome is unknown, completes its future with {@link KvorumException}.
  */
 @Export
 @Version("1.0.0")

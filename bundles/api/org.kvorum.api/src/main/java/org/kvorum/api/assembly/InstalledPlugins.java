@@ -12,7 +12,9 @@ import org.osgi.annotation.versioning.ProviderType;
  */
 @ProviderType
 public interface InstalledPlugins {
-    /** Returns the plugins in the order of their installation; none if the framework is not that of the program. */
+    /**
+     * Returns the plugins in the order of their installation; none if the framework is not that of Kvorum's launcher.
+     */
     List<Plugin> list();
 
     /**
@@ -20,7 +22,7 @@ public interface InstalledPlugins {
      *
      * @param file its name
      * @param bundleId the id of its bundle; empty if it has none
-     * @param detail for people: the name and version of its bundle, or why it does not work
+     * @param detail for humans: the name and version of its bundle, or why it does not work
      */
     record Plugin(String file, OptionalLong bundleId, State state, String detail) {}
 
@@ -28,16 +30,16 @@ public interface InstalledPlugins {
     enum State {
         /** Its bundle and all its components work. */
         ACTIVE,
-        /** It was refused, or its bundle or one of its components does not start. */
+        /** It was rejected, or its bundle or one of its components does not start. */
         FAILED,
-        /** An earlier version works, because the new jar was refused. */
+        /** An earlier version works, because the new jar was rejected. */
         OUTDATED,
         /** An operator has stopped its bundle. */
         STOPPED,
         /** An operator has uninstalled its bundle. */
         UNINSTALLED;
 
-        /** Returns the name for people. */
+        /** Returns the name for humans. */
         public String word() {
             return name().toLowerCase(Locale.ROOT);
         }

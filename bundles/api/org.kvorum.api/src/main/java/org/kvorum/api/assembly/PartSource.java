@@ -8,12 +8,14 @@ import org.osgi.annotation.versioning.ConsumerType;
 @ConsumerType
 public interface PartSource {
     /**
-     * Returns the part that implements a port.
+     * Returns the part that implements a service interface.
      *
      * @throws PartMissingException if there is none
      */
     <T> T part(Class<T> port);
 
-    /** Returns every implementation of a port that may have several: engines, discovery modes, services. */
+    /**
+     * Returns every implementation of a service interface that may have several: engines, discovery modes, services.
+     */
     <T> List<T> parts(Class<T> port);
 }

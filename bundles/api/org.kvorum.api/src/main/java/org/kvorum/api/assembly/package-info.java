@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Assembles a member where no framework tracks services. Bundles offer their parts to {@link java.util.ServiceLoader};
- * the code that starts a member passes them on. Called once for each member, on the thread that starts it.
+ * Assembles a member without an OSGi framework. Bundles offer their parts to {@link java.util.ServiceLoader}; the code
+ * that starts a member passes them on. Called once for each member, on the thread that starts it.
  */
 @Export
 @Version("1.0.0")

@@ -4,7 +4,7 @@ package org.kvorum.api.auth;
 import java.time.Duration;
 
 /**
- * The settings of logins.
+ * The authentication settings.
  *
  * @param tokens the name of a {@link TokenProvider}, followed by its options:
  *     {@code jwt,sign-method=RS256,priv-key=FILE}

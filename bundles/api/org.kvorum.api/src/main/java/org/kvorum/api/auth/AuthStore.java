@@ -11,16 +11,16 @@ import org.kvorum.command.KeyRange;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * The users and roles of a cluster, and the logins of a member. {@link #apply} and {@link #restore} are called on the
- * apply loop; all other methods are thread-safe. Only {@link #checkPassword}, {@link #hash} and {@link #issue} may take
- * long.
+ * Authentication and role-based access control (RBAC): the users and roles of a cluster, and the logins of a member.
+ * {@link #apply} and {@link #restore} are called on the apply loop; all other methods are thread-safe. Only
+ * {@link #checkPassword}, {@link #hash} and {@link #issue} may take long.
  *
- * <p>A check returns the reason to refuse the caller, or {@code null}. While authentication is disabled, it always
+ * <p>A check returns the reason to reject the caller, or {@code null}. While authentication is disabled, it always
  * returns {@code null}.
  */
 @ProviderType
 public interface AuthStore extends AutoCloseable {
-    /** The name of the user and of the role that may do everything. */
+    /** The name of the user and of the role that has all permissions. */
     String ROOT = "root";
 
     /** The longest password. */
@@ -38,7 +38,7 @@ public interface AuthStore extends AutoCloseable {
      * Applies a change or registers a login.
      *
      * @param index the index of its log entry, which becomes a part of simple tokens
-     * @return the reason to refuse it, or {@code null}
+     * @return the reason to reject it, or {@code null}
      */
     @Nullable
     ErrorCode apply(AuthCommand command, long index);
@@ -49,7 +49,7 @@ public interface AuthStore extends AutoCloseable {
     // ------------------------------------------------------------ checks
 
     /**
-     * Checks that the caller has not logged in before the last change of its password. The response may differ between
+     * Checks that the caller has not logged in before the last change of its password. The result may differ between
      * members, so it must not decide how an entry is applied.
      */
     @Nullable
@@ -63,17 +63,17 @@ public interface AuthStore extends AutoCloseable {
     @Nullable
     ErrorCode checkRoot(Caller caller);
 
-    /** Checks that the caller may read all keys of the interval. */
+    /** Checks that the caller may read all keys in the range. */
     @Nullable
     ErrorCode checkRead(Caller caller, KeyRange keys);
 
-    /** Checks that the caller may write all keys of the interval. */
+    /** Checks that the caller may write all keys in the range. */
     @Nullable
     ErrorCode checkWrite(Caller caller, KeyRange keys);
 
     /**
-     * Returns the intervals that the caller may read, sorted, with a gap between any two. None is in the form of a
-     * single key. This is no check: it does not look at the age of the login.
+     * Returns the key ranges that the caller may read, sorted, with a gap between any two. None is in the form of a
+     * single key. This is not a permission check: it ignores the age of the login.
      */
     List<KeyRange> readable(Caller caller);
 
@@ -91,7 +91,7 @@ public interface AuthStore extends AutoCloseable {
      */
     Caller identify(String token, String commonName);
 
-    /** Checks a login by password. Returns the reason to refuse it, or {@code null}. Takes about 50 ms. */
+    /** Checks a login by password. Returns the reason to reject it, or {@code null}. Takes about 50 ms. */
     @Nullable
     ErrorCode checkPassword(String username, String password);
 

@@ -19,7 +19,7 @@ public interface AuthStoreFactory {
     /**
      * Opens the users and roles in the backend.
      *
-     * @throws IllegalArgumentException if the options of the tokens are invalid; the message tells which
+     * @throws IllegalArgumentException if the options of the tokens are invalid; the message says which
      */
     AuthStore open(Backend backend, AuthOptions options, Environment environment);
 }

@@ -27,7 +27,7 @@ public record Caller(
         UNKNOWN,
         /** A client whose token is invalid. */
         REJECTED,
-        /** Code in the process of the member. It may do everything, like the role {@code root}. */
+        /** Code in the process of the member. It has all permissions, like the role {@code root}. */
         PROCESS
     }
 

@@ -8,7 +8,7 @@ import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * One call of a client over a network. It may consist of several requests to the member, as a lock does. They count as
- * one for the limits of rates, and the audit log shows them under the method of the call. Thread-safe.
+ * one for rate limits, and the audit log shows them under the method of the call. Thread-safe.
  */
 public final class ClientCall {
     private final String method;
@@ -22,7 +22,10 @@ public final class ClientCall {
     /** The accounts that a member has charged for a call. Thread-safe. */
     @ProviderType
     public interface Receipt {
-        /** Returns the name under which the call takes turns with others: its client and the group of its keys. */
+        /**
+         * Returns the name under which the call is scheduled fairly against others: its client and the group of its
+         * keys.
+         */
         String owner();
 
         /** Charges the size of a response. */
@@ -93,7 +96,7 @@ public final class ClientCall {
         trace = context;
     }
 
-    /** Returns the name under which the call takes turns with others. */
+    /** Returns the name under which the call is scheduled fairly against others. */
     public String owner() {
         var known = receipt;
         return known == null ? remoteHost() : known.owner();

@@ -20,7 +20,7 @@ public interface TokenProvider {
      *
      * @param options the options after the name in {@code --auth-token}
      * @param ttl the setting {@code --auth-token-ttl}
-     * @throws IllegalArgumentException if an option is invalid; the message tells which, and what is valid
+     * @throws IllegalArgumentException if an option is invalid; the message says which, and what is valid
      */
     Tokens open(Map<String, String> options, Duration ttl, Environment environment);
 }

@@ -5,9 +5,8 @@ import java.util.Optional;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * Issues and verifies the tokens of one member. A token is valid on all members: either it proves that itself by a
- * signature, or every member registers it when it applies the login. Thread-safe; {@link #verify} and {@link #register}
- * must not block.
+ * Issues and verifies the tokens of one member. A token is valid on all members: either it is signed, or every member
+ * registers it when it applies the login. Thread-safe; {@link #verify} and {@link #register} must not block.
  */
 @ConsumerType
 public interface Tokens extends AutoCloseable {
@@ -25,7 +24,7 @@ public interface Tokens extends AutoCloseable {
         return authorization.startsWith(scheme) ? authorization.substring(scheme.length()) : authorization;
     }
 
-    /** Returns a random text that is replicated with the next login, or an empty one if tokens are not registered. */
+    /** Returns a random string that is replicated with the next login, or an empty one if tokens are not registered. */
     default String newSeed() {
         return "";
     }

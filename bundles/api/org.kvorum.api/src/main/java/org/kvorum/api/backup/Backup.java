@@ -12,12 +12,12 @@ import org.osgi.annotation.versioning.ProviderType;
 /** The continuous backup of one running member. Thread-safe, except where a method names its loop. */
 @ProviderType
 public interface Backup extends AutoCloseable {
-    /** Begins to work, on loops of its own. */
+    /** Starts the backup on its own event loops. */
     void start(BackupSource source);
 
     /**
-     * Takes note of a log entry that the state contains. Called on the apply loop, in order; before {@link #start} also
-     * for the entries that are still in the log. Never waits. If entries are left out, the log cannot be continued.
+     * Records a log entry that the state contains. Called on the apply loop, in order; before {@link #start} also for
+     * the entries that are still in the log. Never waits. If entries are left out, the log cannot be continued.
      *
      * @param entry without data if the member has skipped it
      * @param revision the revision after the entry; 0 if that is not known
@@ -34,12 +34,12 @@ public interface Backup extends AutoCloseable {
     CompletableFuture<List<Timeline>> timelines();
 
     /**
-     * Reads keys as they were at a moment. Restores that moment in a scratch directory first, and keeps it for some
-     * minutes, for further calls. Checks no permission.
+     * Reads keys as they were at a point in time. Restores that state in a temporary directory first, and keeps it for
+     * some minutes, for further calls. Checks no permission.
      *
      * @param request with the revision 0
-     * @return the first rows, a few megabytes at most and all in memory; their revision is that of the moment. Fails
-     *     with {@link BackupException}, also while too many such calls wait
+     * @return the first rows, a few megabytes at most and all in memory; their revision is that of the point in time.
+     *     Fails with {@link BackupException}, also while too many such calls wait
      */
     CompletableFuture<RangeResult.Rows> range(RecoveryTarget moment, RangeRequest request);
 

@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.io.Serial;
 
 /**
- * A backup cannot be read, or does not have what is asked for. The message says why, and names the last moment that can
- * be reached if there is one.
+ * A backup cannot be read, or does not have the requested state. The message says why, and names the latest recoverable
+ * point in time if there is one.
  */
 public final class BackupException extends IOException {
     @Serial

@@ -13,8 +13,7 @@ import org.osgi.annotation.versioning.ConsumerType;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * A backup that is opened for reading. One thread at a time; every call blocks. Only {@link #exclude} writes to the
- * target.
+ * A backup that is opened for reading. Not thread-safe; every call blocks. Only {@link #exclude} writes to the target.
  */
 @ProviderType
 public interface BackupRepository extends AutoCloseable {
@@ -31,13 +30,13 @@ public interface BackupRepository extends AutoCloseable {
     List<Timeline> timelines() throws IOException;
 
     /**
-     * Finds the position of a moment, and the objects that lead to it. Reads the last chunk, and tests that the keys
-     * fit.
+     * Finds the position of a recovery target, and the objects that lead to it. Reads the last chunk, and tests that
+     * the decryption keys match.
      *
      * @param timeline an id, which includes the timelines that it continues; empty for the current history and its
      *     ancestors
-     * @throws BackupException if the moment cannot be reached or is ambiguous, if no key fits, or if no timeline is
-     *     given although histories overlap
+     * @throws BackupException if the target is outside the recovery window or is ambiguous, if no key matches, or if no
+     *     timeline is given although histories overlap
      */
     Plan plan(RecoveryTarget moment, String timeline) throws IOException;
 
@@ -45,41 +44,41 @@ public interface BackupRepository extends AutoCloseable {
      * Writes the state of a plan to {@link OfflineTools#RESTORING} in a data directory. Uses an older snapshot if the
      * planned one is corrupt. If it fails, it leaves nothing behind.
      *
-     * @throws BackupException if an object is corrupt or missing, or no key fits
+     * @throws BackupException if an object is corrupt or missing, or no key matches
      */
     Prepared prepare(Plan plan, Path dataDirectory, Progress progress) throws IOException;
 
     /**
-     * Proves the newest backup of a timeline by a restore in a scratch directory: the log from the snapshot before the
-     * last one, the last snapshot, and the log after it. Compares the hash that the member has recorded with the
-     * snapshot, and the revision after each entry.
+     * Verifies the newest backup of a timeline by a test restore in a temporary directory: the log from the snapshot
+     * before the last one, the last snapshot, and the log after it. Compares the hash that the member has recorded with
+     * the snapshot, and the revision after each entry.
      *
      * @param timeline as for {@link #plan}
-     * @param scratch a directory for one database; it is made and deleted
+     * @param scratch a directory for one database; it is created and deleted
      * @throws BackupException if the verification fails
      */
     Verification verify(String timeline, Path scratch, Progress progress) throws IOException;
 
     /**
-     * Gives a snapshot the mark "do not use".
+     * Marks a snapshot as "do not use".
      *
      * @param snapshot its {@link Timeline.Snapshot#name}
      */
     void exclude(String snapshot) throws IOException;
 
-    /** Ends the connections. Any thread may call it, also again; a running call then fails soon. Never blocks. */
+    /** Closes the connections. Thread-safe and idempotent; a running call then fails soon. Never blocks. */
     @Override
     void close();
 
     /**
-     * The objects for the restore of a moment.
+     * The objects that are needed to restore to a recovery target.
      *
-     * @param moment a revision or a log index; never a time, and never the latest moment
+     * @param moment a revision or a log index; never a time, and never the latest point in time
      * @param timeline the id of their timeline
      * @param clusterId the cluster that has written that timeline; 0 if that is unknown
      * @param writers the members that have written its snapshots
      * @param snapshot where the restore begins
-     * @param chunks how many pieces of the log follow
+     * @param chunks how many log chunks follow
      * @param end the position that will be restored
      * @param lastRevision the highest revision in all timelines of the target; clients may have seen it
      * @param sizeBytes how much is read from the target
@@ -116,7 +115,7 @@ public interface BackupRepository extends AutoCloseable {
 
         /**
          * Makes the data directory of a member of a new history; see {@link OfflineTools#restoreAsNewHistory}. The
-         * cluster ID depends on the position and on {@code bumpRevision}, so members with different states refuse each
+         * cluster ID depends on the position and on {@code bumpRevision}, so members with different states reject each
          * other.
          *
          * @return the alarms that were dropped
@@ -125,16 +124,16 @@ public interface BackupRepository extends AutoCloseable {
     }
 
     /**
-     * A backup that was restored and found whole.
+     * The result of a successful verification.
      *
      * @param snapshot the snapshot whose hash was compared
      * @param hash its HashKV; empty if a compaction has kept the member from recording one
      * @param entries how many log entries were applied
-     * @param end the last moment that was reached
+     * @param end the last position that was restored
      */
     record Verification(String timeline, Timeline.Snapshot snapshot, OptionalInt hash, long entries, Position end) {}
 
-    /** Follows long work, on the thread that does it. */
+    /** Receives the progress of a long operation, on the thread that runs it. */
     @ConsumerType
     @FunctionalInterface
     interface Progress {
@@ -144,7 +143,7 @@ public interface BackupRepository extends AutoCloseable {
         /** Reports how much of all objects is read, and the step in a few words. Called often. */
         void report(String step, long doneBytes, long totalBytes);
 
-        /** Reports a corrupt object. The restore begins again with other objects, for the same moment. */
+        /** Reports a corrupt object. The restore restarts with other objects, for the same recovery target. */
         default void skipped(String finding) {}
     }
 }

@@ -6,13 +6,13 @@ import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.snapshot.SnapshotContent;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** A running member, with the means that its backup needs and clients do not have. Thread-safe; nothing blocks. */
+/** A running member, with the internal operations that its backup needs. Thread-safe; nothing blocks. */
 @ProviderType
 public interface BackupSource {
     /** Returns the member. */
     KvorumMember member();
 
-    /** Returns whether the member's data may be copied: no corruption is known, and no doubt. */
+    /** Returns whether the member's data may be copied: no corruption is known or suspected. */
     boolean isTrusted();
 
     /** Returns whether a defragmentation runs. It waits for each open {@link #snapshot}. */

@@ -4,17 +4,17 @@ package org.kvorum.api.backup;
 import java.time.Instant;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** The moment of the past that somebody asks for. */
+/** The recovery target of a point-in-time recovery (PITR). */
 @ProviderType
 public sealed interface RecoveryTarget {
-    /** The last moment that was backed up. */
+    /** The latest state in the backup. */
     record Latest() implements RecoveryTarget {}
 
     /**
-     * After all writes that were answered before this time, and before all that were asked for after it, by the clocks
-     * of the members. A write through a member without a backup counts from when the backup has seen it. A time only
-     * looks up a log index: that fails if the backup ends before the time, or if a clock has shown the time more than
-     * once.
+     * After all writes that were acknowledged before this time, and before all that were requested after it, by the
+     * clocks of the members. A write through a member without a backup counts from when the backup has seen it. A time
+     * only looks up a log index: that fails if the backup ends before the time, or if a clock has shown the time more
+     * than once.
      */
     record Time(Instant time) implements RecoveryTarget {}
 

@@ -13,7 +13,7 @@ import java.util.Optional;
  * @param parent the id of the timeline that it comes from; empty if none is known
  * @param clusterId the cluster that has written it
  * @param snapshots all snapshots, oldest first
- * @param spans the moments that can be reached, oldest first
+ * @param spans the recovery windows, oldest first
  * @param problems one sentence for each corrupt or missing object that the names show
  * @param sizeBytes the size of all its objects
  */
@@ -44,15 +44,15 @@ public record Timeline(
         FORKED
     }
 
-    /** All moments from one position to another, both included. */
+    /** A recovery window: all points in time from one position to another, both inclusive. */
     public record Span(Position from, Position to) {}
 
     /**
      * A snapshot of the whole database.
      *
      * @param name the name of its object, below the URL of the target
-     * @param verified when a member has last restored it and found its hash
-     * @param usable false if it has the mark "do not use"
+     * @param verified when a member has last verified it by a test restore
+     * @param usable false if it is marked as "do not use"
      */
     public record Snapshot(String name, Position at, long sizeBytes, Optional<Instant> verified, boolean usable) {}
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The continuous backup ({@code --backup-to}), and the restore of any moment from it. Implemented by
+ * The continuous backup ({@code --backup-to}), and point-in-time recovery (PITR) from it. Implemented by
  * {@code org.kvorum.backup}; the member implements {@link org.kvorum.api.backup.BackupSource}.
  */
 @Export

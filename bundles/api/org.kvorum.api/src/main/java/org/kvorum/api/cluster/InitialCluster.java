@@ -17,7 +17,7 @@ public record InitialCluster(long clusterId, List<MemberInfo> members) {
     }
 
     /**
-     * Returns the cluster ID of a new history of this cluster. Every member, also etcd, refuses peers with another
+     * Returns the cluster ID of a new history of this cluster. Every member, also etcd, rejects peers with another
      * cluster ID, so two histories cannot mix.
      *
      * @param salt random, or derived from the state that the history begins with

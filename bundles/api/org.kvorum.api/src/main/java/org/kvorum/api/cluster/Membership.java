@@ -95,7 +95,7 @@ public interface Membership {
      */
     Optional<String> legacyKey(Bytes legacyStore);
 
-    /** Returns the reason to refuse the change, or empty if it is valid. */
+    /** Returns the reason to reject the change, or empty if it is valid. */
     Optional<ErrorCode> validate(ConfChange change);
 
     /** Applies a change that {@link #validate} accepted. */

@@ -36,7 +36,7 @@ public interface MembershipFactory {
      */
     InitialCluster initial(String initialCluster, String token);
 
-    /** Returns the configuration change that adds a member at the birth of a cluster. */
+    /** Returns the configuration change that adds a member when a cluster is bootstrapped. */
     ConfChange bootstrapChange(MemberInfo member);
 
     /**
@@ -59,7 +59,7 @@ public interface MembershipFactory {
 
     /**
      * Returns the configuration change that removes a member which is to be replaced. For etcd it is a plain removal;
-     * members of Kvorum remember its address until a member has it again.
+     * Kvorum members remember its address until a member has it again.
      */
     ConfChange pendingReplacement(long id);
 

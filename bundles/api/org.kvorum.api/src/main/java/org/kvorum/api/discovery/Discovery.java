@@ -14,7 +14,7 @@ public interface Discovery {
     String MODE = "kvorum.discovery.mode";
 
     /**
-     * Starts to look for the initial members. Thread-safe. The search may repeat its queries without a time limit,
+     * Starts to look for the initial members. Thread-safe. The search may retry its queries without a time limit,
      * because an operator may still have to start a member or add a DNS name.
      *
      * <p>Blocking work runs on the loop of the request. The future completes on the caller's thread or on that loop. It
@@ -23,8 +23,8 @@ public interface Discovery {
     CompletableFuture<DiscoveredCluster> discover(DiscoveryRequest request);
 
     /**
-     * Returns the mode's name for programs without a framework, which have no service properties. A mode that returns
-     * an empty name works only in a framework.
+     * Returns the mode's name for applications without a framework, which have no service properties. A mode that
+     * returns an empty name works only in a framework.
      */
     default String mode() {
         return "";

@@ -8,7 +8,7 @@ import org.kvorum.settings.MemberSettings;
 import org.kvorum.settings.Setting;
 
 /**
- * The member that looks for its initial members, and its settings.
+ * The member that discovers the initial members, and its settings.
  *
  * @param settings all settings of the member
  * @param loop for waiting and blocking work; the caller keeps it open until the search is over

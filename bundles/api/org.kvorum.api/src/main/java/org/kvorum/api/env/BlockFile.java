@@ -8,16 +8,16 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.Castagnoli;
 
 /**
- * Files of blocks with a chained checksum. All methods block; one thread at a time.
+ * Files of blocks with a chained checksum. All methods block. Not thread-safe.
  *
  * <p>Each block has a big-endian {@code int} length, a checksum, and its bytes. An empty block ends the file; without
  * it, the file is incomplete. The checksum is a CRC-32C of a seed and all blocks so far with their lengths, so zeros
- * are no end, and a block is only valid in its place.
+ * are not a valid end, and a block is only valid in its place.
  */
 public final class BlockFile {
     private static final int HEADER_BYTES = 2 * Integer.BYTES;
 
-    /** Otherwise a sync of the log, on the same disk, could have to wait for the whole file. */
+    /** Otherwise a WAL fsync, on the same disk, could have to wait for the whole file. */
     private static final int SYNC_BYTES = 8 << 20;
 
     private BlockFile() {}

@@ -16,7 +16,7 @@ public interface Disk {
     /** Returns whether the path names a file or directory. */
     boolean exists(Path path) throws IOException;
 
-    /** Returns the length of a file; empty if it is missing, or is no regular file. */
+    /** Returns the length of a file; empty if it is missing, or is not a regular file. */
     OptionalLong sizeBytes(Path file) throws IOException;
 
     /** Returns the names in the directory, sorted; empty if there is no such directory. */

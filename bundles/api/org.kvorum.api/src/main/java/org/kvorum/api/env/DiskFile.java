@@ -20,7 +20,7 @@ public interface DiskFile extends Closeable {
     /** Grows the file to the size with zeros and reserves the space; fails now, not later, if the disk is full. */
     void preallocate(long size) throws IOException;
 
-    /** Cuts the file at the size. */
+    /** Truncates the file to the size. */
     void truncate(long size) throws IOException;
 
     /** Returns the size in bytes. */

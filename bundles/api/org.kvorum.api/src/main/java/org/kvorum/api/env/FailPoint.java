@@ -2,8 +2,8 @@
 package org.kvorum.api.env;
 
 /**
- * The places where a test driver can stop, delay or fail a running member. Names and moments are those of etcd, so that
- * its drivers work.
+ * The places where a test driver can stop, delay or fail a running member. Names and locations are those of etcd, so
+ * that its drivers work.
  *
  * @see FailPoints
  */

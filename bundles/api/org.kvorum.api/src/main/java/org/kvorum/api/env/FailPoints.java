@@ -6,7 +6,7 @@ import org.osgi.annotation.versioning.ConsumerType;
 
 /**
  * Decides what happens when a member reaches a {@link FailPoint}. It is called on the member's threads, and may block
- * or end the process. Thread-safe.
+ * or exit the process. Thread-safe.
  */
 @FunctionalInterface
 @ConsumerType
@@ -14,7 +14,7 @@ public interface FailPoints {
     /** Lets the member pass every point, at no measurable cost. */
     FailPoints NONE = point -> null;
 
-    /** Called where the caller can fail. Returns the text of the error, or {@code null} if it must continue. */
+    /** Called where the caller can fail. Returns the error message, or {@code null} if it must continue. */
     @Nullable
     String failure(FailPoint point);
 

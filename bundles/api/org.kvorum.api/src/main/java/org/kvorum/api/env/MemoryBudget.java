@@ -18,9 +18,9 @@ public final class MemoryBudget {
 
     /** The shares. Each is a fraction of the heap, up to a size from which more would not help. */
     public enum Share {
-        /** Connections, their requests until they are answered, their watchers, and answers that are not read yet. */
+        /** Connections, their requests until they are answered, their watchers, and responses that are not read yet. */
         CONNECTIONS(6, 2048 * MIB),
-        /** Answers that are read from the store while they are sent. */
+        /** Responses that are read from the store while they are sent. */
         LONG_ANSWERS(32, 256 * MIB),
         /** Log entries that are proposed and not applied yet. */
         PROPOSALS(16, 256 * MIB),
@@ -37,8 +37,8 @@ public final class MemoryBudget {
         /** Older changes that are read for watchers that catch up. */
         WATCH_HISTORY(64, 16 * MIB),
         /**
-         * Never given out: for the program itself, for short-lived copies, and for the garbage collector. A small heap
-         * needs a larger part.
+         * Never allocated: for the server's own objects, for short-lived copies, and for the garbage collector. A small
+         * heap needs a larger part.
          */
         RESERVE(12, Long.MAX_VALUE),
         /**
@@ -129,7 +129,7 @@ public final class MemoryBudget {
             data = bytes;
         }
 
-        /** Ends the membership. May be called twice. */
+        /** Stops counting the member. Idempotent. */
         @Override
         public void close() {
             tenants.remove(this);
@@ -159,7 +159,7 @@ public final class MemoryBudget {
         /**
          * Takes memory. Returns {@code false}, and takes nothing, if more than the limit would be in use then.
          *
-         * @param limit usually {@link #bytesMax()}; less to keep room for more important users
+         * @param limit usually {@link #bytesMax()}; less to keep memory for more important users
          */
         public boolean take(long bytes, long limit) {
             if (used.addAndGet(bytes) <= limit) {

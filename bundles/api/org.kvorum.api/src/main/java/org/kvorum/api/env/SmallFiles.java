@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 
-/** Reads and writes short texts. All methods block. */
+/** Reads and writes short strings. All methods block. */
 public final class SmallFiles {
     private static final int BYTES_MAX = 1 << 20;
 

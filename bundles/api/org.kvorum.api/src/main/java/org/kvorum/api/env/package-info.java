@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Time, randomness, disk, memory and threads as ports. In production they come from the operating system, in the
- * simulator from a seed. Implemented by {@code org.kvorum.env.system} and {@code org.kvorum.env.sim}, called by every
- * part, on any thread unless a type says otherwise.
+ * Time, randomness, disk, memory and threads as injectable interfaces. In production they come from the operating
+ * system, in the simulator from a seed. Implemented by {@code org.kvorum.env.system} and {@code org.kvorum.env.sim},
+ * called by every part, on any thread unless a type says otherwise.
  */
 @Export
 @Version("1.2.0")

@@ -17,7 +17,7 @@ import org.kvorum.command.RequestOp;
  * puts. A put conflicts with the operations before it, so it does not see a delete in a later nested transaction. It
  * does not see the other branch of a transaction either, because only one of them runs.
  *
- * <p>Each operation blocks an interval of the sorted keys of all puts, and a Fenwick tree counts how often each key is
+ * <p>Each operation blocks a range of the sorted keys of all puts, and a Fenwick tree counts how often each key is
  * blocked. The smaller branch of a nested transaction is visited first, and unblocked while the larger one is visited.
  * So n operations take at most n log² n steps, however they are nested.
  */

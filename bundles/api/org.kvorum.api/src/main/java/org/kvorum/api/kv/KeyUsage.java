@@ -2,7 +2,7 @@
 package org.kvorum.api.kv;
 
 /**
- * The existing keys of an interval.
+ * The existing keys in a range.
  *
  * @param keys their number
  * @param bytes the size of the keys, and of their values and leases as they are encoded; without older revisions

@@ -8,7 +8,7 @@ import org.kvorum.api.storage.Hints;
  * How a store compacts, and how much memory it may take.
  *
  * @param compactionBatchLimit how many revisions one slice of a compaction checks
- * @param compactionSleepInterval the pause between slices; it is longer beside many writes
+ * @param compactionSleepInterval the pause between slices; it is longer under a high write load
  * @param indexBytesMax the maximum size of the index while it is read from the backend; the store refuses to open
  *     before the heap is full
  * @param cacheBytesMax the maximum size of the pairs that stay in memory after they were read or written

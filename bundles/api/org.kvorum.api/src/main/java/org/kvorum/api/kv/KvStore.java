@@ -19,8 +19,8 @@ import org.osgi.annotation.versioning.ProviderType;
  * <p>Writes ({@link #put}, {@link #deleteRange}, {@link #txn}, {@link #deleteKeys}, {@link #compact}, {@link #publish})
  * are called on the apply loop only, with requests that the edge has validated. A write sees all earlier writes.
  * Readers and listeners see them only after {@link #publish()}, which the apply loop calls after each batch of entries
- * and before it answers any of them. Reads are thread-safe, see the last published state and never wait for a writer;
- * they may read the disk.
+ * and before it responds to any of them. Reads are thread-safe, see the last published state and never wait for a
+ * writer; they may read the disk.
  */
 @ProviderType
 public interface KvStore extends AutoCloseable {
@@ -34,12 +34,12 @@ public interface KvStore extends AutoCloseable {
     long compactRevision();
 
     /**
-     * Reads an interval, with all of etcd's options. Returns {@code Compacted} also if a compaction removes the
+     * Reads a key range, with all of etcd's options. Returns {@code Compacted} also if a compaction removes the
      * revision during the read.
      */
     RangeResult range(RangeRequest request);
 
-    /** Estimates how many keys the request must visit. Cheap; used to decide whether an event loop may answer it. */
+    /** Estimates how many keys the request must visit. Cheap; used to decide whether an event loop may serve it. */
     long estimateKeys(RangeRequest request);
 
     /** Runs a transaction that only reads. */
@@ -56,7 +56,7 @@ public interface KvStore extends AutoCloseable {
     WriteResult put(PutRequest request);
 
     /**
-     * Deletes an interval.
+     * Deletes a key range.
      *
      * @param wantReads whether a client of this member waits for the result; if not, the previous pairs are not read
      */
@@ -143,15 +143,15 @@ public interface KvStore extends AutoCloseable {
     long keys();
 
     /**
-     * Returns the number and size of the existing keys of an interval at the published revision. Fast for any number of
+     * Returns the number and size of the existing keys in a range at the published revision. Fast for any number of
      * keys.
      */
     KeyUsage usage(KeyRange range);
 
     /**
-     * Visits the existing keys of an interval at the published revision, in their order. Reads only the index.
+     * Visits the existing keys in a range at the published revision, in their order. Reads only the index.
      *
-     * @param visitor returns whether to go on
+     * @param visitor returns whether to continue
      * @return whether the visitor has never returned {@code false}
      */
     boolean visitKeys(KeyRange range, Predicate<Bytes> visitor);
@@ -169,7 +169,7 @@ public interface KvStore extends AutoCloseable {
     int DELETION_BYTES = 512;
 
     /**
-     * Estimates the heap size of the index, with old revisions and with room to delete its long keys, at the last
+     * Estimates the heap size of the index, with old revisions and with the memory to delete its long keys, at the last
      * {@link #publish()}. Thread-safe.
      */
     long indexBytes();

@@ -14,7 +14,7 @@ public sealed interface RangeResult {
      * @param revision the store's current revision when the read began, even if an older one was requested
      * @param kvs the encoded pairs ({@link org.kvorum.command.KeyValue}), limited and sorted as requested
      * @param more whether the limit left out further pairs
-     * @param count the keys of the interval at that revision, before limit and filters
+     * @param count the keys in the range at that revision, before limit and filters
      */
     record Rows(long revision, List<Bytes> kvs, boolean more, long count) implements RangeResult, TxnOpResult {}
 

@@ -15,7 +15,7 @@ import org.kvorum.command.RequestOp;
 import org.kvorum.command.TxnRequest;
 
 /**
- * Validates requests before the member receives them, with etcd's rules. Each check returns the reason to refuse the
+ * Validates requests before the member receives them, with etcd's rules. Each check returns the reason to reject the
  * request, or {@code null}. Thread-safe.
  */
 public final class RequestChecks {
@@ -49,7 +49,7 @@ public final class RequestChecks {
         if (command instanceof AuthCommand change) {
             return change.isNameTooLong() ? ErrorCode.REQUEST_TOO_LARGE : null;
         }
-        // An etcd ends at an entry without a request that it knows.
+        // etcd exits on an entry without a request that it knows.
         return command instanceof OtherCommand || command instanceof LegacyRequest ? ErrorCode.UNKNOWN_METHOD : null;
     }
 

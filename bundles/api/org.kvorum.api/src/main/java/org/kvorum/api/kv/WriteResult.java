@@ -36,6 +36,6 @@ public sealed interface WriteResult {
      */
     record Txn(long revision, boolean succeeded, List<TxnOpResult> responses) implements WriteResult, TxnOpResult {}
 
-    /** A write that was refused; nothing changed. */
+    /** A write that was rejected; nothing changed. */
     record Refused(ErrorCode error) implements WriteResult {}
 }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The multi-version key-value store. Any thread may read, and readers never wait for the writer. Only the apply loop
- * writes, one log entry after the other. Implemented by {@code org.kvorum.mvcc}, called by the member, the watch hub
- * and the edge.
+ * The multi-version (MVCC) key-value store. Any thread may read, and readers never wait for the writer. Only the apply
+ * loop writes, one log entry after the other. Implemented by {@code org.kvorum.mvcc}, called by the member, the watch
+ * hub and the edge.
  */
 @Export
 @Version("1.0.0")

@@ -63,7 +63,7 @@ public interface Lessor extends KvStore.LeaseBook {
     /** Returns the lease. */
     Optional<LeaseInfo> lookup(long id);
 
-    /** Returns the keys of a touch; for a lease, those that are attached now. Any thread. */
+    /** Returns the keys of a key access; for a lease, those that are attached now. Any thread. */
     default List<KeyRange> keysOf(KeyAccess touch) {
         return touch.lease() == 0
                 ? List.of(touch.keys())
@@ -99,7 +99,7 @@ public interface Lessor extends KvStore.LeaseBook {
         /** The lease exists now, with the seconds granted. */
         record Granted(long id, long ttlSeconds) implements Grant {}
 
-        /** The grant was refused. */
+        /** The grant was rejected. */
         record Refused(ErrorCode error) implements Grant {}
     }
 
@@ -107,14 +107,14 @@ public interface Lessor extends KvStore.LeaseBook {
      * The result of a renewal.
      *
      * @param state the outcome
-     * @param ttlSeconds the new time to live, if renewed
+     * @param ttlSeconds the new TTL, if renewed
      * @param hadCheckpoint whether the lease has a checkpointed remaining time, which the caller must clear through the
      *     log
      */
     record Renewal(State state, long ttlSeconds, boolean hadCheckpoint) {
         /** The outcome of a renewal. */
         public enum State {
-            /** The lease has its full time to live again. */
+            /** The lease has its full TTL again. */
             RENEWED,
             /** There is no such lease. */
             NOT_FOUND,
@@ -129,7 +129,7 @@ public interface Lessor extends KvStore.LeaseBook {
      * The state of a lease.
      *
      * @param id the lease
-     * @param grantedTtlSeconds the granted time to live
+     * @param grantedTtlSeconds the granted TTL
      * @param remainingSeconds whole seconds left
      * @param keys the attached keys
      */

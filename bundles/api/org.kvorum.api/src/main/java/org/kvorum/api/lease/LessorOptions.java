@@ -4,7 +4,7 @@ package org.kvorum.api.lease;
 /**
  * The settings of a lessor.
  *
- * @param minTtlSeconds the minimum time to live
+ * @param minTtlSeconds the minimum TTL
  * @param checkpoints whether remaining times are replicated
  */
 public record LessorOptions(long minTtlSeconds, boolean checkpoints) {}

@@ -14,8 +14,8 @@ import org.kvorum.command.RequestText;
  * Everything that the {@linkplain KvorumMember#admit admission} knows about a request.
  *
  * @param method its method
- * @param touches every use of keys that it can make
- * @param text returns its facts for the audit log, in the short form of {@link RequestText}; never a value or a
+ * @param touches every key access that it can make
+ * @param text returns its description for the audit log, in the short form of {@link RequestText}; never a value or a
  *     password
  * @param command the command, if the request is one
  */
@@ -24,7 +24,7 @@ public record AdmissionRequest(
         List<KeyAccess> touches,
         Supplier<String> text,
         @Nullable Command command) {
-    /** Creates a request that is no command. */
+    /** Creates a request that is not a command. */
     public AdmissionRequest(ApiMethod method, List<KeyAccess> touches, Supplier<String> text) {
         this(method, touches, text, null);
     }

@@ -7,7 +7,7 @@ import org.kvorum.api.kv.WriteResult;
 import org.kvorum.command.AlarmRequest;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** The result of applying a proposed command. A refused command fails with {@link RequestException} instead. */
+/** The result of applying a proposed command. A rejected command fails with {@link RequestException} instead. */
 @ProviderType
 public sealed interface ApplyResult {
     /** Returns the revision of the store after the command. */

@@ -14,18 +14,18 @@ import org.kvorum.command.KeyRange;
 
 /**
  * A read of one page of keys from the continuous backup: the request of {@link ApiMethod#RANGE_BACKUP}. The response is
- * that of a range, with the revision of the moment in its header. Ask for further pages by that revision.
+ * that of a range, with the revision of the point in time in its header. Request further pages by that revision.
  *
  * @param keys the keys; the page has the first ones
- * @param limit the most pairs; 0 for as many as the member allows. It may answer with fewer
- * @param moment the moment at which they are read
+ * @param limit the most pairs; 0 for as many as the member allows. It may respond with fewer
+ * @param moment the point in time at which they are read
  */
 public record BackupRange(KeyRange keys, long limit, RecoveryTarget moment) {
     private static final int NUMBERS_BYTES = 48;
 
     /**
      * Returns the wire format of protobuf: {@code 1 key, 2 range end, 3 limit, 4 revision, 5 time in ms, 6 log index}.
-     * Without the last three, it means the latest moment.
+     * Without the last three, it means the latest point in time.
      */
     public Bytes encode() {
         var out = new WireWriter(keys.key().length() + keys.rangeEnd().length() + NUMBERS_BYTES)

@@ -11,7 +11,7 @@ public record Corruption(Part part, String finding) {
     public enum Part {
         /** The applied state. The member still knows its votes and the entries that it has acknowledged. */
         STORE,
-        /** The log, with the votes. The member must never vote under its id again. */
+        /** The WAL, with the votes. The member must never vote under its id again. */
         LOG,
         /** The member ID was removed from the cluster. The files may be intact. */
         MEMBERSHIP,

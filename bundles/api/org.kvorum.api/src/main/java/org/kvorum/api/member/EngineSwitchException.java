@@ -4,7 +4,7 @@ package org.kvorum.api.member;
 import java.io.Serial;
 
 /**
- * A switch to another storage engine was refused or has failed. The member keeps using its current engine. The message
+ * A switch to another storage engine was rejected or has failed. The member keeps using its current engine. The message
  * gives the reason and what to do.
  */
 public final class EngineSwitchException extends RuntimeException {

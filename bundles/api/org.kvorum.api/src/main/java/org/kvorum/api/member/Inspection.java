@@ -8,8 +8,8 @@ import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.bytes.Bytes;
 
 /**
- * The facts that a member of Kvorum tells in addition to its own status: the response of {@link ApiMethod#INSPECT}. The
- * member needs no majority for it.
+ * The diagnostic data that a Kvorum member reports in addition to its own status: the response of
+ * {@link ApiMethod#INSPECT}. The member needs no quorum for it.
  *
  * @param time its clock, in whole milliseconds
  * @param joined whether it has {@linkplain KvorumMember#joined joined} its cluster, and so serves other methods too
@@ -17,7 +17,7 @@ import org.kvorum.bytes.Bytes;
  * @param lastIndex the last index of its log; 0 while it has a fault
  * @param members the members as applied there
  * @param repairs what it knows about repairs
- * @param space its room; without prefixes unless the caller may see all keys
+ * @param space its free space; without prefixes unless the caller may see all keys
  * @param backup what it knows about the backup; times are in whole milliseconds
  */
 public record Inspection(
@@ -39,8 +39,8 @@ public record Inspection(
      *
      * @param enabled whether it has {@code --auto-repair}
      * @param learnersMax its {@code --max-learners}
-     * @param reports what the members have last said about themselves, sorted by id
-     * @param pendingReplacements the members that have left to be replaced, and have no successor yet
+     * @param reports what the members have last reported about themselves, sorted by id
+     * @param pendingReplacements the members that have left to be replaced, and have no replacement yet
      * @param history its own last actions, oldest first; times are in whole milliseconds
      * @param quarantined its directories with quarantined data that may have writes which the cluster lacks
      */
@@ -61,7 +61,7 @@ public record Inspection(
     }
 
     /**
-     * The part of a {@link RepairReport} that is for people.
+     * The part of a {@link RepairReport} that is for humans.
      *
      * @param memberId the id in the member list
      * @param state the state of that member

@@ -12,7 +12,7 @@ import org.osgi.annotation.versioning.ProviderType;
 /**
  * A running member. It is registered as a service when it has {@linkplain #joined joined} its cluster, or has tried
  * that for five seconds. Thread-safe. Futures complete on the member's event loops, so dependent stages must not block.
- * A refused request, or one with an unknown outcome, fails with {@link RequestException}.
+ * A rejected request, or one with an unknown outcome, fails with {@link RequestException}.
  *
  * <p>This interface has what all users need; the rest is divided into roles, such as {@link #keys}. A role is always
  * the same object, so a user may keep only that.
@@ -49,16 +49,16 @@ public interface KvorumMember {
     }
 
     /**
-     * Completes when no election is to be waited for: this member knows a leader, or has known none for two election
-     * timeouts. Never fails. A request that requires a leader waits for this before it is refused, because etcd notices
-     * a dead leader only after that time. Cheap.
+     * Completes when there is no election to wait for: this member knows a leader, or has known none for two election
+     * timeouts. Never fails. A request that requires a leader waits for this before it is rejected, because etcd
+     * notices a dead leader only after that time. Cheap.
      */
     CompletableFuture<Void> election();
 
     /**
      * Completes when the cluster has accepted this member since its start, and the member has applied all entries
-     * before that. Until then, its data may be incomplete, and clients should wait. Does not complete without a
-     * majority; never fails.
+     * before that. Until then, its data may be incomplete, and clients should wait. Does not complete without a quorum;
+     * never fails.
      */
     CompletableFuture<Void> joined();
 
@@ -70,8 +70,8 @@ public interface KvorumMember {
 
     /**
      * Runs an action if the caller may make the request, and is within its limits. Then records the outcome in the
-     * audit log. For a request that no other method of this interface makes. Decides at once, by the users and roles as
-     * they are applied here.
+     * audit log. For a request that no other method of this interface makes. Decides immediately, by the users and
+     * roles as they are applied here.
      *
      * @param action does the work; may throw
      */
@@ -79,7 +79,7 @@ public interface KvorumMember {
 
     /**
      * Replicates a command; completes when this member has applied it. The member encodes the command itself, so the
-     * log contains only its canonical form. A command that some member could not apply is refused.
+     * log contains only its canonical form. A command that some member could not apply is rejected.
      */
     CompletableFuture<ApplyResult> propose(Command command, Caller caller);
 
@@ -92,18 +92,18 @@ public interface KvorumMember {
     /** Returns the keys and watches. */
     MemberKeys keys();
 
-    /** Returns the leases. */
+    /** Returns the lease API. */
     MemberLeases leases();
 
     /** Returns the membership of the cluster. */
     MemberCluster cluster();
 
-    /** Returns the tasks of an operator. */
+    /** Returns the maintenance operations. */
     MemberMaintenance maintenance();
 
     /** Returns the users and roles. */
     MemberUsers users();
 
-    /** Returns the reports for people who inspect the member. */
+    /** Returns the reports for humans who inspect the member. */
     MemberDiagnostics diagnostics();
 }

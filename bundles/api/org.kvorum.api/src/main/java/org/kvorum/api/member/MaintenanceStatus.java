@@ -2,12 +2,12 @@
 package org.kvorum.api.member;
 
 /**
- * The facts that the others need to share the routine work with a running member.
+ * The state that peers need to coordinate maintenance tasks with a running member.
  *
  * @param defragmentation how far its automatic defragmentation is
- * @param hasRoom whether it has the alarm {@code NOSPACE}, but enough room again
+ * @param hasRoom whether it has the alarm {@code NOSPACE}, but enough space again
  * @param delayMillis how long it has taken to write or to apply the latest entries
- * @param resting whether it has lately handed over the leadership because it was slow, and must not get it back yet
+ * @param resting whether it has recently transferred leadership because it was slow, and must not get it back yet
  */
 public record MaintenanceStatus(Defragmentation defragmentation, boolean hasRoom, long delayMillis, boolean resting) {
     /** The maintenance of a member that does not run. */

@@ -48,8 +48,8 @@ public enum MemberCheck {
     }
 
     /**
-     * Runs the check. Completes with etcd's error text, or with empty if the member is healthy. Never fails. Dependent
-     * stages must not block.
+     * Runs the check. Completes with etcd's error message, or with empty if the member is healthy. Never fails.
+     * Dependent stages must not block.
      */
     public CompletableFuture<Optional<String>> ask(KvorumMember member) {
         var fault = member.fault().filter(this::failsFor);

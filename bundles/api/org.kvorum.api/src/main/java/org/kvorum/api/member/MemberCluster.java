@@ -44,24 +44,24 @@ public interface MemberCluster {
     CompletableFuture<MemberChange> promoteMember(long id, Caller caller);
 
     /**
-     * Asks a bundle of another member, over the peer port. Needs no majority, and checks no permissions. The question
-     * is delivered at most once.
+     * Sends a query to a bundle of another member, over the peer port. Needs no quorum, and checks no permissions. The
+     * query is delivered at most once.
      *
      * @param topic as the bundle has given it to {@link #answer}
-     * @param timeout the time for the response. A member that does not take the question is given up after a few
-     *     seconds
-     * @return the response; empty if the member takes no questions of this topic, as an etcd does. Fails with
-     *     {@link ErrorCode#MEMBER_NOT_FOUND}, with {@link ErrorCode#UNREACHABLE} if the member has not got the
-     *     question, or with {@link ErrorCode#TIMEOUT} if it has got it, but its response is missing
+     * @param timeout the time for the response. A member that does not accept the query times out after a few seconds
+     * @return the response; empty if the member accepts no queries of this topic, as an etcd does. Fails with
+     *     {@link ErrorCode#MEMBER_NOT_FOUND}, with {@link ErrorCode#UNREACHABLE} if the member has not received the
+     *     query, or with {@link ErrorCode#TIMEOUT} if it has received it, but its response is missing
      */
     CompletableFuture<Optional<String>> ask(long id, String topic, String question, Duration timeout);
 
     /**
-     * Answers what other members {@linkplain #ask ask}. Only those in the member list can do so.
+     * Registers a handler for the {@linkplain #ask queries} of other members. Only those in the member list can send
+     * them.
      *
      * @param topic lower-case letters and dots, such as the name of the bundle; replaces an earlier handler of it
      * @param handler called on an event loop; must not block
-     * @return ends the answering
+     * @return unregisters the handler
      */
     Cancellable answer(String topic, Function<String, CompletionStage<String>> handler);
 }

@@ -13,7 +13,7 @@ import org.kvorum.raft.RaftStatus;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * What a member reports to the people and tools that inspect it.
+ * What a member reports to the operators and tools that inspect it.
  *
  * <p>The rules of {@link KvorumMember} for threads, failures and the admission apply.
  */
@@ -27,7 +27,7 @@ public interface MemberDiagnostics {
     Tracer tracer();
 
     /**
-     * Returns the state of all members that answer within a second, this one included. Members of etcd do not answer.
+     * Returns the state of all members that respond within a second, this one included. etcd members do not respond.
      */
     CompletableFuture<List<MemberStatus>> statuses();
 
@@ -39,7 +39,7 @@ public interface MemberDiagnostics {
 
     /**
      * Lists the timelines in the target of the continuous backup, oldest first; none without a backup. May take
-     * minutes, because it waits for a running restore or proof. Fails with
+     * minutes, because it waits for a running restore or verification. Fails with
      * {@link org.kvorum.api.backup.BackupException}.
      */
     CompletableFuture<List<Timeline>> backupTimelines();
@@ -47,7 +47,7 @@ public interface MemberDiagnostics {
     /** Returns the counts of requests by user and by prefix. Not every client may see these names. */
     List<Usage> usage();
 
-    /** Returns the last measurement of the room that this member has for its data. Cheap. */
+    /** Returns the last measurement of the space that this member has for its data. Cheap. */
     SpaceStatus space();
 
     /** Returns the state of this member's Raft node; on the leader it includes the progress of every other member. */

@@ -8,12 +8,13 @@ import org.kvorum.api.offline.OfflineTools;
 import org.kvorum.settings.MemberSettings;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** Starts members where there is no framework. Several members in one process are independent. Thread-safe. */
+/** Starts members without an OSGi framework. Several members in one process are independent. Thread-safe. */
 @ProviderType
 public interface MemberFactory {
     /**
      * Starts a member on its data directory. Without a log there, the member bootstraps or joins a cluster, according
-     * to its settings. Blocks while it reads the disk and, at the first start, while it asks the other initial members.
+     * to its settings. Blocks while it reads the disk and, at the first start, while it queries the other initial
+     * members.
      *
      * @param parts the parts of the member; used only during this call
      * @param failure called once if the member fails after its start or is removed from its cluster. It no longer

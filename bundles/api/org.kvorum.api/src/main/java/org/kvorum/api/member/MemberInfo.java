@@ -8,8 +8,8 @@ import java.util.List;
  *
  * @param id its id
  * @param name its name, empty until it has started
- * @param peerUrls the URLs for other members
- * @param clientUrls the URLs for clients, empty until it has started
+ * @param peerUrls the peer URLs
+ * @param clientUrls the client URLs, empty until it has started
  * @param learner whether it is a learner, which does not vote
  */
 public record MemberInfo(long id, String name, List<String> peerUrls, List<String> clientUrls, boolean learner) {

@@ -19,7 +19,7 @@ import org.osgi.annotation.versioning.ProviderType;
  */
 @ProviderType
 public interface MemberKeys {
-    /** Reads keys, linearizably unless the request is serializable. Completes at once if that is safe and cheap. */
+    /** Reads keys, linearizably unless the request is serializable. Completes immediately if that is safe and cheap. */
     CompletableFuture<RangeResult> range(RangeRequest request, Caller caller);
 
     /** Runs a transaction: locally if it only reads, otherwise through the log. */
@@ -27,9 +27,9 @@ public interface MemberKeys {
 
     /**
      * Reads a page of keys from the continuous backup. Needs the same permission as a range of these keys. The first
-     * read of a moment restores it in a scratch directory, which may take minutes.
+     * read of a point in time restores it in a temporary directory, which may take minutes.
      *
-     * @return a few megabytes at most, all in memory; their revision is that of the moment. Fails with
+     * @return a few megabytes at most, all in memory; their revision is that of the point in time. Fails with
      *     {@link ErrorCode#NO_BACKUP} or {@link ErrorCode#BACKUP_UNREADABLE}
      */
     CompletableFuture<RangeResult.Rows> rangeBackup(BackupRange request, Caller caller);
@@ -40,6 +40,6 @@ public interface MemberKeys {
     /** Returns the store, for reads without checks of permissions. */
     KvStore store();
 
-    /** Returns the watches. */
+    /** Returns the watch API. */
     WatchHub watches();
 }

@@ -9,7 +9,7 @@ import org.kvorum.command.AlarmRequest;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * The tasks of an operator: alarms, backups, the storage engine, leadership and downgrades.
+ * Maintenance operations: alarms, backups, the storage engine, leadership and downgrades.
  *
  * <p>The rules of {@link KvorumMember} for threads, failures and the admission apply.
  */
@@ -39,7 +39,7 @@ public interface MemberMaintenance {
      */
     CompletableFuture<Void> switchEngine(String engine, Caller caller);
 
-    /** Transfers leadership to another voter; completes when that one leads. Works only on the leader. */
+    /** Transfers leadership to another voter; completes when that member is the leader. Works only on the leader. */
     CompletableFuture<Void> moveLeader(long transferee, Caller caller);
 
     /** Checks, starts or cancels a downgrade of the cluster; completes with the cluster version. */

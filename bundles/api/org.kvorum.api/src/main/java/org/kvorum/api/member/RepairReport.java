@@ -11,13 +11,12 @@ import java.util.Set;
  * @param memberId its id; 0 while it is recovering
  * @param detail a sentence for operators: what is wrong, or what it waits for; empty while it is healthy
  * @param term its raft term; 0 while it takes no part in Raft
- * @param blank whether it has no entry that a leader has made, and expects none from a backup
- *     ({@code --restore-if-empty})
+ * @param blank whether it has no entry from a leader, and expects none from a backup ({@code --restore-if-empty})
  * @param data its applied state
  * @param leads whether it is the leader
  * @param confirmed whether a quorum had its hash at its last comparison
  * @param cluster what it knows about its cluster beyond the member list
- * @param maintenance its part in defragmentations, alarms and hand-overs
+ * @param maintenance its part in defragmentations, alarms and leadership transfers
  */
 public record RepairReport(
         long memberId,
@@ -88,13 +87,13 @@ public record RepairReport(
         CORRUPT,
         /** It has no data, and waits for the other initial members, or until a repair is safe. */
         EMPTY,
-        /** It has no data, has learned that the cluster has no history yet, and is about to found it. */
+        /** It has no data, has learned that the cluster has no history yet, and is about to bootstrap it. */
         BOOTSTRAP,
         /** It gets new data or a new id, or catches up as a learner after that. */
         REPAIRING,
         /** It needs a repair, but waits because it has had too many: its disk is probably bad. */
         HELD_BACK,
-        /** It needs an operator: a repair could discard good data, or a step of it keeps failing. */
+        /** It needs manual intervention: a repair could discard good data, or a step of it keeps failing. */
         BLOCKED
     }
 }

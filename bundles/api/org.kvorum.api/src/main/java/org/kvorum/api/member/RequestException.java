@@ -6,7 +6,7 @@ import java.util.concurrent.CompletableFuture;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.rpc.RpcException;
 
-/** A request that was refused or whose outcome is unknown; the code says which. Has no stack trace. */
+/** A request that was rejected or whose outcome is unknown; the code says which. Has no stack trace. */
 public final class RequestException extends RuntimeException implements RpcException.Source {
     @Serial
     private static final long serialVersionUID = 1;
@@ -19,7 +19,7 @@ public final class RequestException extends RuntimeException implements RpcExcep
         this.error = error;
     }
 
-    /** Creates the exception with details, which follow the text of the error. */
+    /** Creates the exception with details, which follow the message of the error. */
     public RequestException(ErrorCode error, String details) {
         super(error.text() + ": " + details, null, false, false);
         this.error = error;

@@ -42,7 +42,7 @@ public record RevisionTimes(List<Span> spans) {
      * @param toMicros none was written later
      */
     public record Span(long lastRevision, long fromMicros, long toMicros) {
-        /** Returns the begin of the interval; empty if it is not known. */
+        /** Returns the start of the interval; empty if it is not known. */
         public Optional<Instant> from() {
             return fromMicros == 0 ? Optional.empty() : Optional.of(instant(fromMicros));
         }

@@ -8,8 +8,8 @@ import java.util.Optional;
 import org.kvorum.api.kv.PrefixSize;
 
 /**
- * How much room a member has for its data, how long that will last, and what fills it. The member measures this every
- * few seconds.
+ * How much free space a member has for its data, how long that will last, and what fills it. The member measures this
+ * every few seconds.
  *
  * @param forecasts one for each limit that applies; empty before the first measurement
  * @param prefixes the prefixes with the most bytes, the largest first. Not every client may see these names
@@ -24,7 +24,7 @@ public record SpaceStatus(List<Forecast> forecasts, List<PrefixSize> prefixes) {
         prefixes = List.copyOf(prefixes);
     }
 
-    /** Returns the forecast for the limit; empty if there is no quota, or the disk does not tell its free space. */
+    /** Returns the forecast for the limit; empty if there is no quota, or the disk does not report its free space. */
     public Optional<Forecast> of(Limit limit) {
         return forecasts.stream().filter(each -> each.limit() == limit).findFirst();
     }
@@ -40,7 +40,7 @@ public record SpaceStatus(List<Forecast> forecasts, List<PrefixSize> prefixes) {
         QUOTA,
         /** The share of the heap for keys, their revisions and leases. */
         HEAP,
-        /** The disk of the data directory, or that of the log if it has less room. */
+        /** The disk of the data directory, or that of the WAL if it has less free space. */
         DISK;
 
         /** Returns the name in lower case, as in logs and metrics. */

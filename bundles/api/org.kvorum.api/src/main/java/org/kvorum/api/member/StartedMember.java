@@ -18,8 +18,8 @@ public interface StartedMember extends AutoCloseable {
     CompletableFuture<KvorumMember> ready();
 
     /**
-     * Transfers leadership if this member leads, and declines it from now on. Blocks until that is done or has failed.
-     * Call it while clients are still served.
+     * Transfers leadership if this member is the leader, and declines it from now on. Blocks until that is done or has
+     * failed. Call it while clients are still served.
      */
     void handOver();
 
@@ -29,13 +29,13 @@ public interface StartedMember extends AutoCloseable {
      */
     StartedMember restart();
 
-    /** Transfers leadership if this member leads, stops, and closes all files. Blocks until that is done. */
+    /** Transfers leadership if this member is the leader, stops, and closes all files. Blocks until that is done. */
     @Override
     void close();
 
     /**
-     * Stops like a killed process: transfers no leadership and tells the other members nothing. Returns when all files
-     * are closed, so that the member can be started again.
+     * Stops as if the process had crashed: does not transfer leadership or notify the peers. Returns when all files are
+     * closed, so that the member can be started again.
      */
     void abort();
 }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The member as the edge sees it: propose commands, read, ask for the state. Implemented by {@code org.kvorum.server},
+ * The member as the edge sees it: propose commands, read, query the state. Implemented by {@code org.kvorum.server},
  * called by RPC services, locks, shells and the HTTP endpoints, on any thread; nothing blocks.
  */
 @Export

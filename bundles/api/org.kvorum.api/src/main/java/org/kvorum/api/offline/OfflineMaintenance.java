@@ -37,7 +37,7 @@ public interface OfflineMaintenance {
     void defragment(MemberSettings member) throws IOException;
 
     /**
-     * Sets the storage version, which tells etcd whether it can open the database.
+     * Sets the storage version, which determines for etcd whether it can open the database.
      *
      * @param force whether to set a version that this release does not know
      * @return whether the version has changed; never for an engine that is not durable
@@ -45,7 +45,8 @@ public interface OfflineMaintenance {
     boolean migrate(MemberSettings member, int major, int minor, boolean force) throws IOException;
 
     /**
-     * Verifies all files of a member, and returns one finding or more for each part. Corruption is no exception here.
+     * Verifies all files of a member, and returns one finding or more for each part. Corruption is returned as a
+     * finding, not thrown.
      */
     List<Finding> check(MemberSettings member) throws IOException;
 
@@ -53,7 +54,7 @@ public interface OfflineMaintenance {
     void requireRestorable(MemberSettings member) throws IOException;
 
     /**
-     * The figures of {@code etcdutl snapshot status}.
+     * The values of {@code etcdutl snapshot status}.
      *
      * @param hash CRC-32C of all buckets and records
      * @param revision that of the last record
@@ -66,17 +67,17 @@ public interface OfflineMaintenance {
      * The state of a part of a member's files.
      *
      * @param part {@code log}, {@code snapshot}, {@code store} or {@code consistency}
-     * @param text a sentence, which names the place of corruption
+     * @param text a sentence, which names the location of any corruption
      */
     record Finding(String part, Verdict verdict, String text) {}
 
     /** The kinds of findings. */
     enum Verdict {
-        /** All was read and is as it was written. */
+        /** Everything was read and is intact. */
         OK,
         /** It was not verified, because of corruption in another part. */
         SKIPPED,
-        /** A file is corrupt that the member does not need for its start. */
+        /** A file that the member does not need for startup is corrupt. */
         WARNING,
         /** The member cannot run on this data. */
         CORRUPT

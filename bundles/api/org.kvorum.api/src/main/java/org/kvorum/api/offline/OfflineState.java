@@ -7,7 +7,7 @@ import org.kvorum.api.kv.KvStore;
 import org.kvorum.raft.Entry;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** The state machine of a member on a database file, without a clock: no lease expires. One thread at a time. */
+/** The state machine of a member on a database file, without a clock: no lease expires. Not thread-safe. */
 @ProviderType
 public interface OfflineState extends Closeable {
     /** Returns the index of the last applied entry; at first, the consistent index in the file. */

@@ -25,7 +25,7 @@ public interface OfflineTools {
     OfflineState open(Path database) throws IOException;
 
     /**
-     * Makes the data directory of a member of a new cluster, as {@code etcdutl snapshot restore} does. After a crash,
+     * Creates the data directory of a member of a new cluster, as {@code etcdutl snapshot restore} does. After a crash,
      * the directory has no log, or is complete.
      *
      * @param database a database file without a digest, on the file system of the data directory. It is moved there
@@ -37,7 +37,7 @@ public interface OfflineTools {
 
     /**
      * Like {@link #restore}, but with a cluster ID that differs from the one that etcd computes, so that members of the
-     * old cluster are refused even if the flags are the same. Drops the alarms, whose members no longer exist.
+     * old cluster are rejected even if the flags are the same. Drops the alarms, whose members no longer exist.
      *
      * @param salt the same for all members of the new cluster
      * @param timeline the content of {@link org.kvorum.api.backup.BackupRepository#TIMELINE_FILE}

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * Work on the files of a member that does not run. Implemented by {@code org.kvorum.server}; used by {@code kvorumutl},
- * and to restore a backup. Every call blocks.
+ * Offline operations on the files of a stopped member. Implemented by {@code org.kvorum.server}; used by
+ * {@code kvorumutl}, and to restore a backup. Every call blocks.
  */
 @Export
 @Version("1.0.0")

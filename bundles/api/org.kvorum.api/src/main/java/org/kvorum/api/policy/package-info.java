@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The rules of an operator for requests: limits, and an audit log. Implemented by {@code org.kvorum.policy}, called by
- * the member's admission on the thread of each request.
+ * Request policies: rate limits, quotas and the audit log. Implemented by {@code org.kvorum.policy}, called by the
+ * member's admission on the thread of each request.
  */
 @Export
 @Version("1.0.0")

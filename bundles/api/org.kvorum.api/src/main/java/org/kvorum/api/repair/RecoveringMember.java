@@ -23,10 +23,10 @@ import org.osgi.annotation.versioning.ProviderType;
  */
 @ProviderType
 public interface RecoveringMember {
-    /** Returns the loop for the repair. Its tasks may block. It is closed when the member ends. */
+    /** Returns the loop for the repair. Its tasks may block. It is closed when the member stops. */
     EventLoop loop();
 
-    /** Returns the client for the ports of the other members. */
+    /** Returns the client for the peer ports of the other members. */
     PeerClient peers();
 
     /** Returns the corruption; empty if the member has no data. */
@@ -43,7 +43,7 @@ public interface RecoveringMember {
 
     /**
      * Returns whether something else has changed the data directory since it was last read, for example by mounting a
-     * volume. All other facts are then out of date. Blocks.
+     * volume. All other values are then out of date. Blocks.
      */
     boolean hasChanged() throws IOException;
 
@@ -51,8 +51,8 @@ public interface RecoveringMember {
     List<PeerCall> takeCalls();
 
     /**
-     * Finds the initial members by the discovery mode; call it at most once. Fails with an explanation if they cannot
-     * be found, or if this member is not among them.
+     * Finds the initial members through discovery; call it at most once. Fails with an explanation if they cannot be
+     * found, or if this member is not among them.
      */
     CompletionStage<InitialCluster> initialMembers();
 
@@ -66,8 +66,8 @@ public interface RecoveringMember {
     CompletionStage<Void> proposeStart(MemberInfo through, long clusterId, long id);
 
     /**
-     * Requests the database of a member of Kvorum. Completes when it has arrived, or after some seconds; the transfer
-     * then continues, and another call waits for it again. Fails if the transfer has failed.
+     * Requests the database of a Kvorum member. Completes when it has arrived, or after some seconds; the transfer then
+     * continues, and another call waits for it again. Fails if the transfer has failed.
      */
     CompletionStage<Void> fetchStore(MemberInfo source);
 
@@ -94,7 +94,7 @@ public interface RecoveringMember {
     /**
      * Returns whether the target of {@code --backup-to} has a timeline. Blocks.
      *
-     * @throws IOException if that cannot be found out, or the member ends meanwhile
+     * @throws IOException if that cannot be found out, or the member stops meanwhile
      */
     boolean hasBackup() throws IOException;
 

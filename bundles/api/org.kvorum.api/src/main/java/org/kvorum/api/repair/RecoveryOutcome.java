@@ -22,7 +22,7 @@ public sealed interface RecoveryOutcome {
     /** Not at all: the cluster has confirmed that the member was removed, and expects none at its address. */
     record Removed() implements RecoveryOutcome {}
 
-    /** With an empty log, under an id that the cluster lists and that has promised nothing. */
+    /** With an empty log, under an id that the cluster lists and that has neither voted nor acknowledged an entry. */
     record Join(long memberId, long clusterId, List<MemberInfo> members) implements RecoveryOutcome {
         public Join {
             members = List.copyOf(members);

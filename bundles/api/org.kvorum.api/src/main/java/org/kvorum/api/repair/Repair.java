@@ -17,10 +17,10 @@ public interface Repair {
      */
     CompletableFuture<RecoveryOutcome> recover(RecoveringMember member);
 
-    /** Looks after a running member, until its loop is closed. */
+    /** Supervises a running member, until its loop is closed. */
     void supervise(SupervisedMember member);
 
-    /** Returns what this member tells the others now. Never blocks. */
+    /** Returns what this member reports to its peers now. Never blocks. */
     CompletableFuture<RepairReport> report();
 
     /** Returns what is known about the repairs in the cluster. Never blocks. */
@@ -28,7 +28,8 @@ public interface Repair {
 
     /**
      * Returns whether the running member may send its data to others: it has compared it with theirs since its start,
-     * and no doubt is left; or it is the only member. A copy of wrong data would outvote the right one. Never blocks.
+     * and no mismatch is unresolved; or it is the only member. A copy of wrong data would outvote the right one. Never
+     * blocks.
      */
     boolean isTrusted();
 }

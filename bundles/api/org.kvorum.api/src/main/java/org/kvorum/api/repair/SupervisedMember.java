@@ -15,8 +15,7 @@ import org.kvorum.concurrent.EventLoop;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * A running member, with the means that its repair needs and clients do not have. Thread-safe; nothing blocks unless it
- * says so.
+ * A running member, with the internal operations that its repair needs. Thread-safe; nothing blocks unless it says so.
  */
 @ProviderType
 public interface SupervisedMember {
@@ -26,7 +25,7 @@ public interface SupervisedMember {
     /** Returns the loop for the repair. Its tasks may block. It is closed with the member. */
     EventLoop loop();
 
-    /** Returns the client for the ports of the other members. */
+    /** Returns the client for the peer ports of the other members. */
     PeerClient peers();
 
     /** Returns whether the connection to a member works. */

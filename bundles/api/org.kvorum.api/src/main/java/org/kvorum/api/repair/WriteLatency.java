@@ -11,7 +11,7 @@ import java.time.Duration;
  * @param step the name of that step, for operators
  */
 public record WriteLatency(Duration delay, Duration slowFor, String step) {
-    /** Returns the pace of a member with this step and another one. */
+    /** Returns the latency of a member with this step and another one. */
     public WriteLatency and(WriteLatency other) {
         var longer = slowFor.compareTo(other.slowFor) < 0 ? other : this;
         return new WriteLatency(delay.compareTo(other.delay) < 0 ? other.delay : delay, longer.slowFor, longer.step);

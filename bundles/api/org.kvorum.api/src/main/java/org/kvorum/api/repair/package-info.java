@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The repairs that a member makes by itself with {@code --auto-repair}. Implemented by {@code org.kvorum.repair}, which
- * decides; the member implements {@link org.kvorum.api.repair.RecoveringMember} and
- * {@link org.kvorum.api.repair.SupervisedMember}, which act. A member repairs only itself.
+ * Self-repair with {@code --auto-repair}. Implemented by {@code org.kvorum.repair}, which decides; the member
+ * implements {@link org.kvorum.api.repair.RecoveringMember} and {@link org.kvorum.api.repair.SupervisedMember}, which
+ * act. A member repairs only itself.
  */
 @Export
 @Version("1.0.0")

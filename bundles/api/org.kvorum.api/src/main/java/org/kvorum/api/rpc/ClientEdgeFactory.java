@@ -9,7 +9,7 @@ import org.kvorum.api.telemetry.TelemetryFactory.Telemetry;
 import org.kvorum.settings.MemberSettings;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** Serves clients where there is no framework. Thread-safe. */
+/** Serves clients without an OSGi framework. Thread-safe. */
 @ProviderType
 public interface ClientEdgeFactory {
     /**

@@ -5,7 +5,7 @@ import java.util.Iterator;
 import org.kvorum.bytes.Bytes;
 import org.osgi.annotation.versioning.ConsumerType;
 
-/** An encoded message that is too long for the memory: its parts are produced while it is sent. */
+/** An encoded message that is too large to hold in memory: its parts are produced while it is sent. */
 @ConsumerType
 public interface LargeMessage {
     /** Returns the total length of the parts in bytes. */

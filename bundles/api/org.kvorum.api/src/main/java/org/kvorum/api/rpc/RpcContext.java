@@ -11,7 +11,7 @@ public interface RpcContext {
     /** Returns the first value of the metadata, by lower-case name. */
     Optional<String> metadata(String name);
 
-    /** Returns the client that makes the call. Call this for each request of a stream, because a login may end. */
+    /** Returns the client that makes the call. Call this for each request of a stream, because a token may expire. */
     Caller caller();
 
     /** Returns the client's address, for the log. */
@@ -21,7 +21,7 @@ public interface RpcContext {
      * Counts memory that the handler keeps for this call, beyond its last request; a negative number releases it. The
      * rest is released when the call ends.
      *
-     * @return {@code false} if there is not enough; nothing is counted then, and the handler should refuse with
+     * @return {@code false} if there is not enough; nothing is counted then, and the handler should reject with
      *     {@code ResourceExhausted}
      */
     default boolean hold(long bytes) {
@@ -29,7 +29,8 @@ public interface RpcContext {
     }
 
     /**
-     * Runs the action when the client cancels the call or its deadline passes; at once if that has happened already.
+     * Runs the action when the client cancels the call or its deadline passes; immediately if that has happened
+     * already.
      */
     void onCancel(Runnable action);
 

@@ -5,7 +5,7 @@ import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.bytes.Bytes;
 import org.osgi.annotation.versioning.ConsumerType;
 
-/** Answers a unary call. Called on an event loop; must not block. */
+/** Responds to a unary call. Called on an event loop; must not block. */
 @ConsumerType
 @FunctionalInterface
 public interface UnaryHandler {

@@ -4,13 +4,13 @@ package org.kvorum.api.snapshot;
 import java.nio.ByteBuffer;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** The bytes of a snapshot file, produced while they are read, in order. One thread at a time; blocks. */
+/** The bytes of a snapshot file, produced while they are read, in order. Not thread-safe; blocks. */
 @ProviderType
 public interface SnapshotContent extends AutoCloseable {
     /** Returns the exact number of bytes, before any are read. */
     long sizeBytes();
 
-    /** Reads the next bytes into the buffer; returns their number, at least 1 if there was room, or -1 at the end. */
+    /** Reads the next bytes into the buffer; returns their number, at least 1 if there was space, or -1 at the end. */
     int read(ByteBuffer target);
 
     /** Goes back to the beginning; the same bytes are then read again. Not after {@link #close}. */

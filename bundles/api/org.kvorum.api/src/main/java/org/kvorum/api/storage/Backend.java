@@ -8,7 +8,7 @@ import org.kvorum.bytes.Bytes;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * The write-behind buffer in front of a store. Writes are visible at once and reach the engine later in batches,
+ * The write-behind buffer in front of a store. Writes are visible immediately and reach the engine later in batches,
  * together with the index of the last log entry that they include. After a crash the member applies the later entries
  * of the log again.
  *
@@ -18,7 +18,7 @@ import org.osgi.annotation.versioning.ProviderType;
  */
 @ProviderType
 public interface Backend extends AutoCloseable {
-    /** Writes a record; visible to {@link #get} and new views at once. */
+    /** Writes a record; visible to {@link #get} and new views immediately. */
     void put(Bucket bucket, Bytes key, Bytes value);
 
     /** Deletes a record. */
@@ -57,8 +57,8 @@ public interface Backend extends AutoCloseable {
     CompletableFuture<Void> stamp(Bytes stamp);
 
     /**
-     * Returns the {@link #stamp} that the first store had when it was opened. Empty if it had none, or if another
-     * program may have changed the store after it.
+     * Returns the {@link #stamp} that the first store had when it was opened. Empty if it had none, or if other
+     * software, such as etcd, may have changed the store after it.
      */
     Bytes foundStamp();
 
@@ -88,7 +88,7 @@ public interface Backend extends AutoCloseable {
 
     /**
      * Returns the bytes allocated as etcd counts them for quota and status: whole pages, including freed ones until
-     * {@link #defragment}. This is the {@link Store#databaseSize} if there is one, with room for the pending writes.
+     * {@link #defragment}. This is the {@link Store#databaseSize} if there is one, with space for the pending writes.
      */
     long sizeBytes();
 

@@ -21,7 +21,7 @@ public interface BackendFactory {
      * @param durable whether the engine of the store is durable
      * @param commitLoop writes the batches to the store; may block; the caller owns it and closes it after the backend
      * @param corruption receives each corruption that is found in this store or one that replaces it, before the
-     *     exception is thrown. Called on the thread that has found it, possibly by several at once; must not block
+     *     exception is thrown. Called on the thread that has found it, possibly by several concurrently; must not block
      */
     Backend open(
             Store store,

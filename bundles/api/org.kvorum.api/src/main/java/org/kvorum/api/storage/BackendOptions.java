@@ -7,7 +7,7 @@ import java.time.Duration;
  * The batch settings of a backend.
  *
  * @param batchInterval the maximum time that a write waits for its commit
- * @param batchLimit the number of writes that triggers a commit at once
+ * @param batchLimit the number of writes that triggers a commit immediately
  */
 public record BackendOptions(Duration batchInterval, int batchLimit) {
     /** etcd's defaults: 100 ms, 10,000 writes. */

@@ -4,8 +4,8 @@ package org.kvorum.api.storage;
 import java.io.Serial;
 
 /**
- * A store has returned, or was about to return, something else than was written to it. Unlike a full or failing disk,
- * this does not end with a restart: the data of the member must be replaced.
+ * A store has returned, or was about to return, data that differs from what was written to it. Unlike a full or failing
+ * disk, a restart does not fix this: the data of the member must be replaced.
  */
 public final class CorruptStoreException extends StorageException {
     @Serial
@@ -16,13 +16,13 @@ public final class CorruptStoreException extends StorageException {
 
     private final String finding;
 
-    /** @param finding the corruption and its place; the message adds what to do */
+    /** @param finding the corruption and its location; the message adds what to do */
     public CorruptStoreException(String finding) {
         super(finding + REMEDY);
         this.finding = finding;
     }
 
-    /** @param finding the corruption and its place; the message adds what to do */
+    /** @param finding the corruption and its location; the message adds what to do */
     public CorruptStoreException(String finding, Throwable cause) {
         super(finding + REMEDY, cause);
         this.finding = finding;

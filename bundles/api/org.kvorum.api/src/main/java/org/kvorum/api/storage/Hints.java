@@ -15,8 +15,8 @@ import org.kvorum.api.env.DiskFile;
 import org.kvorum.bytes.Bytes;
 
 /**
- * The files {@code *.hint} of a member. A hint saves a start from reading all values. It is never needed, and never
- * believed: its reader must prove that it belongs to the state of the store, and otherwise reads the store.
+ * The hint files ({@code *.hint}) of a member, which let startup skip reading all values. Hint files are optional, and
+ * not trusted: the reader must verify that a hint matches the state of the store, and otherwise reads the store.
  * Thread-safe; the methods block.
  */
 public final class Hints {
@@ -56,7 +56,7 @@ public final class Hints {
     /**
      * Returns whether a new hint is worth its cost. Does not block.
      *
-     * @param unhintedBytes how much of the store a start would have to read now
+     * @param unhintedBytes how much of the store startup would have to read now
      */
     public boolean isDue(long unhintedBytes) {
         return dir != null && dir.intervalBytes <= unhintedBytes && !dir.discarded.get();
@@ -85,7 +85,7 @@ public final class Hints {
         throw new IOException(path + " is corrupt or incomplete");
     }
 
-    /** Begins a hint, after {@link #isDue} was true. Only one draft of a name may be open. */
+    /** Begins a hint, after {@link #isDue} was true. Only one unfinished hint of a name may be open. */
     public Draft create(String name) throws IOException {
         return new Draft(Objects.requireNonNull(dir), name);
     }
@@ -113,7 +113,7 @@ public final class Hints {
         }
     }
 
-    /** A hint that is being written. One thread at a time. */
+    /** A hint that is being written. Not thread-safe. */
     public static final class Draft implements Closeable {
         private final Directory dir;
         private final String name;

@@ -6,7 +6,7 @@ import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * One pass over stored data that reads it from its files and verifies its checksums, in steps. Between two steps it
- * holds no file, view or lock, so it needs no closing. One thread at a time; the data may be written meanwhile.
+ * holds no file, view or lock, so it needs no closing. Not thread-safe; the data may be written meanwhile.
  */
 @ProviderType
 public interface ScrubPass {

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.osgi.annotation.versioning.ConsumerType;
 
-/** The storage engines that are installed at the moment; bundles may add and remove some. Thread-safe. */
+/** The storage engines that are installed now; bundles may add and remove some. Thread-safe. */
 @FunctionalInterface
 @ConsumerType
 public interface StorageEngines {
@@ -23,7 +23,7 @@ public interface StorageEngines {
         return all().stream().map(StorageEngine::name).distinct().sorted().toList();
     }
 
-    /** Returns engines that neither come nor go. */
+    /** Returns a fixed set of engines. */
     static StorageEngines of(StorageEngine... engines) {
         var all = Stream.of(engines).toList();
         return () -> all;

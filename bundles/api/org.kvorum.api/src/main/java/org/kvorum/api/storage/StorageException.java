@@ -3,7 +3,7 @@ package org.kvorum.api.storage;
 
 import java.io.Serial;
 
-/** A store cannot be opened, read or written. The message gives the problem, the place and what to do. */
+/** A store cannot be opened, read or written. The message gives the problem, the location and what to do. */
 public sealed class StorageException extends RuntimeException permits CorruptStoreException {
     @Serial
     private static final long serialVersionUID = 1;

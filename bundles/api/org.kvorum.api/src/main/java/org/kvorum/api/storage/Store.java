@@ -18,7 +18,7 @@ public interface Store extends AutoCloseable {
      * Applies all writes of the batch in order, atomically. When it returns, new views see them and, for a durable
      * engine, they are on disk. Blocks.
      *
-     * <p>The engine must not refuse a write because of its size, because it has been acknowledged and is in the log of
+     * <p>The engine must not reject a write because of its size, because it has been acknowledged and is in the log of
      * every member: keys have up to 32 KiB, values up to 256 MiB.
      */
     void write(WriteBatch batch);
@@ -38,8 +38,8 @@ public interface Store extends AutoCloseable {
     }
 
     /**
-     * Returns whether the engine has proved, when it opened the store, that no record is missing and that no other
-     * program has written last. If not, a start counts all records, which reads their values.
+     * Returns whether the engine has verified, when it opened the store, that no record is missing and that no other
+     * software has written last. If not, startup counts all records, which reads their values.
      */
     default boolean isComplete() {
         return false;

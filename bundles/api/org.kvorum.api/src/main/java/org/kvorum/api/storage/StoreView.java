@@ -7,8 +7,8 @@ import org.kvorum.bytes.Bytes;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * An immutable view of a store. Views are thread-safe; each cursor belongs to one thread at a time. Several views may
- * be open at once. Any thread may close a view after its last use.
+ * An immutable view of a store. Views are thread-safe; each cursor is for one thread at a time. Several views may be
+ * open at the same time. Any thread may close a view after its last use.
  */
 @ConsumerType
 public interface StoreView extends AutoCloseable {
@@ -42,7 +42,7 @@ public interface StoreView extends AutoCloseable {
     }
 
     /**
-     * Returns a cursor before the first record of the interval, in key order.
+     * Returns a cursor before the first record in the range, in key order.
      *
      * @param from the first key, inclusive
      * @param to the end, exclusive; empty for no end

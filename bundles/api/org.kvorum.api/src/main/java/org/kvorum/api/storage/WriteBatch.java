@@ -6,7 +6,7 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
 
-/** Writes that a store applies in order and atomically. One thread fills it, then hands it over. */
+/** Writes that a store applies in order and atomically. One thread fills it, then passes it to the store. */
 public final class WriteBatch {
     /**
      * One write.

@@ -2,7 +2,7 @@
 /**
  * Storage engines, and the backend in front of them. An engine stores ordered buckets of byte strings; it does not know
  * revisions or Raft. {@link org.kvorum.api.storage.StorageEngine} is implemented by engine bundles (consumer types,
- * whiteboard); {@link org.kvorum.api.storage.Backend} by {@code org.kvorum.storage} called by the parts that apply
+ * whiteboard); {@link org.kvorum.api.storage.Backend} by {@code org.kvorum.storage}, and called by the parts that apply
  * commands.
  */
 @Export

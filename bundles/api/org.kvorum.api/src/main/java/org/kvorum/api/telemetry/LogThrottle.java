@@ -4,8 +4,8 @@ package org.kvorum.api.telemetry;
 import org.kvorum.concurrent.Ticker;
 
 /**
- * Limits a log line that each request may cause to 50 at once, and then 10 a second. Describing a request costs more
- * than answering it. So an overloaded member that logged all its slow requests would stay overloaded. Thread-safe.
+ * Limits a log line that each request may cause to a burst of 50, and then 10 per second. Describing a request costs
+ * more than serving it. So an overloaded member that logged all its slow requests would stay overloaded. Thread-safe.
  */
 public final class LogThrottle {
     private static final long LINE_NANOS = 100_000_000;
@@ -15,7 +15,7 @@ public final class LogThrottle {
     private long creditNanos = CREDIT_NANOS_MAX;
     private long lastNanos;
 
-    /** Creates a throttle that allows the first lines at once. */
+    /** Creates a throttle that allows an initial burst. */
     public LogThrottle(Ticker ticker) {
         this.ticker = ticker;
         this.lastNanos = ticker.nanos();

@@ -4,7 +4,7 @@ package org.kvorum.api.telemetry;
 import java.util.List;
 
 /**
- * All series at one moment.
+ * All series at one point in time.
  *
  * @param member the member's name; empty for the metrics of the whole process
  * @param families the metrics that have series, sorted by name

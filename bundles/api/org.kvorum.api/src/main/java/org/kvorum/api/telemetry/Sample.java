@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Map;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** The value of one series at one moment. */
+/** The value of one series at one point in time. */
 @ProviderType
 public sealed interface Sample {
     /** Returns the labels by name, in display order. */

@@ -6,7 +6,7 @@ import org.kvorum.bytes.Bytes;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * Records the way of sampled requests through a member: through the client edge, Raft, the log and the store. A member
+ * Records the path of sampled requests through a member: through the client edge, Raft, the log and the store. A member
  * uses the service that has its {@linkplain org.kvorum.api.member.KvorumMember#NAME name}, while there is one.
  * Thread-safe; must not block.
  */
@@ -15,7 +15,7 @@ public interface Tracer {
     /**
      * Begins the span of a client's request.
      *
-     * @param parent the header {@code traceparent} of the W3C, or an empty text
+     * @param parent the W3C {@code traceparent} header, or an empty string
      * @return {@code null} if the request is not sampled
      */
     @Nullable
@@ -36,7 +36,7 @@ public interface Tracer {
 
         /**
          * Returns what other members need to continue the trace: the id of the trace (16 bytes), the id of the span (8
-         * bytes), and the flags of the W3C.
+         * bytes), and the W3C trace flags.
          */
         Bytes context();
 

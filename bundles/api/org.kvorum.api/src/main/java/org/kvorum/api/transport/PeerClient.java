@@ -14,8 +14,8 @@ import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * Sends requests to other members. Thread-safe; nothing blocks. The URLs belong to one member and are tried in order
- * until one answers; the timeout applies to each URL. Stages complete on a loop of the transport. They fail with
- * {@link PeerUnavailableException} if no URL answered or the response was invalid.
+ * until one responds; the timeout applies to each URL. Stages complete on a loop of the transport. They fail with
+ * {@link PeerUnavailableException} if no URL responded or the response was invalid.
  */
 @ProviderType
 public interface PeerClient extends AutoCloseable {
@@ -25,7 +25,7 @@ public interface PeerClient extends AutoCloseable {
     /** Requests the versions ({@code GET /version}). */
     CompletionStage<PeerVersions> version(List<String> urls, Duration timeout);
 
-    /** Requests the state of a member of Kvorum ({@code GET /kvorum/status}). The alarms are missing. */
+    /** Requests the state of a Kvorum member ({@code GET /kvorum/status}). The alarms are missing. */
     CompletionStage<MemberStatus> status(List<String> urls, Duration timeout);
 
     /** Renews a lease ({@code POST /leases}). */
@@ -38,7 +38,7 @@ public interface PeerClient extends AutoCloseable {
     /** Promotes a learner ({@code POST /members/promote/<id>}), with the token of the requesting user. */
     CompletionStage<PromoteReply> promote(List<String> urls, long memberId, String token, Duration timeout);
 
-    /** Requests the hash of the key-value data ({@code GET /members/hashkv}); a peer of another cluster refuses. */
+    /** Requests the hash of the key-value data ({@code GET /members/hashkv}); a peer of another cluster rejects. */
     CompletionStage<KvHash> hashKv(List<String> urls, long clusterId, long revision, Duration timeout);
 
     /** Requests whether a downgrade is running ({@code GET /downgrade/enabled}). */
@@ -46,23 +46,23 @@ public interface PeerClient extends AutoCloseable {
 
     /**
      * Requests the report of a member with {@code --auto-repair} ({@code GET /kvorum/repair}); empty if the member
-     * answers that it has none.
+     * responds that it has none.
      */
     CompletionStage<Optional<RepairReport>> repairReport(List<String> urls, Duration timeout);
 
     /**
-     * Asks a member with {@code --auto-repair} to send its database to another one ({@code POST /kvorum/database}).
+     * Requests a member with {@code --auto-repair} to send its database to another one ({@code POST /kvorum/database}).
      * Completes when the transfer is over. The database goes to the address in the member list, not to the caller.
      */
     CompletionStage<Void> requestDatabase(List<String> urls, long to, Duration timeout);
 
     /**
-     * Tells a member of Kvorum that it should fetch a question and answer it ({@code POST /kvorum/question}). Completes
-     * with the response; empty if the member takes no such questions.
+     * Notifies a Kvorum member that it should fetch a query and respond to it ({@code POST /kvorum/question}).
+     * Completes with the response; empty if the member accepts no such queries.
      */
     CompletionStage<Optional<String>> answer(List<String> urls, PeerQuestion question, Duration timeout);
 
-    /** Fetches a question from the member that has named it ({@code POST /kvorum/ticket}); empty if it has none. */
+    /** Fetches a query from the member that has named it ({@code POST /kvorum/ticket}); empty if it has none. */
     CompletionStage<Optional<String>> question(List<String> urls, PeerQuestion question, Duration timeout);
 
     /**

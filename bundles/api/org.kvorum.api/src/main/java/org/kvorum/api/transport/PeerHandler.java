@@ -15,7 +15,7 @@ public interface PeerHandler {
      * Receives a message from a peer. With an {@link Message.InstallSnapshot}, the database file is already durable in
      * the snap directory, and the member owns it.
      *
-     * @return whether there was room for the message; otherwise it is dropped
+     * @return whether there was space for the message; otherwise it is dropped
      */
     boolean process(Message message);
 
@@ -45,7 +45,7 @@ public interface PeerHandler {
     void reportSnapshot(long id, boolean arrived);
 
     /**
-     * Called when a connection from the peer has closed and cannot be made again: its process has probably ended. This
+     * Called when a connection from the peer has closed and cannot be reopened: its process has probably exited. This
      * is only a hint, and may come more than once.
      */
     void disconnected(long id);

@@ -8,7 +8,7 @@ import org.osgi.annotation.versioning.ProviderType;
 /** The primary lessor's response to another member. */
 @ProviderType
 public sealed interface PeerLeaseResponse {
-    /** The lease was renewed and has its full time to live again. */
+    /** The lease was renewed and has its full TTL again. */
     record Renewed(long leaseId, long ttlSeconds) implements PeerLeaseResponse {}
 
     /**
@@ -29,6 +29,6 @@ public sealed interface PeerLeaseResponse {
     /** The member has not applied enough of the log to know. */
     record Behind() implements PeerLeaseResponse {}
 
-    /** The request was refused for another reason, usually because the member is not the primary. */
+    /** The request was rejected for another reason, usually because the member is not the primary. */
     record Refused(String reason) implements PeerLeaseResponse {}
 }

@@ -8,20 +8,21 @@ import org.kvorum.raft.Message;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * The open port of a member that has no transport yet. It refuses all requests with a reason, so that peers need not
+ * The open port of a member that has no transport yet. It rejects all requests with a reason, so that peers need not
  * wait for a response. Thread-safe.
  */
 @ProviderType
 public interface PeerListener extends AutoCloseable {
     /**
-     * Opens a transport without peers, which owns the port from now on. The port answers after {@link Transport#start}.
+     * Opens a transport without peers, which owns the port from now on. The port serves requests after
+     * {@link Transport#start}.
      *
      * @param handler receives messages and events for the member
-     * @param service answers the requests of other members
+     * @param service responds to the requests of other members
      */
     Transport open(TransportOptions options, PeerHandler handler, PeerService service);
 
-    /** Tells the handler who calls, and answers with its report, until a transport is started. */
+    /** Notifies the handler of each peer that connects, and responds with its report, until a transport is started. */
     void idle(RecoveringPeerHandler handler);
 
     /**
@@ -32,9 +33,8 @@ public interface PeerListener extends AutoCloseable {
     void receiveDatabases(TransportOptions options, Consumer<Message.InstallSnapshot> received);
 
     /**
-     * Starts the loop that will handle the messages of peers. By default it has a thread of its own. A transport may
-     * run it on the thread of its connections instead, so that messages wake only one thread. Close it before the
-     * transport.
+     * Starts the loop that will handle the messages of peers. By default it has its own thread. A transport may run it
+     * on the thread of its connections instead, so that messages wake only one thread. Close it before the transport.
      *
      * @param name the name of its thread, if it has one of its own
      * @param failure receives the exception if a task throws; the loop has stopped then

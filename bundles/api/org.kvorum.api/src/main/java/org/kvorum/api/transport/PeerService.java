@@ -11,8 +11,8 @@ import org.kvorum.api.member.RepairReport;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * Answers the requests of other members. Called on a loop of the transport; must not block. Stages may complete on any
- * thread; a failed one is answered as an internal error.
+ * Responds to the requests of other members. Called on a loop of the transport; must not block. Stages may complete on
+ * any thread; a failed one is answered as an internal error.
  */
 @ConsumerType
 public interface PeerService {
@@ -50,9 +50,9 @@ public interface PeerService {
     /** Sends the database to a member that says that it needs it. Completes when the transfer is over. */
     CompletionStage<Void> sendDatabase(long to);
 
-    /** Fetches a question from its sender, and answers it; empty if there is no such topic, member or question. */
+    /** Fetches a query from its sender, and responds to it; empty if there is no such topic, member or query. */
     CompletionStage<Optional<String>> answer(PeerQuestion question);
 
-    /** Returns a question that this member has for the sender, and forgets it; empty if there is none. */
+    /** Returns a query that this member has for the sender, and forgets it; empty if there is none. */
     Optional<String> question(PeerQuestion question);
 }

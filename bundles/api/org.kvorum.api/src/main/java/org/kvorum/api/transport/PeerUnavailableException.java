@@ -3,7 +3,7 @@ package org.kvorum.api.transport;
 
 import java.io.Serial;
 
-/** No valid answer from a peer. */
+/** No valid response from a peer. */
 public final class PeerUnavailableException extends RuntimeException {
     @Serial
     private static final long serialVersionUID = 1;

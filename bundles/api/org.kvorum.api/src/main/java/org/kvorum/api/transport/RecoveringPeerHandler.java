@@ -5,14 +5,14 @@ import java.util.concurrent.CompletionStage;
 import org.kvorum.api.member.RepairReport;
 import org.osgi.annotation.versioning.ConsumerType;
 
-/** Answers for a member that waits for its repair. Called on a loop of the transport; must not block. */
+/** Responds for a member that waits for its repair. Called on a loop of the transport; must not block. */
 @ConsumerType
 public interface RecoveringPeerHandler {
     /** Returns the report for {@code GET /kvorum/repair}. */
     CompletionStage<RepairReport> report();
 
     /**
-     * Called for each attempt of another member to open a stream, which is refused, and each time that it asks for the
+     * Called for each attempt of another member to open a stream, which is rejected, and each time that it requests the
      * report.
      */
     void called(PeerCall call);

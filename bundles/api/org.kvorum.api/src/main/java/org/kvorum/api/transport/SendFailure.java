@@ -11,8 +11,8 @@ public enum SendFailure {
     PIPELINE_FULL,
     /** The connection closed while messages were on the way. */
     CONNECTION_LOST,
-    /** The peer refused the connection or did not answer in time. */
+    /** The peer rejected the connection or did not respond in time. */
     NOT_REACHED,
-    /** The peer refused the message. */
+    /** The peer rejected the message. */
     REFUSED
 }

@@ -18,7 +18,7 @@ import org.osgi.annotation.versioning.ProviderType;
 @ProviderType
 public interface Transport extends AutoCloseable {
     /**
-     * Starts to answer at its port.
+     * Starts to respond at its port.
      *
      * @throws IOException if the directory for snapshots cannot be cleaned up
      */

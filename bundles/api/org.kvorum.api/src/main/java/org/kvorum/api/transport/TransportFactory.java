@@ -25,7 +25,7 @@ public interface TransportFactory {
     }
 
     /**
-     * Listens at the URLs of a member that is starting.
+     * Listens on the URLs of a member that is starting.
      *
      * @param urls port 0 selects a free port
      * @throws IOException if it cannot listen on an address, or if a certificate or another file for TLS is missing or

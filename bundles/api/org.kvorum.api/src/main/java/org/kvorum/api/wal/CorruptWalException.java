@@ -3,7 +3,7 @@ package org.kvorum.api.wal;
 
 import java.io.Serial;
 
-/** A log does not hold what was written to it. Unlike a full or failing disk, this does not end with a restart. */
+/** The WAL is corrupt. Unlike a full or failing disk, a restart does not fix this. */
 public final class CorruptWalException extends WalException {
     @Serial
     private static final long serialVersionUID = 1;
@@ -14,7 +14,7 @@ public final class CorruptWalException extends WalException {
 
     private final String finding;
 
-    /** @param finding the corruption and its place; the message adds what to do */
+    /** @param finding the corruption and its location; the message adds what to do */
     public CorruptWalException(String finding) {
         super(finding + REMEDY);
         this.finding = finding;

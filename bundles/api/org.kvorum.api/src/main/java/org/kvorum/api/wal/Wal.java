@@ -13,8 +13,8 @@ import org.kvorum.raft.Snapshot;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * An open log. One thread at a time. After an {@link IOException}, close the log: it is unknown which data reached the
- * disk until the log is opened again.
+ * An open write-ahead log (WAL). Not thread-safe. After an {@link IOException}, close the log: it is unknown which data
+ * reached the disk until the log is opened again.
  */
 @ProviderType
 public interface Wal extends Closeable {
@@ -22,8 +22,8 @@ public interface Wal extends Closeable {
      * Appends entries, then the hard state if it is given and differs from the last one. Entries may overwrite the end
      * of the log. The data is durable only after {@link #sync()}. May start a new segment.
      *
-     * <p>A write after unsynced entries and a hard state syncs these first, so that a reader can tell corruption from
-     * an incomplete write. To save that sync, pass a hard state only with the last entries of a batch.
+     * <p>A write after unsynced entries and a hard state syncs these first, so that a reader can distinguish corruption
+     * from an incomplete write. To save that sync, pass a hard state only with the last entries of a batch.
      */
     void append(List<Entry> entries, @Nullable HardState hardState) throws IOException;
 
@@ -53,7 +53,7 @@ public interface Wal extends Closeable {
 
     /**
      * Begins a pass over all that has been written so far. Any thread may call this method and use the pass, also
-     * during other calls. A step throws {@link CorruptWalException} for a segment that a start would read.
+     * during other calls. A step throws {@link CorruptWalException} for a segment that startup would read.
      *
      * @param obsolete receives the corruption in older segments; the pass then continues with the next segment
      */

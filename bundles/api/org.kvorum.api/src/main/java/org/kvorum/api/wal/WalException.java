@@ -4,7 +4,7 @@ package org.kvorum.api.wal;
 import java.io.IOException;
 import java.io.Serial;
 
-/** A log cannot be used. The message gives the file, the offset and what to do. */
+/** The WAL cannot be used. The message gives the file, the offset and what to do. */
 public sealed class WalException extends IOException permits CorruptWalException {
     @Serial
     private static final long serialVersionUID = 1;

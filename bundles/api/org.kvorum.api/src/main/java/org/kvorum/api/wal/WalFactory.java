@@ -13,7 +13,7 @@ import org.kvorum.raft.HardState;
 import org.kvorum.raft.Snapshot;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** Creates and opens logs. */
+/** Creates and opens write-ahead logs. */
 @ProviderType
 public interface WalFactory {
     /** Returns a factory whose logs record their metrics in this registry. The default records none. */
@@ -38,17 +38,17 @@ public interface WalFactory {
      * Returns the newest snapshot record with a committed index not above {@code upTo}. Reads only the necessary
      * segments, usually just the last one.
      *
-     * @throws WalException if the log is corrupt in another place than its end
+     * @throws WalException if the log is corrupt anywhere but at its end
      */
     Optional<WalSnapshot> newestSnapshot(Disk disk, WalOptions options, long upTo) throws IOException;
 
     /**
      * Opens a log for appending, and reads all entries after the snapshot. Changes no file: only the first write or
-     * {@link Wal#sync} cuts off an incomplete write at the end, keeps a copy of that segment as {@code .broken}, and
+     * {@link Wal#sync} truncates an incomplete write at the end, keeps a copy of that segment as {@code .broken}, and
      * makes the entries that were read durable.
      *
-     * @throws WalException if the log is corrupt in another place than its end, is locked by another process, or has no
-     *     such snapshot record
+     * @throws WalException if the log is corrupt anywhere but at its end, is locked by another process, or has no such
+     *     snapshot record
      */
     WalRecovery open(Disk disk, WalOptions options, WalSnapshot start) throws IOException;
 

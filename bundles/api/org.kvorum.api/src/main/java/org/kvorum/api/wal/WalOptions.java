@@ -4,7 +4,7 @@ package org.kvorum.api.wal;
 import java.nio.file.Path;
 
 /**
- * The directories and the settings of a log.
+ * The directories and the settings of a WAL.
  *
  * @param walDirectory the segments
  * @param snapDirectory the {@code .snap} files

@@ -7,7 +7,7 @@ import org.kvorum.raft.Entry;
 import org.kvorum.raft.HardState;
 
 /**
- * The content of a log when it was opened.
+ * The content of a WAL when it was opened.
  *
  * @param wal the log, ready for appending
  * @param metadata the metadata record

@@ -12,6 +12,6 @@ import org.osgi.annotation.versioning.ConsumerType;
 @ConsumerType
 @FunctionalInterface
 public interface WatchAccess {
-    /** Returns the reason to refuse the watch, as the client gets it; empty if the watch is allowed. */
+    /** Returns the reason to reject the watch, as the client gets it; empty if the watch is allowed. */
     String refusal(Caller caller, KeyRange keys);
 }

@@ -45,7 +45,7 @@ public record WatchCreate(
         return new WatchCreate(range, startRevision, progressNotify, noPut, noDelete, prevKv, watchId, fragment, other);
     }
 
-    /** Returns a plain watch of the interval. */
+    /** Returns a plain watch of the key range. */
     public static WatchCreate of(KeyRange range, long startRevision, Caller caller) {
         return new WatchCreate(range, startRevision, false, false, false, false, 0, false, caller);
     }

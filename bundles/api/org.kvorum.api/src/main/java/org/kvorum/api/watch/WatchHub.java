@@ -8,7 +8,7 @@ import org.osgi.annotation.versioning.ProviderType;
 public interface WatchHub extends AutoCloseable {
     /**
      * Opens a stream of watchers that sends its messages to the sink. If no bundle with watches is available now, the
-     * stream ends at once.
+     * stream ends immediately.
      */
     WatchStream open(WatchSink sink);
 

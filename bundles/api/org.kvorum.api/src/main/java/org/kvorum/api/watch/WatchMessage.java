@@ -11,7 +11,7 @@ import org.kvorum.bytes.Bytes;
  *
  * @param revision the header's revision
  * @param watchId the watcher; -1 for a failed create and for requested progress
- * @param created whether it answers a create
+ * @param created whether it responds to a create
  * @param canceled whether the watcher has ended
  * @param compactRevision above 0 if the watcher was behind the compact revision
  * @param cancelReason the reason of the end; may be empty

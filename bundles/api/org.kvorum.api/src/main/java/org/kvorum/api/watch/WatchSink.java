@@ -17,7 +17,7 @@ public interface WatchSink {
 
     /**
      * Counts memory that the hub uses for this stream; a negative number releases it. Returns {@code false}, and counts
-     * nothing, if there is not enough: the hub then refuses the new watcher, or ends a stream whose requests pile up.
+     * nothing, if there is not enough: the hub then rejects the new watcher, or ends a stream whose requests pile up.
      * The sink releases the rest itself when the stream is closed. A sink that wraps another one must pass this on.
      * Thread-safe.
      */

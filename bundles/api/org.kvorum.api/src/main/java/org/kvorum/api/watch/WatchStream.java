@@ -9,7 +9,7 @@ public interface WatchStream extends AutoCloseable {
     /** Creates a watcher; the sink receives the response. */
     void create(WatchCreate request);
 
-    /** Answers a request to create a watcher with a refusal, in order with the responses to other requests. */
+    /** Responds to a request to create a watcher with a rejection, in order with the responses to other requests. */
     void refuse(WatchCreate request, String reason);
 
     /** Cancels a watcher; the sink receives a response if the watcher exists. */

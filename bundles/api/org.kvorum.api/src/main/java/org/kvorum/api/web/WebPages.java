@@ -5,7 +5,7 @@ import java.util.concurrent.CompletionStage;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * Answers HTTP requests. Register it as a service with the property {@link #PATH}, and the members serve it on their
+ * Serves HTTP requests. Register it as a service with the property {@link #PATH}, and the members serve it on their
  * client ports; with the property {@link org.kvorum.api.member.KvorumMember#NAME}, only that member does. Called on
  * event loops; must not block. Thread-safe.
  */
@@ -25,11 +25,11 @@ public interface WebPages {
      */
     String TITLE = "kvorum.console.title";
 
-    /** Answers a request. If the stage fails, the client gets status 500, and the reason is logged. */
+    /** Responds to a request. If the stage fails, the client gets status 500, and the reason is logged. */
     CompletionStage<WebResponse> answer(WebRequest request);
 
     /**
-     * Decides whether the member's JSON gateway answers a request below {@code PATH/v3/}; otherwise {@link #answer}
+     * Decides whether the member's JSON gateway responds to a request below {@code PATH/v3/}; otherwise {@link #answer}
      * does. Unlike at {@code /v3/}, a certificate identifies its user there, as over gRPC. A browser sends its
      * certificate for other sites too, so require something that they cannot send, such as a header of your own.
      *

@@ -29,7 +29,7 @@ public interface WebRequest {
     String remoteAddress();
 
     /**
-     * Returns the common name of the client's verified certificate, which may be an empty text; absent if the client
+     * Returns the common name of the client's verified certificate, which may be an empty string; absent if the client
      * has sent no certificate. It names a user only with {@code --client-cert-auth}.
      */
     Optional<String> certificateName();

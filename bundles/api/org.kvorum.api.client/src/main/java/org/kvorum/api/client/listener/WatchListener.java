@@ -7,15 +7,15 @@ import org.kvorum.api.client.KvorumException;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * Receives changes of keys in the order of their revisions, each revision once and as a whole, one call at a time. A
- * slow listener does not delay others; unread changes stay in the store.
+ * Receives changes of keys in the order of their revisions, each revision once and in full, one call at a time. A slow
+ * listener does not delay others; unread changes stay in the store.
  *
  * <p>If a listener throws, the exception is logged and the listener is not called again for that revision.
  *
  * <p>A listener can also be registered as a service with {@link #KEY} or {@link #KEY_PREFIX}; then no call of
- * {@code watch} is needed. It receives the changes from one member. If that member goes away, another member of the
- * same cluster, or the same one after its return, continues with the next revision. If the service properties change,
- * the new keys apply from the next unreported revision. To continue after a restart, a listener stores the last
+ * {@code watch} is needed. It receives the changes from one member. If that member becomes unavailable, another member
+ * of the same cluster, or the same one after its return, continues with the next revision. If the service properties
+ * change, the new keys apply from the next unreported revision. To continue after a restart, a listener stores the last
  * revision it has processed and implements {@link #startRevision()}; changes that it received but did not store are
  * reported again.
  */
@@ -56,7 +56,7 @@ public interface WatchListener {
 
     /**
      * Called at most once, as the last call, if the watch ends without {@code close}: its client was closed, its member
-     * stopped, or the watch was refused. The reason is also logged.
+     * stopped, or the watch was rejected. The reason is also logged.
      */
     default void ended(KvorumException reason) {}
 

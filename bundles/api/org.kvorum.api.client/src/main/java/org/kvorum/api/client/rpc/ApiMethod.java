@@ -13,7 +13,7 @@ import java.util.Optional;
 import org.kvorum.command.Command;
 
 /**
- * The facts about a method. The constants are the table of all methods of a member; other bundles make their own.
+ * Describes an RPC method. The constants are the table of all methods of a member; other bundles define their own.
  *
  * @param path the full name, such as {@code etcdserverpb.KV/Put}
  * @param writes whether it may change something

@@ -17,7 +17,8 @@ public interface RequestStream {
     void cancelled();
 
     /**
-     * Called when the transport can take more responses, after {@link ResponseStream#isReady()} returned {@code false}.
+     * Called when the transport can accept more responses, after {@link ResponseStream#isReady()} returned
+     * {@code false}.
      */
     default void ready() {}
 }

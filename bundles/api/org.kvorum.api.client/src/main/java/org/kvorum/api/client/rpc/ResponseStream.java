@@ -4,10 +4,10 @@ package org.kvorum.api.client.rpc;
 import org.kvorum.bytes.Bytes;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** Sends the responses of a stream. One thread at a time. */
+/** Sends the responses of a stream. Not thread-safe. */
 @ProviderType
 public interface ResponseStream {
-    /** Returns whether the transport can take more. Messages sent without that stay in memory. */
+    /** Returns whether the transport can accept more messages. Messages sent while it cannot are buffered in memory. */
     boolean isReady();
 
     /** Sends an encoded message. */

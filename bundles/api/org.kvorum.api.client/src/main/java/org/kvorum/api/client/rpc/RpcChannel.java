@@ -12,8 +12,8 @@ public interface RpcChannel {
      * Starts a call of any kind. A unary call is a stream with one request and one response.
      *
      * <p>The call ends with exactly one {@code complete} or {@code fail} of {@code responses}, unless it is cancelled
-     * before. That may happen before this method returns. While {@code responses} is not ready, the server is slowed
-     * down; call {@link RequestStream#ready()} when it is ready again.
+     * before. That may happen before this method returns. While {@code responses} is not ready, backpressure is applied
+     * to the server; call {@link RequestStream#ready()} when it is ready again.
      *
      * @param method the full name, such as {@code etcdserverpb.KV/Put}
      * @param metadata values by lower-case name, in printable ASCII

@@ -37,7 +37,7 @@ public final class RpcException extends RuntimeException {
 
     /**
      * Returns the gRPC error for the failure of a future. An unexpected failure becomes the cause of the error, and the
-     * edge logs it when it answers.
+     * edge logs it when it responds.
      */
     public static RpcException of(Throwable failure) {
         Throwable cause = Futures.unwrap(failure);

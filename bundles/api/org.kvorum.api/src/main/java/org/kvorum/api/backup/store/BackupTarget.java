@@ -4,7 +4,7 @@ package org.kvorum.api.backup.store;
 import org.kvorum.api.env.Environment;
 import org.osgi.annotation.versioning.ConsumerType;
 
-/** A kind of place for backups. A whiteboard service, selected by the scheme of a URL. Thread-safe. */
+/** A kind of backup storage. A whiteboard service, selected by the scheme of a URL. Thread-safe. */
 @ConsumerType
 public interface BackupTarget {
     /** Service property: the same as {@link #scheme}. */

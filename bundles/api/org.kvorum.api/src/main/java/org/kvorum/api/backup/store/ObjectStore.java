@@ -9,19 +9,19 @@ import org.osgi.annotation.versioning.ConsumerType;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * Objects that are written once, whole, and never changed. A name has up to three parts with {@code /} between them; a
- * part has at most 210 letters, digits and {@code . _ -}, and does not begin with a dot.
+ * A store of immutable objects, each of which is written atomically. A name has up to three parts with {@code /}
+ * between them; a part has at most 210 letters, digits and {@code . _ -}, and does not begin with a dot.
  *
- * <p>Thread-safe. Calls block, but fail when the other side makes no progress for a minute. After a failure, a change
- * may still happen, also later. Messages of exceptions name the place and the reason, and no secret.
+ * <p>Thread-safe. Calls block, but fail when the server makes no progress for a minute. After a failure, a change may
+ * still happen, also later. Messages of exceptions name the location and the reason, and no secret.
  */
 @ConsumerType
 public interface ObjectStore extends AutoCloseable {
     /**
-     * Writes a new object. It is durable and listed when this returns, and no part of it is visible before it is whole.
-     * Needs a bounded amount of memory for any size. Kvorum never uses a name for two different contents.
+     * Writes a new object. It is durable and listed when this returns, and no part of it is visible before it is
+     * complete. Needs a bounded amount of memory for any size. Kvorum never uses a name for two different contents.
      *
-     * @param content called once. If it throws, no object is made
+     * @param content called once. If it throws, no object is created
      */
     void put(String name, Content content) throws IOException;
 
@@ -33,11 +33,11 @@ public interface ObjectStore extends AutoCloseable {
     InputStream get(String name) throws IOException;
 
     /**
-     * Lists the objects directly in a directory, in the order of their names; empty if the directory has none. A place
-     * that cannot be reached is an error, not an empty directory.
+     * Lists the objects directly in a directory, in the order of their names; empty if the directory has none. An
+     * unreachable location is an error, not an empty directory.
      *
      * @param directory the beginning of the names, without the last {@code /}
-     * @param after only objects whose last part is greater than this text; empty for all
+     * @param after only objects whose last part is greater than this string; empty for all
      * @param countMax the length of the result, unless there are fewer objects; at most 1000
      */
     List<StoredObject> list(String directory, String after, int countMax) throws IOException;

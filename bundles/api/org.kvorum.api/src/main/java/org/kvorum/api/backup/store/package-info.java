@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The places where backups are kept. To add one, register a {@link org.kvorum.api.backup.store.BackupTarget} as a
- * service, and run the tests of {@code org.kvorum.backup.contract} on it.
+ * The SPI for backup storage. To add a kind of storage, register a {@link org.kvorum.api.backup.store.BackupTarget} as
+ * a service, and run the tests of {@code org.kvorum.backup.contract} on it.
  */
 @Export
 @Version("1.0.0")

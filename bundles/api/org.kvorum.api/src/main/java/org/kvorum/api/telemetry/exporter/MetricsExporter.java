@@ -25,7 +25,7 @@ public interface MetricsExporter {
     void export(MetricsSnapshot snapshot);
 
     /**
-     * Called first. An exporter that answers queries keeps the source and reads it at any time, on any thread, until
+     * Called first. An exporter that serves queries keeps the source and reads it at any time, on any thread, until
      * {@link #end}.
      */
     default void begin(MetricsSource source) {}

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The interface for exporting metrics to other systems. {@code org.kvorum.metrics} finds the services that implement it
- * and calls each on a thread of its own, which it may block.
+ * and calls each on its own thread, which it may block.
  */
 @Export
 @Version("1.0.0")
