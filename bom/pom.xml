@@ -61,6 +61,11 @@
       <!-- One for each directory of bundles/; `./mvnw -pl itests/published test -Dkvorum.rewrite` writes them again. -->
       <dependency>
         <groupId>org.kvorum</groupId>
+        <artifactId>org.kvorum.admin</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.kvorum</groupId>
         <artifactId>org.kvorum.api</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -43,6 +43,7 @@
     <module>parts/org.kvorum.transport</module>
     <module>parts/org.kvorum.mvcc</module>
     <module>parts/org.kvorum.policy</module>
+    <module>features/org.kvorum.admin</module>
     <module>features/org.kvorum.repair</module>
     <module>features/org.kvorum.backup</module>
     <module>features/org.kvorum.backup.s3</module>

@@ -365,6 +365,7 @@
                 <!-- the client: its own jars, and those of the member's jars that it needs -->
                 <copy file="${org.kvorum:org.kvorum.ctl:jar}" tofile="${kvorum.home}/lib/ctl/org.kvorum.ctl.jar"/>
                 <copy file="${org.kvorum:org.kvorum.cli:jar}" tofile="${kvorum.home}/lib/ctl/org.kvorum.cli.jar"/>
+                <copy file="${org.kvorum:org.kvorum.admin:jar}" tofile="${kvorum.home}/lib/ctl/org.kvorum.admin.jar"/>
                 <copy file="${info.picocli:picocli:jar}" tofile="${kvorum.home}/lib/ctl/picocli.jar"/>
                 <copy file="${io.github.java-diff-utils:java-diff-utils:jar}" tofile="${kvorum.home}/lib/ctl/java-diff-utils.jar"/>
                 <path id="ctl.classes">

@@ -115,7 +115,7 @@
     </dependency>
     <dependency>
       <groupId>org.kvorum</groupId>
-      <artifactId>org.kvorum.cli</artifactId>
+      <artifactId>org.kvorum.admin</artifactId>
     </dependency>
     <dependency>
       <groupId>org.kvorum</groupId>

@@ -59,15 +59,13 @@
     <feature version="${project.version}">kvorum-config</feature>
     <bundle dependency="true">mvn:info.picocli/picocli/${picocli.version}</bundle>
     <bundle dependency="true">mvn:io.github.java-diff-utils/java-diff-utils/${diffutils.version}</bundle>
+    <bundle>mvn:org.kvorum/org.kvorum.admin/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.cli/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.shell/${project.version}</bundle>
   </feature>
   <feature name="kvorum-console" version="${project.version}" description="The console for browsers, on the client ports">
     <feature version="${project.version}">kvorum</feature>
-    <!-- The console runs doctor and undo. -->
-    <bundle dependency="true">mvn:info.picocli/picocli/${picocli.version}</bundle>
-    <bundle dependency="true">mvn:io.github.java-diff-utils/java-diff-utils/${diffutils.version}</bundle>
-    <bundle>mvn:org.kvorum/org.kvorum.cli/${project.version}</bundle>
+    <bundle>mvn:org.kvorum/org.kvorum.admin/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.console/${project.version}</bundle>
   </feature>
   <feature name="kvorum-tracing" version="${project.version}" description="Traces for a collector of OpenTelemetry">

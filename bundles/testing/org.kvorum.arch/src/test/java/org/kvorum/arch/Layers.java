@@ -28,8 +28,7 @@ record Layers(Map<String, String> layers) {
             siblings("lock", "local"),
             siblings("ctl", "cli"),
             siblings("utl", "cli"),
-            siblings("shell", "cli"),
-            siblings("console", "cli"));
+            siblings("shell", "cli"));
 
     /**
      * An additional layer for libraries that are not bundles themselves. Each one may be used only by the bundles that

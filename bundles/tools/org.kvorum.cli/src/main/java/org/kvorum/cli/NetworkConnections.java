@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import org.kvorum.cli.command.GoStatus;
+import org.kvorum.admin.GoStatus;
 import org.kvorum.client.net.Balancer;
 import org.kvorum.client.net.ConnectionOptions;
 import org.kvorum.client.net.Dialer;

@@ -6,11 +6,12 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.admin.diagnosis.ClusterObservations;
+import org.kvorum.admin.doctor.Doctor;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.RequestException;
-import org.kvorum.cli.Doctor;
 import org.kvorum.concurrent.EventLoop;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -79,11 +80,14 @@ public final class HealthMonitor implements AutoCloseable {
         var events = statusSources.events();
         var start = environment.clock().instant();
         long startNanos = environment.ticker().nanos();
-        var facts = Doctor.examine(
+        ClusterObservations facts;
+        try (var doctor = new Doctor(
                 statusSources,
                 statusSources.endpoints(),
                 StatusSource.TIMEOUT,
-                () -> start.plusNanos(environment.ticker().nanos() - startNanos));
+                () -> start.plusNanos(environment.ticker().nanos() - startNanos))) {
+            facts = doctor.examine(false);
+        }
         var report = new HealthReport(
                 facts, events.stream().map(CompletableFuture::join).toList());
         synchronized (this) {

@@ -13,13 +13,13 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.kvorum.admin.diagnosis.ClusterObservations;
+import org.kvorum.admin.diagnosis.Diagnosis;
+import org.kvorum.admin.diagnosis.DiagnosisFields;
+import org.kvorum.admin.diagnosis.Observation;
 import org.kvorum.api.member.BackupStatus;
 import org.kvorum.api.member.Inspection;
 import org.kvorum.api.member.SpaceStatus;
-import org.kvorum.cli.reply.DiagnosisReply;
-import org.kvorum.client.diagnosis.ClusterObservations;
-import org.kvorum.client.diagnosis.Diagnosis;
-import org.kvorum.client.diagnosis.Observation;
 import org.kvorum.console.request.ConsoleException;
 
 /**
@@ -45,8 +45,7 @@ record HealthReport(ClusterObservations facts, List<List<Event>> timelines) {
                 .flatMap(member -> member.observation().flatMap(Observation::inspection).stream()
                         .map(inspection -> new Told(member.name(), inspection)))
                 .toList();
-        var json =
-                new Gson().toJsonTree(new DiagnosisReply(diagnosis).json(true)).getAsJsonObject();
+        var json = new Gson().toJsonTree(new DiagnosisFields(diagnosis).json()).getAsJsonObject();
         json.remove("actions");
         json.remove("backup");
         backup(told).ifPresent(backup -> json.add("backup", backup));

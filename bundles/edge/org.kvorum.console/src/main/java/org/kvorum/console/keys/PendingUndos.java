@@ -8,21 +8,20 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.random.RandomGenerator;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.cli.Undo;
 import org.kvorum.concurrent.Cancellable;
 import org.kvorum.concurrent.EventLoop;
 
 /** The plans that pages have shown, and may still confirm. The oldest ones give way to new ones. Thread-safe. */
-final class PendingUndos {
+final class PendingUndos<P> {
     static final Duration KEPT = Duration.ofMinutes(15);
     static final int PLANS_MAX = 32;
 
     private final EventLoop loop;
     private final RandomGenerator random;
     private final long heapBytesMax;
-    private final Map<String, Kept> plans = new LinkedHashMap<>();
+    private final Map<String, Kept<P>> plans = new LinkedHashMap<>();
 
-    private record Kept(Bytes prefix, Undo undo, Cancellable expiry) {}
+    private record Kept<P>(Bytes prefix, P plan, long heapBytes, Cancellable expiry) {}
 
     /**
      * Creates an empty set.
@@ -36,21 +35,21 @@ final class PendingUndos {
     }
 
     /** Keeps a plan, and returns its token. */
-    synchronized String keep(Bytes prefix, Undo undo) {
-        while (!plans.isEmpty() && (PLANS_MAX <= plans.size() || heapBytesMax < heapBytes() + undo.heapBytes())) {
+    synchronized String keep(Bytes prefix, P plan, long heapBytes) {
+        while (!plans.isEmpty() && (PLANS_MAX <= plans.size() || heapBytesMax < heapBytes() + heapBytes)) {
             forget(plans.keySet().iterator().next());
         }
         var token = HexFormat.of().toHexDigits(random.nextLong());
-        plans.put(token, new Kept(prefix, undo, loop.schedule(KEPT, () -> forget(token))));
+        plans.put(token, new Kept<>(prefix, plan, heapBytes, loop.schedule(KEPT, () -> forget(token))));
         return token;
     }
 
     /** Removes and returns a plan, if it is still there and was made for this prefix. */
-    synchronized Optional<Undo> take(String token, Bytes prefix) {
+    synchronized Optional<P> take(String token, Bytes prefix) {
         var found = Optional.ofNullable(plans.get(token))
                 .filter(kept -> kept.prefix().equals(prefix));
         found.ifPresent(kept -> forget(token));
-        return found.map(Kept::undo);
+        return found.map(Kept::plan);
     }
 
     private synchronized void forget(String token) {
@@ -61,8 +60,6 @@ final class PendingUndos {
     }
 
     private long heapBytes() {
-        return plans.values().stream()
-                .mapToLong(kept -> kept.undo().heapBytes())
-                .sum();
+        return plans.values().stream().mapToLong(Kept::heapBytes).sum();
     }
 }

@@ -3,14 +3,19 @@ package org.kvorum.console.keys;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
+import java.time.Duration;
 import java.time.Instant;
-import java.util.HashSet;
+import java.util.Collections;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.admin.AdminException;
+import org.kvorum.admin.BlockingRpc;
+import org.kvorum.admin.history.Undo;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.backup.RecoveryTarget;
 import org.kvorum.api.client.ErrorCode;
@@ -22,9 +27,10 @@ import org.kvorum.api.member.AdmissionRequest;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.cli.CommandFailure;
-import org.kvorum.cli.Stop;
-import org.kvorum.cli.Undo;
+import org.kvorum.client.rpc.ChannelSource;
+import org.kvorum.client.rpc.Credentials;
+import org.kvorum.client.rpc.RpcClient;
+import org.kvorum.client.rpc.Scheduler;
 import org.kvorum.command.KeyAccess;
 import org.kvorum.command.KeyRange;
 import org.kvorum.command.RequestText;
@@ -38,12 +44,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs {@code kvorumctl undo} for a page: first a preview, then the plan that it has shown. Each read and write passes
- * the admission as the page's caller. The steps run one at a time, on a thread that starts with the first. Thread-safe.
+ * Runs an {@link Undo} for a page: first a preview, then the plan that it has shown. Each read and write passes the
+ * admission as the page's caller. The steps run one at a time, on a thread that starts with the first. Thread-safe.
  */
 public final class UndoAction implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(UndoAction.class);
     private static final int WAITING_MAX = 4;
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     /** A page of pairs may exceed the largest pair by so much. */
     private static final long PAGE_BYTES = 4 << 20;
@@ -52,10 +59,10 @@ public final class UndoAction implements AutoCloseable {
     private final Environment environment;
     private final ConsoleServices services;
     private final long planBytesMax;
-    private final PendingUndos plans;
+    private final PendingUndos<UndoPreview> plans;
 
-    /** One for each step that runs or waits. Guarded by this, like the next two. */
-    private final Set<Stop> steps = new HashSet<>();
+    /** The stop signal of each step that runs or waits. Guarded by this, like the next two. */
+    private final Set<CompletableFuture<?>> steps = Collections.newSetFromMap(new IdentityHashMap<>());
 
     private @Nullable EventLoop worker;
     private boolean closed;
@@ -71,7 +78,7 @@ public final class UndoAction implements AutoCloseable {
         this.services = services;
         // The kept plans and the one that is being made take at most half of the reserve.
         this.planBytesMax = environment.memory().part(MemoryBudget.Share.RESERVE) / 4;
-        this.plans = new PendingUndos(loop, environment.random(), planBytesMax);
+        this.plans = new PendingUndos<>(loop, environment.random(), planBytesMax);
     }
 
     /** Answers with the preview for {@code prefix} at {@code time} or {@code revision}, or carries out {@code plan}. */
@@ -82,12 +89,12 @@ public final class UndoAction implements AutoCloseable {
                     ConsoleException.BAD_REQUEST, "Give a prefix. Only 'kvorumctl undo --all-keys' undoes all keys.");
         }
         var token = query.text("plan");
-        Function<Undo.Means, JsonObject> step;
+        Function<BlockingRpc, JsonObject> step;
         if (token.isEmpty()) {
-            var moment = moment(query);
-            step = means -> preview(means, prefix, moment);
+            var target = target(query);
+            step = calls -> preview(calls, prefix, target);
         } else {
-            step = means -> write(means, prefix, token);
+            step = calls -> write(calls, prefix, token);
         }
         var keys = KeyRange.prefix(prefix);
         var request = new AdmissionRequest(
@@ -100,7 +107,7 @@ public final class UndoAction implements AutoCloseable {
         });
     }
 
-    private static RecoveryTarget moment(Query query) {
+    private static RecoveryTarget target(Query query) {
         boolean byTime = !query.text("time").isEmpty();
         long number = query.number(byTime ? "time" : "revision");
         if (number < 1 || (byTime && !query.text("revision").isEmpty())) {
@@ -109,7 +116,7 @@ public final class UndoAction implements AutoCloseable {
         return byTime ? new RecoveryTarget.Time(Instant.ofEpochMilli(number)) : new RecoveryTarget.Revision(number);
     }
 
-    private synchronized CompletableFuture<JsonObject> start(Caller caller, Function<Undo.Means, JsonObject> step) {
+    private synchronized CompletableFuture<JsonObject> start(Caller caller, Function<BlockingRpc, JsonObject> step) {
         var channels = services.channels().orElse(null);
         if (closed || channels == null) {
             return RequestException.failed(ErrorCode.STOPPED);
@@ -121,32 +128,43 @@ public final class UndoAction implements AutoCloseable {
             worker = environment.newEventLoop("console-undo", failure -> LOG.error("the console failed", failure));
         }
         long responseBytesMax = PAGE_BYTES + services.settings().get(Setting.MAX_REQUEST_BYTES);
-        var means = new Undo.Means(channels.of(caller, responseBytesMax), environment, new Stop());
-        steps.add(means.stop());
-        return CompletableFuture.supplyAsync(() -> step.apply(means), worker)
-                .whenComplete((answer, failure) -> ended(means.stop()));
+        var client = new RpcClient(
+                ChannelSource.of(channels.of(caller, responseBytesMax)), Credentials.NONE, Scheduler.system());
+        var stop = new CompletableFuture<Void>();
+        var calls = new BlockingRpc(() -> client, TIMEOUT, listener -> {
+            var unused = stop.thenRun(listener);
+        });
+        calls.cancelOnStop();
+        steps.add(stop);
+        return CompletableFuture.supplyAsync(() -> step.apply(calls), worker).whenComplete((answer, failure) -> {
+            client.scheduler().close();
+            ended(stop);
+        });
     }
 
-    private synchronized void ended(Stop step) {
+    private synchronized void ended(CompletableFuture<?> step) {
         steps.remove(step);
     }
 
-    private JsonObject preview(Undo.Means means, Bytes prefix, RecoveryTarget moment) {
+    private JsonObject preview(BlockingRpc calls, Bytes prefix, RecoveryTarget target) {
         try {
-            var undo = Undo.plan(means, prefix, moment, planBytesMax);
+            if (target instanceof RecoveryTarget.Time at) {
+                Undo.requirePast(at.time(), environment.clock().instant());
+            }
+            var undo = new UndoPreview(calls, prefix, target, planBytesMax);
             var answer = report(undo.planned());
-            answer.addProperty("plan", plans.keep(prefix, undo));
+            answer.addProperty("plan", plans.keep(prefix, undo, undo.heapBytes()));
             return answer;
-        } catch (CommandFailure failure) {
-            return refused(ConsoleException.sentence(failure.text()));
+        } catch (AdminException failure) {
+            return refused(ConsoleException.sentence(failure.getMessage()));
         } catch (KvorumException error) {
             return refused(sentences(error));
         }
     }
 
-    private JsonObject write(Undo.Means means, Bytes prefix, String token) {
+    private JsonObject write(BlockingRpc calls, Bytes prefix, String token) {
         return plans.take(token, prefix)
-                .map(undo -> report(undo.write(means)))
+                .map(undo -> report(undo.write(calls)))
                 .orElseGet(() -> refused("The preview is too old, or was carried out already. Make a new one."));
     }
 
@@ -169,17 +187,17 @@ public final class UndoAction implements AutoCloseable {
         return answer;
     }
 
-    private static JsonObject report(Undo.Report report) {
+    private static JsonObject report(UndoPreview.Report report) {
         var answer = report.stopped()
                 .map(error ->
                         refused("The undo has stopped, and a new preview shows what is left. " + sentences(error)))
                 .orElseGet(JsonObject::new);
         answer.addProperty("revision", report.revision());
         answer.addProperty("source", report.fromBackup() ? "backup" : "history");
-        answer.addProperty("restored", report.counts().getOrDefault(Undo.Action.RESTORE, 0L));
-        answer.addProperty("reverted", report.counts().getOrDefault(Undo.Action.REVERT, 0L));
-        answer.addProperty("deleted", report.counts().getOrDefault(Undo.Action.DELETE, 0L));
-        answer.addProperty("skipped", report.counts().getOrDefault(Undo.Action.SKIP, 0L));
+        answer.addProperty("restored", report.counts().getOrDefault(UndoPreview.Action.RESTORE, 0L));
+        answer.addProperty("reverted", report.counts().getOrDefault(UndoPreview.Action.REVERT, 0L));
+        answer.addProperty("deleted", report.counts().getOrDefault(UndoPreview.Action.DELETE, 0L));
+        answer.addProperty("skipped", report.counts().getOrDefault(UndoPreview.Action.SKIP, 0L));
         var changes = new JsonArray();
         report.changes().forEach(change -> changes.add(change(change)));
         answer.add("changes", changes);
@@ -189,7 +207,7 @@ public final class UndoAction implements AutoCloseable {
         return answer;
     }
 
-    private static JsonObject change(Undo.Change change) {
+    private static JsonObject change(UndoPreview.Change change) {
         var shown = new JsonObject();
         shown.addProperty("key", Base64Text.encode(change.key()));
         shown.addProperty("action", change.action().name().toLowerCase(Locale.ROOT));
@@ -205,7 +223,7 @@ public final class UndoAction implements AutoCloseable {
         EventLoop ending;
         synchronized (this) {
             closed = true;
-            steps.forEach(Stop::tell);
+            List.copyOf(steps).forEach(stop -> stop.complete(null));
             ending = worker;
         }
         if (ending != null) {

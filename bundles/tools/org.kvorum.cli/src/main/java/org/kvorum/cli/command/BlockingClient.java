@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.cli.command;
 
-import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import java.io.IOException;
@@ -9,13 +8,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.kvorum.admin.BlockingRpc;
+import org.kvorum.admin.BlockingWatch;
+import org.kvorum.admin.GoStatus;
+import org.kvorum.admin.ResponseQueue;
 import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.client.StatusCode;
 import org.kvorum.api.client.rpc.ApiMethod;
@@ -27,6 +26,7 @@ import org.kvorum.client.net.HttpGetResponse;
 import org.kvorum.client.rpc.CallOptions;
 import org.kvorum.client.rpc.Errors;
 import org.kvorum.client.rpc.RpcClient;
+import org.kvorum.proto.etcdserverpb.WatchCreateRequest;
 
 /**
  * Blocking calls with generated messages. Each failed attempt is logged, as by etcd's Go client. An interrupt cancels a
@@ -41,9 +41,8 @@ public final class BlockingClient implements AutoCloseable {
     private final int requestBytesMax;
     private final ClientLog log;
     private final Stop stop;
-    private final Set<CompletableFuture<?>> running = ConcurrentHashMap.newKeySet();
+    private final BlockingRpc calls;
     private final AtomicBoolean warns = new AtomicBoolean();
-    private volatile boolean canceled;
 
     /**
      * Creates a client.
@@ -56,6 +55,7 @@ public final class BlockingClient implements AutoCloseable {
         this.requestBytesMax = requestBytesMax;
         this.log = log;
         this.stop = stop;
+        this.calls = new BlockingRpc(connections::any, this.timeout, stop::whenTold);
     }
 
     public List<String> endpoints() {
@@ -97,10 +97,7 @@ public final class BlockingClient implements AutoCloseable {
 
     /** Makes a stop of the command cancel all calls, so that it does not wait for a server that is away. */
     public void cancelOnStop() {
-        stop.whenTold(() -> {
-            canceled = true;
-            running.forEach(call -> call.cancel(false));
-        });
+        calls.cancelOnStop();
     }
 
     /** Calls any server, with a deadline. An error becomes a failure with the exit code 1. */
@@ -116,7 +113,7 @@ public final class BlockingClient implements AutoCloseable {
     /** Calls any server. An error becomes a failure with this exit code, and with {@code before} in front. */
     public <A> A ask(Duration time, int code, String before, ApiMethod method, Parser<A> parser, MessageLite request) {
         try {
-            return parse(parser, call(connections.any(), endpoints().get(0), time, method, request));
+            return BlockingRpc.parse(parser, call(connections.any(), endpoints().get(0), time, method, request));
         } catch (KvorumException refusal) {
             throw failure(code, before, refusal);
         }
@@ -129,7 +126,7 @@ public final class BlockingClient implements AutoCloseable {
 
     /** Calls one server. */
     public <A> A askOne(String endpoint, Duration time, ApiMethod method, Parser<A> parser, MessageLite request) {
-        return parse(parser, call(connections.to(endpoint), endpoint, time, method, request));
+        return BlockingRpc.parse(parser, call(connections.to(endpoint), endpoint, time, method, request));
     }
 
     /**
@@ -138,17 +135,17 @@ public final class BlockingClient implements AutoCloseable {
      * @throws CommandFailure if the login fails
      */
     public CompletableFuture<Bytes> askQuietly(String endpoint, ApiMethod method, Bytes request) {
-        return track(connections.to(endpoint).call(method, request, CallOptions.within(timeout)));
+        return calls.track(connections.to(endpoint).call(method, request, CallOptions.within(timeout)));
     }
 
-    /** Calls any server, without log lines: for a caller that expects errors, and explains them itself. */
-    public Bytes askQuietly(Duration time, ApiMethod method, Bytes request) {
-        return await(connections.any().call(method, request, CallOptions.within(time)));
+    /** Returns calls without log lines: for a caller that expects errors, and explains them itself. */
+    public BlockingRpc quiet() {
+        return calls;
     }
 
-    /** Calls any server, with a deadline and without log lines. */
-    public <A> A askQuietly(ApiMethod method, Parser<A> parser, MessageLite request) {
-        return parse(parser, askQuietly(timeout, method, encode(request)));
+    /** Starts a watch, which a stop of the command closes. The caller closes it. */
+    public BlockingWatch watch(WatchCreateRequest request) {
+        return new BlockingWatch(patient(), request, stop::whenTold);
     }
 
     /** Calls a method with a stream of responses, at one endpoint or at any. The caller closes the result. */
@@ -158,7 +155,7 @@ public final class BlockingClient implements AutoCloseable {
         var responses = new ResponseQueue<>(parser);
         var requests = rpc.open(method, Map.of(), responses);
         responses.from(requests::ready, requests::cancelled);
-        requests.next(encode(request));
+        requests.next(BlockingRpc.encode(request));
         requests.halfClosed();
         if (!time.isZero()) {
             rpc.scheduler().schedule(time, () -> responses.fail(Errors.status(GoStatus.expired(rpc))));
@@ -184,9 +181,9 @@ public final class BlockingClient implements AutoCloseable {
             call = CompletableFuture.failedFuture(refusal);
         } else {
             var options = CallOptions.within(time).onFailure(failed -> attempts.add(Optional.of(failed)));
-            call = within(time, rpc).call(method, encode(request), options);
+            call = within(time, rpc).call(method, BlockingRpc.encode(request), options);
         }
-        var unused = track(call).whenComplete((response, failure) -> attempts.add(Optional.empty()));
+        var unused = calls.track(call).whenComplete((response, failure) -> attempts.add(Optional.empty()));
         try {
             int attempt = 0;
             for (var failed = attempts.take(); failed.isPresent(); failed = attempts.take()) {
@@ -207,45 +204,13 @@ public final class BlockingClient implements AutoCloseable {
         return await(call);
     }
 
-    @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
-    private <T> CompletableFuture<T> track(CompletableFuture<T> call) {
-        running.add(call);
-        var unused = call.whenComplete((response, failure) -> running.remove(call));
-        if (canceled) {
-            call.cancel(false);
-        }
-        return call;
-    }
-
     /** Waits for a call. */
     public <T> T await(CompletableFuture<T> call) {
-        try {
-            return track(call).get();
-        } catch (ExecutionException failed) {
-            throw Errors.of(failed);
-        } catch (CancellationException stopped) {
-            throw new KvorumException(StatusCode.CANCELED, GoStatus.CANCELED);
-        } catch (InterruptedException interrupted) {
-            Thread.currentThread().interrupt();
-            call.cancel(false);
-            throw new KvorumException(StatusCode.CANCELED, GoStatus.CANCELED);
-        }
+        return calls.await(call);
     }
 
     private void warn(String message, Object... fields) {
         log.line("warn", "etcd-client", "command/Client.java", message, fields);
-    }
-
-    public static Bytes encode(MessageLite message) {
-        return Bytes.wrap(message.toByteArray());
-    }
-
-    public static <A> A parse(Parser<A> parser, Bytes message) {
-        try {
-            return parser.parseFrom(message.backingArray(), message.backingOffset(), message.length());
-        } catch (InvalidProtocolBufferException malformed) {
-            throw new KvorumException(StatusCode.INTERNAL, "the response is malformed: " + malformed.getMessage());
-        }
     }
 
     @Override

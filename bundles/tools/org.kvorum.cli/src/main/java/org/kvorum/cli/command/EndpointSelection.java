@@ -3,6 +3,7 @@ package org.kvorum.cli.command;
 
 import java.util.List;
 import java.util.function.BiConsumer;
+import org.kvorum.admin.GoStatus;
 import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.cli.CommandFailure;

@@ -6,10 +6,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import org.kvorum.admin.BlockingRpc;
+import org.kvorum.admin.GoStatus;
 import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.cli.command.BlockingClient;
-import org.kvorum.cli.command.GoStatus;
 import org.kvorum.cli.command.Invocation;
 import org.kvorum.client.rpc.CallOptions;
 import org.kvorum.client.rpc.Errors;
@@ -70,7 +71,7 @@ final class Writers implements AutoCloseable {
     @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
     private void send(PutRequest request) {
         long start = call.nanoTime();
-        var put = rpc.call(ApiMethod.PUT, BlockingClient.encode(request), CallOptions.within(BlockingClient.PATIENT));
+        var put = rpc.call(ApiMethod.PUT, BlockingRpc.encode(request), CallOptions.within(BlockingClient.PATIENT));
         running.add(put);
         var unused = put.whenComplete((response, failure) -> {
             running.remove(put);

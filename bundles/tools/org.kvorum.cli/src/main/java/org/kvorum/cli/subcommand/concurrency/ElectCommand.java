@@ -4,6 +4,7 @@ package org.kvorum.cli.subcommand.concurrency;
 import static org.kvorum.cli.flags.Flag.flag;
 
 import java.util.List;
+import org.kvorum.admin.ResponseQueue;
 import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.cli.CommandFailure;
@@ -11,7 +12,6 @@ import org.kvorum.cli.command.BlockingClient;
 import org.kvorum.cli.command.CommandHandler;
 import org.kvorum.cli.command.Invocation;
 import org.kvorum.cli.command.Manual;
-import org.kvorum.cli.command.ResponseQueue;
 import org.kvorum.cli.command.Subcommand;
 import org.kvorum.cli.reply.GetReply;
 import org.kvorum.cli.reply.OutputFormat;

@@ -1,15 +1,25 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.cli.subcommand.doctor;
 
+import java.io.IOException;
+import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import org.kvorum.admin.AdminException;
+import org.kvorum.admin.diagnosis.Diagnosis;
+import org.kvorum.admin.diagnosis.Verdict;
+import org.kvorum.admin.doctor.Doctor;
+import org.kvorum.api.client.rpc.ApiMethod;
+import org.kvorum.bytes.Bytes;
 import org.kvorum.cli.CommandFailure;
+import org.kvorum.cli.command.BlockingClient;
 import org.kvorum.cli.command.Invocation;
 import org.kvorum.cli.command.Manual;
 import org.kvorum.cli.command.Subcommand;
 import org.kvorum.cli.flags.Flag;
 import org.kvorum.cli.reply.DiagnosisReply;
 import org.kvorum.cli.reply.OutputFormat;
-import org.kvorum.client.diagnosis.Diagnosis;
-import org.kvorum.client.diagnosis.Verdict;
+import org.kvorum.client.net.HttpGetResponse;
 
 /** {@code doctor}. */
 public final class DoctorCommand {
@@ -56,12 +66,18 @@ public final class DoctorCommand {
         if (recover && call.format() != OutputFormat.SIMPLE) {
             throw CommandFailure.badArguments("--recover talks to a person, and takes no -w");
         }
-        try (var requests = ParallelRequests.of(call)) {
-            var examination = new Examination(call.client().endpoints(), requests, call::stop);
-            var diagnosis = Diagnosis.of(examination.facts(call.values().is("hashes")));
+        var start = call.execution().host().now();
+        long startNanos = call.nanoTime();
+        var client = call.client();
+        try (var doctor = new Doctor(
+                new Connected(call, client),
+                client.endpoints(),
+                client.timeout(),
+                () -> start.plusNanos(call.nanoTime() - startNanos))) {
+            var diagnosis = Diagnosis.of(doctor.examine(call.values().is("hashes")));
             call.show(new DiagnosisReply(diagnosis));
             if (recover) {
-                new QuorumRecovery(call, examination).run(diagnosis);
+                new QuorumRecovery(call, doctor).run(diagnosis);
                 return 0;
             }
             int code = code(diagnosis.verdict());
@@ -70,6 +86,40 @@ public final class DoctorCommand {
                 throw new CommandFailure(code, "the cluster is not healthy");
             }
             return code;
+        } catch (AdminException e) {
+            throw new CommandFailure(
+                    e.isCanceled() ? CommandFailure.INTERRUPTED : CommandFailure.ERROR, e.getMessage());
+        }
+    }
+
+    /** The members, over the connections of the command. */
+    private record Connected(Invocation call, BlockingClient client) implements Doctor.Members {
+        @Override
+        public Future<Bytes> call(String endpoint, ApiMethod method, Bytes request) {
+            try {
+                return client.askQuietly(endpoint, method, request);
+            } catch (CommandFailure login) {
+                return CompletableFuture.failedFuture(new IOException(login.text(), login));
+            }
+        }
+
+        @Override
+        public HttpGetResponse page(String endpoint, String path) throws IOException {
+            try {
+                return client.page(endpoint, path);
+            } catch (CommandFailure endpointRefused) {
+                throw new IOException(endpointRefused.text(), endpointRefused);
+            }
+        }
+
+        @Override
+        public boolean isLocal(String endpoint) {
+            return call.isInShell() && client.endpoints().contains(endpoint);
+        }
+
+        @Override
+        public boolean awaitStop(Duration time) {
+            return call.stop(time);
         }
     }
 

@@ -2,22 +2,22 @@
 package org.kvorum.cli.subcommand.doctor;
 
 import java.time.Duration;
-import java.util.Optional;
 import java.util.stream.Collectors;
+import org.kvorum.admin.GoStatus;
+import org.kvorum.admin.diagnosis.Diagnosis;
+import org.kvorum.admin.diagnosis.MemberState;
+import org.kvorum.admin.diagnosis.Observation;
+import org.kvorum.admin.diagnosis.SurvivingMember;
+import org.kvorum.admin.doctor.Doctor;
 import org.kvorum.api.member.Inspection;
 import org.kvorum.cli.CommandFailure;
-import org.kvorum.cli.command.GoStatus;
 import org.kvorum.cli.command.Invocation;
 import org.kvorum.cli.command.Lines;
 import org.kvorum.cli.subcommand.maintenance.SnapshotDownload;
 import org.kvorum.cli.text.Paragraph;
-import org.kvorum.client.diagnosis.Diagnosis;
-import org.kvorum.client.diagnosis.MemberState;
-import org.kvorum.client.diagnosis.Observation;
-import org.kvorum.client.diagnosis.SurvivingMember;
 
 /** Leads a person through the recovery from a lost majority. It changes nothing on a member itself. */
-record QuorumRecovery(Invocation call, Examination examination) {
+record QuorumRecovery(Invocation call, Doctor doctor) {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     /**
@@ -29,7 +29,7 @@ record QuorumRecovery(Invocation call, Examination examination) {
         var proposed = survivorOf(diagnosis);
         confirm(proposed, others(diagnosis, proposed));
         // The person may have thought for long.
-        var current = Diagnosis.of(examination.facts(false));
+        var current = Diagnosis.of(doctor.examine(false));
         var survivor = survivorOf(current);
         if (survivor.member().id() != proposed.member().id()) {
             throw refusal("the survivor with the most data is now "
@@ -129,8 +129,7 @@ record QuorumRecovery(Invocation call, Examination examination) {
         var endpoint = survivor.observation().endpoint();
         say("", "Waiting for " + survivor.member().name() + " at " + endpoint + ". Ctrl-C ends only the waiting.");
         while (!call.stop(POLL_INTERVAL)) {
-            var seen = EndpointProbe.of(examination.requests(), endpoint, Optional.empty())
-                    .observation()
+            var seen = doctor.observe(endpoint)
                     .filter(now -> now.hasLeader()
                             && !now.members().isEmpty()
                             && now.status().appliedIndex() >= now.status().committedIndex());

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** {@code doctor}: collects the facts about a cluster, prints their diagnosis, and leads through a recovery. */
+/** {@code doctor}: prints the diagnosis of a cluster, and guides the recovery from a lost quorum. */
 @NullMarked
 package org.kvorum.cli.subcommand.doctor;
 

@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.admin.history.Difference;
 import org.kvorum.cli.reply.Reply;
 import org.kvorum.cli.reply.SimplePrinter;
 import org.kvorum.proto.mvccpb.KeyValue;

@@ -1,31 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.cli.subcommand.history;
 
-import com.google.protobuf.ByteString;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.member.RevisionTimes;
+import org.kvorum.admin.history.HistoryReader;
 import org.kvorum.cli.command.Invocation;
 import org.kvorum.cli.command.Manual;
 import org.kvorum.cli.command.Subcommand;
 import org.kvorum.cli.flags.Flag;
-import org.kvorum.cli.flags.KeySpan;
 import org.kvorum.cli.reply.OutputFormat;
 import org.kvorum.cli.reply.Reply;
 import org.kvorum.cli.reply.SimplePrinter;
-import org.kvorum.cli.text.Utf8;
+import org.kvorum.command.KeyRange;
 import org.kvorum.proto.mvccpb.Event;
+import org.kvorum.proto.mvccpb.KeyValue;
 
 /** {@code history}. */
 public final class HistoryCommand {
-    private final Invocation call;
-    private final HistoryReader past;
-    private final long lastRevision;
-    private final RevisionTimes times;
-
-    /** The last change that was printed. */
-    private @Nullable Event printed;
-
     /** The note that the history before a revision is gone. */
     private record Compacted(long revision) implements Reply {
         @Override
@@ -39,12 +30,7 @@ public final class HistoryCommand {
         }
     }
 
-    private HistoryCommand(Invocation call, HistoryReader past) {
-        this.call = call;
-        this.past = past;
-        this.lastRevision = past.currentRevision();
-        this.times = past.times();
-    }
+    private HistoryCommand() {}
 
     /** Returns the command. */
     public static Subcommand command() {
@@ -64,41 +50,26 @@ public final class HistoryCommand {
     }
 
     private static int run(Invocation call) {
-        var key = Utf8.bytes(call.only("KEY"));
+        var key = HistorySupport.bytes(call.only("KEY"));
         long first = HistorySupport.revision("--rev", call.values().number("rev"));
-        new HistoryCommand(call, new HistoryReader(call, new KeySpan(key, ByteString.EMPTY))).printFrom(first);
-        return 0;
-    }
+        var history = HistorySupport.history(call, KeyRange.single(key));
+        long last = history.currentRevision();
+        var times = history.times();
+        boolean found = history.changes(first, last, new HistoryReader.Listener() {
+            @Override
+            public void changed(Event event, @Nullable KeyValue before) {
+                var time = times.of(event.getKv().getModRevision());
+                call.show(new VersionReply(event, before, time, call.values().is("brief")));
+            }
 
-    private void printFrom(long first) {
-        for (long compacted = read(first); compacted != 0; compacted = read(compacted)) {
-            call.show(new Compacted(compacted));
-        }
-        if (printed == null && call.format() == OutputFormat.SIMPLE) {
+            @Override
+            public void compacted(long revision) {
+                call.show(new Compacted(revision));
+            }
+        });
+        if (!found && call.format() == OutputFormat.SIMPLE) {
             call.output().line("The key has no history.").flush();
         }
-    }
-
-    /** Prints the value at a revision and the later changes. Returns 0, or the revision of a compaction in the way. */
-    private long read(long first) {
-        var base = past.inHistory(first, past.span().key(), 1);
-        if (base.isEmpty()) {
-            return past.compactRevision();
-        }
-        base.get()
-                .getKvsList()
-                .forEach(pair -> print(Event.newBuilder().setKv(pair).build()));
-        // The watch begins at the same revision, which may be a deletion.
-        return KeyChanges.read(past, first, lastRevision, this::print);
-    }
-
-    private void print(Event event) {
-        long revision = event.getKv().getModRevision();
-        if (printed == null || printed.getKv().getModRevision() < revision) {
-            var before = printed == null || event.getKv().getVersion() == 1 ? null : printed.getKv();
-            call.show(new VersionReply(
-                    event, before, times.of(revision), call.values().is("brief")));
-            printed = event;
-        }
+        return 0;
     }
 }

@@ -1,12 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.cli.subcommand.history;
 
-import org.kvorum.api.client.ErrorCode;
+import org.kvorum.admin.AdminException;
+import org.kvorum.admin.history.HistoryReader;
 import org.kvorum.api.client.KvorumException;
-import org.kvorum.api.client.StatusCode;
+import org.kvorum.bytes.Bytes;
 import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.command.BlockingClient;
 import org.kvorum.cli.command.CommandHandler;
+import org.kvorum.cli.command.Invocation;
+import org.kvorum.cli.text.Utf8;
+import org.kvorum.command.KeyRange;
 
 /** The parts that the commands of this package share. */
 final class HistorySupport {
@@ -19,14 +23,26 @@ final class HistorySupport {
                 return subcommand.run(call);
             } catch (KvorumException refusal) {
                 throw BlockingClient.failure(CommandFailure.ERROR, "", refusal);
+            } catch (AdminException e) {
+                throw new CommandFailure(
+                        e.isCanceled() ? CommandHandler.INTERRUPTED_BY_SIGNAL : CommandFailure.ERROR, e.getMessage());
             }
         };
     }
 
-    /** Returns whether a call was refused for the size of its request or of its response. */
-    static boolean isTooLarge(KvorumException refusal) {
-        return refusal.code() == ErrorCode.REQUEST_TOO_LARGE
-                || (refusal.code() == ErrorCode.OTHER && refusal.status() == StatusCode.RESOURCE_EXHAUSTED);
+    /** Returns the history of a range, which says on stderr when it reads the backup. */
+    static HistoryReader history(Invocation call, KeyRange keys) {
+        return new HistoryReader(
+                call.client().quiet(), keys, note -> call.errors().line(note).flush());
+    }
+
+    /** Returns the range of {@code --prefix}. */
+    static KeyRange prefix(Invocation call) {
+        return KeyRange.prefix(bytes(call.values().text("prefix")));
+    }
+
+    static Bytes bytes(String argument) {
+        return Bytes.wrap(Utf8.bytes(argument).toByteArray());
     }
 
     /** Returns a revision of the command line. A request would take 0 as the current one, so it is refused. */

@@ -7,20 +7,22 @@ import java.time.Instant;
 import java.time.ZoneId;
 import java.util.Optional;
 import java.util.OptionalLong;
+import org.kvorum.admin.AdminException;
+import org.kvorum.admin.GoStatus;
+import org.kvorum.admin.history.HistoryReader;
+import org.kvorum.admin.history.SavedPlan;
+import org.kvorum.admin.history.Undo;
+import org.kvorum.admin.history.UndoStep;
+import org.kvorum.admin.history.UndoStep.Outcome;
 import org.kvorum.api.client.KvorumException;
 import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.command.CommandHandler;
-import org.kvorum.cli.command.GoStatus;
 import org.kvorum.cli.command.Invocation;
 import org.kvorum.cli.command.Lines;
 import org.kvorum.cli.command.Manual;
 import org.kvorum.cli.command.Subcommand;
 import org.kvorum.cli.flags.Flag;
-import org.kvorum.cli.flags.KeySpan;
 import org.kvorum.cli.reply.OutputFormat;
-import org.kvorum.cli.subcommand.history.KeysAt.Source;
-import org.kvorum.cli.subcommand.history.UndoWriter.Outcome;
-import org.kvorum.cli.text.Utf8;
 import org.kvorum.text.TimeArguments;
 
 /**
@@ -33,19 +35,18 @@ public final class UndoCommand {
 
     private final Invocation call;
     private final HistoryReader past;
-    private final LeaseLookup leases;
-    private final UndoPolicy policy;
+    private final long unchangedSince;
+    private final Undo undo;
     private final UndoReport report;
 
-    private UndoCommand(Invocation call, KeySpan span) {
+    private UndoCommand(Invocation call) {
         var flags = call.values();
         this.call = call;
-        long since = flags.isGiven("unchanged-since")
+        this.unchangedSince = flags.isGiven("unchanged-since")
                 ? HistorySupport.revision("--unchanged-since", flags.number("unchanged-since"))
                 : Long.MAX_VALUE;
-        this.past = new HistoryReader(call, span);
-        this.leases = new LeaseLookup(call.client());
-        this.policy = new UndoPolicy(flags.is("only-deleted"), flags.is("without-lease"), since, leases::lives);
+        this.past = HistorySupport.history(call, HistorySupport.prefix(call));
+        this.undo = new Undo(past, flags.is("only-deleted"), flags.is("without-lease"), unchangedSince);
         this.report = new UndoReport(call, flags.is("dry-run"));
     }
 
@@ -93,7 +94,7 @@ public final class UndoCommand {
         if (call.format() != OutputFormat.SIMPLE) {
             throw CommandFailure.badArguments("undo talks to a person, and takes no -w; diff takes -w json");
         }
-        new UndoCommand(call, KeySpan.below(Utf8.bytes(flags.text("prefix")))).undo(time, revision);
+        new UndoCommand(call).undo(time, revision);
         return 0;
     }
 
@@ -101,9 +102,9 @@ public final class UndoCommand {
         var now = call.execution().host().now();
         try {
             var time = TimeArguments.parse(call.values().text("to"), now, ZoneId.systemDefault());
-            UndoSteps.requirePast(time, now, "--to: ");
+            Undo.requirePast(time, now);
             return time;
-        } catch (IllegalArgumentException wrong) {
+        } catch (IllegalArgumentException | AdminException wrong) {
             throw CommandFailure.badArguments("--to: " + wrong.getMessage());
         }
     }
@@ -111,10 +112,8 @@ public final class UndoCommand {
     /** Goes back to the time, or without one to the revision. */
     private void undo(Optional<Instant> time, long revision) {
         var times = past.times();
-        var old = time.map(new TimeSearch(past, times, report::say)::keysAt)
-                .orElseGet(() -> past.at(revision, Source.EITHER));
-        var way = UndoSteps.backTo(old, past, policy);
-        var target = ValueFormatter.revision(old.revision(), times, time);
+        var way = time.map(at -> undo.plan(at, times, report::say)).orElseGet(() -> undo.plan(revision));
+        var target = ValueFormatter.revision(way.revision(), times, time);
         report.say("From revision " + way.currentRevision() + " back to " + target + ":");
         var steps = way.steps();
         if (call.values().is("dry-run")) {
@@ -123,13 +122,13 @@ public final class UndoCommand {
             return;
         }
         // A time may mean another revision later, or at another member.
-        var again = "run the command again with --to-revision " + old.revision();
+        var again = "run the command again with --to-revision " + way.revision();
         try (var plan = SavedPlan.of(
                 steps.peek(report::planned).filter(UndoStep::writes).map(UndoStep::difference))) {
             report.endOfPlan();
             if (0 < report.writes()) {
                 confirm();
-                write(plan, again + " --unchanged-since " + Math.min(policy.unchangedSince(), way.currentRevision()));
+                write(plan, again + " --unchanged-since " + Math.min(unchangedSince, way.currentRevision()));
             }
         } catch (IOException | UncheckedIOException e) {
             throw new CommandFailure(CommandFailure.IO, "cannot use a temporary file: " + e.getMessage());
@@ -161,7 +160,7 @@ public final class UndoCommand {
         OptionalLong before;
         try (var bar = report.beginWriting()) {
             var writer =
-                    new UndoWriter(call.client(), policy, leases, (step, outcome) -> report.ended(step, outcome, bar));
+                    undo.writer(call.client().requestBytesMax(), (step, outcome) -> report.ended(step, outcome, bar));
             plan.forEach(writer::add);
             writer.flush();
             before = writer.revisionBefore();

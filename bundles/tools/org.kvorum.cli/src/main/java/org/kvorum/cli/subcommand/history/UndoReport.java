@@ -5,10 +5,11 @@ import java.util.EnumMap;
 import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.kvorum.admin.history.UndoStep;
+import org.kvorum.admin.history.UndoStep.Action;
+import org.kvorum.admin.history.UndoStep.Outcome;
 import org.kvorum.cli.command.Invocation;
 import org.kvorum.cli.command.TerminalProgress;
-import org.kvorum.cli.subcommand.history.UndoStep.Action;
-import org.kvorum.cli.subcommand.history.UndoWriter.Outcome;
 
 /** Prints the plan, the progress and the result of an undo, and counts them. Not thread-safe. */
 final class UndoReport {

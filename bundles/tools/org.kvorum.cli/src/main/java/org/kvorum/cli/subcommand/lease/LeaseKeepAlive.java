@@ -5,6 +5,8 @@ import static org.kvorum.cli.flags.Flag.flag;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.kvorum.admin.BlockingRpc;
+import org.kvorum.admin.ResponseQueue;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.client.rpc.ApiMethod;
@@ -14,7 +16,6 @@ import org.kvorum.cli.command.BlockingClient;
 import org.kvorum.cli.command.CommandHandler;
 import org.kvorum.cli.command.Invocation;
 import org.kvorum.cli.command.Manual;
-import org.kvorum.cli.command.ResponseQueue;
 import org.kvorum.cli.command.Subcommand;
 import org.kvorum.cli.flags.Ids;
 import org.kvorum.cli.reply.LeaseGrantReply;
@@ -46,7 +47,7 @@ final class LeaseKeepAlive implements CommandHandler {
         var renewals = new ResponseQueue<>(LeaseKeepAliveResponse.parser());
         try (renewals) {
             long asked = rpc.scheduler().nanos();
-            var first = BlockingClient.parse(
+            var first = BlockingRpc.parse(
                     LeaseKeepAliveResponse.parser(), client.await(renew(rpc, id, BlockingClient.PATIENT)));
             call.show(LeaseGrantReply.of(first));
             if (call.values().is("once")) {
@@ -81,11 +82,11 @@ final class LeaseKeepAlive implements CommandHandler {
     }
 
     private static CompletableFuture<Bytes> renew(RpcClient rpc, long id, Duration time) {
-        var request = BlockingClient.encode(
-                LeaseKeepAliveRequest.newBuilder().setID(id).build());
+        var request =
+                BlockingRpc.encode(LeaseKeepAliveRequest.newBuilder().setID(id).build());
         return rpc.call(ApiMethod.LEASE_KEEP_ALIVE, request, CallOptions.within(time))
                 .thenApply(response -> {
-                    if (BlockingClient.parse(LeaseKeepAliveResponse.parser(), response)
+                    if (BlockingRpc.parse(LeaseKeepAliveResponse.parser(), response)
                                     .getTTL()
                             <= 0) {
                         throw new KvorumException(ErrorCode.LEASE_NOT_FOUND);

@@ -2,12 +2,12 @@
 package org.kvorum.cli.subcommand.maintenance;
 
 import java.time.Duration;
+import org.kvorum.admin.GoStatus;
 import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.command.CommandHandler;
 import org.kvorum.cli.command.EndpointSelection;
-import org.kvorum.cli.command.GoStatus;
 import org.kvorum.cli.command.Invocation;
 import org.kvorum.cli.command.Manual;
 import org.kvorum.cli.command.Subcommand;

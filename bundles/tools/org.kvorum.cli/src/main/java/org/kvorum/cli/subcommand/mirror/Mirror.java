@@ -8,10 +8,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
+import org.kvorum.admin.BlockingWatch;
 import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.command.BlockingClient;
-import org.kvorum.cli.command.BlockingWatch;
 import org.kvorum.cli.command.Invocation;
 import org.kvorum.cli.flags.KeySpan;
 import org.kvorum.proto.etcdserverpb.DeleteRangeRequest;
@@ -106,7 +106,7 @@ final class Mirror {
                 .setRangeEnd(span.end())
                 .setStartRevision(revision)
                 .build();
-        try (var stream = new BlockingWatch(call, request)) {
+        try (var stream = call.client().watch(request)) {
             for (Optional<WatchResponse> next = stream.next(); next.isPresent(); next = stream.next()) {
                 if (next.get().getCanceled()) {
                     throw new CommandFailure(CommandFailure.ERROR, BlockingWatch.reason(next.get()));

@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.admin.BlockingWatch;
 import org.kvorum.cli.CommandFailure;
-import org.kvorum.cli.command.BlockingWatch;
 import org.kvorum.cli.command.Invocation;
 import org.kvorum.cli.command.Lines;
 import org.kvorum.cli.command.ProgramRun;
@@ -115,7 +115,7 @@ final class InteractiveWatch {
             complain("Invalid command " + GoQuote.quote(line) + ": " + refused.text());
             return;
         }
-        var stream = new BlockingWatch(call, request);
+        var stream = call.client().watch(request);
         streams.add(stream);
         var printer = new Thread(() -> print(stream, keys.program()), "watch");
         printer.setDaemon(true);

@@ -8,7 +8,6 @@ import com.google.protobuf.ByteString;
 import java.util.List;
 import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.Values;
-import org.kvorum.cli.command.BlockingWatch;
 import org.kvorum.cli.command.CommandHandler;
 import org.kvorum.cli.command.Invocation;
 import org.kvorum.cli.command.Manual;
@@ -60,7 +59,7 @@ public final class WatchCommand implements CommandHandler {
         ProgramRun.check(words.program(), call);
         call.client();
         WatchCreateRequest request = request(words.keys(), call.values());
-        try (var stream = new BlockingWatch(call, request)) {
+        try (var stream = call.client().watch(request)) {
             if (!new WatchPrinter(call, words.program()).print(stream)) {
                 return INTERRUPTED_BY_SIGNAL;
             }

@@ -12,7 +12,6 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
-import org.kvorum.cli.command.BlockingWatch;
 import org.kvorum.cli.command.CommandHandler;
 import org.kvorum.cli.command.CommandRun;
 import org.kvorum.cli.command.Invocation;
@@ -105,7 +104,7 @@ class CheckTest {
                 .setRangeEnd(span.end())
                 .build();
         try (Invocation call = run().call(WatchCommand.command());
-                var stream = new BlockingWatch(call, request)) {
+                var stream = call.client().watch(request)) {
             assertThat(stream.next().orElseThrow().getEventsCount()).isPositive();
         }
     }

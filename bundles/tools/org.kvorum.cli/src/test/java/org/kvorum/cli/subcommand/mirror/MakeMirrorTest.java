@@ -16,8 +16,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
+import org.kvorum.admin.BlockingWatch;
 import org.kvorum.cli.CommandFailure;
-import org.kvorum.cli.command.BlockingWatch;
 import org.kvorum.cli.command.CommandRun;
 import org.kvorum.cli.command.Invocation;
 import org.kvorum.cli.command.TestMember;
@@ -58,9 +58,8 @@ class MakeMirrorTest {
 
         Mirroring(Duration betweenCounts, String seenBelow, String... words) {
             KeySpan span = KeySpan.below(Utf8.bytes(seenBelow));
-            seen = new BlockingWatch(
-                    call,
-                    WatchCreateRequest.newBuilder()
+            seen = call.client()
+                    .watch(WatchCreateRequest.newBuilder()
                             .setKey(span.key())
                             .setRangeEnd(span.end())
                             .setStartRevision(1)

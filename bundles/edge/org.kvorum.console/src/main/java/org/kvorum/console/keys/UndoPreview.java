@@ -1,0 +1,201 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.console.keys;
+
+import java.util.ArrayList;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.admin.AdminException;
+import org.kvorum.admin.BlockingRpc;
+import org.kvorum.admin.history.Difference;
+import org.kvorum.admin.history.HistoryReader;
+import org.kvorum.admin.history.Undo;
+import org.kvorum.admin.history.UndoStep;
+import org.kvorum.admin.history.UndoStep.Outcome;
+import org.kvorum.admin.history.UndoWriter;
+import org.kvorum.api.backup.RecoveryTarget;
+import org.kvorum.api.client.KvorumException;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.command.KeyRange;
+import org.kvorum.proto.mvccpb.KeyValue;
+
+/**
+ * The plan of an undo. It is in memory, so no compaction removes it. Methods block; they throw an
+ * {@link AdminException} if the recovery target is not available, and a {@link KvorumException} for an error of the
+ * member. Not thread-safe.
+ */
+final class UndoPreview {
+    /** A report lists at most this many keys. */
+    private static final int LISTED_MAX = 200;
+
+    private static final int REQUEST_BYTES_MAX = 2 << 20;
+
+    /** The memory of a difference besides its keys and values. */
+    private static final int DIFFERENCE_BYTES = 384;
+
+    private final KeyRange keys;
+    private final List<Difference> writes = new ArrayList<>();
+    private final Tally planned = new Tally();
+    private final Tally skipped = new Tally();
+    private final List<String> notes = new ArrayList<>();
+    private final long revision;
+    private final boolean fromBackup;
+    private long heapBytes;
+
+    /** What happens to a key: it is put back, gets its old value and lease, is deleted, or stays as it is. */
+    enum Action {
+        RESTORE,
+        REVERT,
+        DELETE,
+        SKIP
+    }
+
+    /**
+     * A key in a report.
+     *
+     * @param reason why it is skipped; otherwise empty
+     */
+    record Change(Bytes key, Action action, String reason) {}
+
+    /**
+     * The changes that are planned, or that were made.
+     *
+     * @param revision the revision to which the keys go back
+     * @param changes the first keys; after the writes, those that were not written come first
+     * @param stopped the error that has ended the writes early
+     */
+    record Report(
+            long revision,
+            boolean fromBackup,
+            Map<Action, Long> counts,
+            List<Change> changes,
+            List<String> notes,
+            Optional<KvorumException> stopped) {}
+
+    /** Counts changes, and keeps the first ones. */
+    private static final class Tally {
+        final Map<Action, Long> counts = new EnumMap<>(Action.class);
+        final List<Change> first = new ArrayList<>();
+
+        /** Returns whether it keeps the change. */
+        boolean add(Change change) {
+            counts.merge(change.action(), 1L, Long::sum);
+            return first.size() < LISTED_MAX && first.add(change);
+        }
+
+        void addAll(Tally other) {
+            other.counts.forEach((action, count) -> counts.merge(action, count, Long::sum));
+            other.first.stream().limit(LISTED_MAX - first.size()).forEach(first::add);
+        }
+    }
+
+    /**
+     * Compares the keys of a prefix with those of an earlier time or revision. Writes nothing.
+     *
+     * @param heapBytesMax a plan that needs more memory is refused
+     */
+    UndoPreview(BlockingRpc calls, Bytes prefix, RecoveryTarget target, long heapBytesMax) {
+        keys = KeyRange.prefix(prefix);
+        var history = history(calls, keys);
+        var plan = target instanceof RecoveryTarget.Time at
+                ? undo(history).plan(at.time(), history.times(), notes::add)
+                : undo(history).plan(((RecoveryTarget.Revision) target).revision());
+        revision = plan.revision();
+        plan.steps().forEach(step -> {
+            add(step);
+            if (heapBytesMax < heapBytes) {
+                throw new AdminException(
+                        "this undo is too large for the memory of the member. Choose a longer prefix, or run"
+                                + " 'kvorumctl undo --prefix PREFIX --to-revision " + revision + "'");
+            }
+        });
+        fromBackup = plan.fromBackup().getAsBoolean();
+    }
+
+    /** The page shows its own progress, and the report names the source. */
+    private static HistoryReader history(BlockingRpc calls, KeyRange keys) {
+        return new HistoryReader(calls, keys, progress -> {});
+    }
+
+    private static Undo undo(HistoryReader history) {
+        return new Undo(history, false, false, Long.MAX_VALUE);
+    }
+
+    private void add(UndoStep step) {
+        var change = change(step, step.writes() ? "" : "its lease is gone");
+        boolean kept = planned.add(change);
+        if (step.writes()) {
+            writes.add(step.difference());
+            heapBytes += DIFFERENCE_BYTES
+                    + bytesOf(step.difference().first())
+                    + bytesOf(step.difference().second());
+        } else {
+            kept |= skipped.add(change);
+        }
+        heapBytes += kept ? change.key().length() : 0;
+    }
+
+    private static long bytesOf(@Nullable KeyValue pair) {
+        return pair == null ? 0 : pair.getSerializedSize();
+    }
+
+    private static Change change(UndoStep step, String reasonToSkip) {
+        var action =
+                switch (step.action()) {
+                    case PUT_BACK -> Action.RESTORE;
+                    case CHANGE -> Action.REVERT;
+                    case DELETE -> Action.DELETE;
+                    case SKIP, CONFLICT -> Action.SKIP;
+                };
+        return new Change(
+                Bytes.wrap(step.key().toByteArray()), reasonToSkip.isEmpty() ? action : Action.SKIP, reasonToSkip);
+    }
+
+    Report planned() {
+        return report(planned, notes, Optional.empty());
+    }
+
+    /** Estimates the memory of the plan. */
+    long heapBytes() {
+        return heapBytes;
+    }
+
+    /** Carries out the plan. Skips each key that was changed after the plan was made. */
+    Report write(BlockingRpc calls) {
+        var left = new Tally();
+        var done = new Tally();
+        var writer = undo(history(calls, keys)).writer(REQUEST_BYTES_MAX, (step, outcome) -> {
+            var tally = outcome == Outcome.DONE ? done : left;
+            tally.add(change(step, outcome.reason()));
+        });
+        var stopped = writeAll(writer);
+        left.addAll(skipped);
+        left.addAll(done);
+        var back = writer.revisionBefore().stream()
+                .mapToObj(before ->
+                        "To take this back, undo to revision " + before + "; later changes of others go back too.");
+        return report(left, back.toList(), stopped);
+    }
+
+    private Optional<KvorumException> writeAll(UndoWriter writer) {
+        try {
+            writes.forEach(writer::add);
+            writer.flush();
+            return Optional.empty();
+        } catch (KvorumException refusal) {
+            return Optional.of(refusal);
+        }
+    }
+
+    private Report report(Tally tally, List<String> sentences, Optional<KvorumException> stopped) {
+        return new Report(
+                revision,
+                fromBackup,
+                Map.copyOf(tally.counts),
+                List.copyOf(tally.first),
+                List.copyOf(sentences),
+                stopped);
+    }
+}

@@ -1,0 +1,61 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.admin.diagnosis;
+
+import static org.kvorum.admin.diagnosis.Finding.Severity.CRITICAL;
+import static org.kvorum.admin.diagnosis.Finding.Severity.NOTE;
+import static org.kvorum.admin.diagnosis.Finding.Severity.WARNING;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.kvorum.admin.diagnosis.Finding.Topic;
+
+/** Reports what could not be checked, so that a missing result is not mistaken for health. */
+final class AccessChecks {
+    private AccessChecks() {}
+
+    static List<Finding> of(ClusterObservations facts, ClusterMembers roster) {
+        var findings = new ArrayList<Finding>();
+        // An endpoint that fails is most often a member, which has its own finding.
+        if (roster.members().stream().allMatch(member -> member.observation().isPresent())) {
+            facts.failures()
+                    .forEach((endpoint, failure) -> findings.add(new Finding(
+                            roster.members().isEmpty() ? CRITICAL : WARNING,
+                            Topic.ACCESS,
+                            endpoint,
+                            FindingFormat.because("It does not answer", failure.reason()),
+                            "Check --endpoints, the flags for TLS, and that the member runs.")));
+        }
+        var observations = roster.members().isEmpty() ? facts.observations() : roster.observations();
+        // Alarms are the same on all members, so one status is enough for them.
+        boolean blind = observations.stream().noneMatch(seen -> seen.refusal().isEmpty());
+        for (var seen : observations) {
+            var name = roster.name(seen.id());
+            if (!seen.refusal().isEmpty()) {
+                findings.add(new Finding(
+                        blind ? WARNING : NOTE,
+                        Topic.ACCESS,
+                        name,
+                        FindingFormat.because("Only its metrics and its health could be read", seen.refusal()),
+                        "Run kvorumctl with --user or --cert. A password needs a majority, and a voter; a certificate"
+                                + " and the shell of that member do not."));
+            } else if (seen.members().isEmpty() && roster.members().isEmpty()) {
+                findings.add(new Finding(
+                        WARNING,
+                        Topic.ACCESS,
+                        seen.endpoint(),
+                        "It has not told its member list.",
+                        "Name a voter in --endpoints."));
+            }
+            if (seen.measurements().isEmpty()) {
+                findings.add(new Finding(
+                        NOTE,
+                        Topic.ACCESS,
+                        name,
+                        "Its disk, network and certificates were not checked: " + seen.endpoint()
+                                + " serves no /metrics.",
+                        "Watch them on the port that has its metrics."));
+            }
+        }
+        return findings;
+    }
+}

@@ -1,0 +1,148 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.admin.diagnosis;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.kvorum.api.member.Inspection;
+import org.kvorum.api.member.MemberInfo;
+import org.kvorum.command.AlarmRequest;
+
+/**
+ * The members of the cluster with their states, and what follows for the quorum.
+ *
+ * @param members in the order of their names; empty if no endpoint has returned the member list
+ * @param strangers the observations of servers that are not members
+ */
+record ClusterMembers(List<MemberState> members, List<Observation> strangers) {
+    static ClusterMembers of(ClusterObservations facts) {
+        var statusSource = statusSource(facts.observations());
+        if (statusSource.isEmpty()) {
+            return new ClusterMembers(List.of(), List.of());
+        }
+        var belong = facts.observations().stream()
+                .collect(Collectors.partitioningBy(seen -> belongs(seen, statusSource.get())));
+        var conditions = new Conditions(facts, belong.getOrDefault(true, List.of()));
+        var members = statusSource.get().members().stream()
+                .map(conditions::of)
+                .sorted(Comparator.comparing(MemberState::name))
+                .toList();
+        return new ClusterMembers(members, belong.getOrDefault(false, List.of()));
+    }
+
+    /** Returns the member whose member list is used: the most up-to-date one of the cluster with the most members. */
+    private static Optional<Observation> statusSource(List<Observation> all) {
+        return all.stream()
+                .filter(seen -> !seen.members().isEmpty())
+                .max(Comparator.<Observation>comparingLong(seen -> all.stream()
+                                .filter(other -> sameCluster(seen, other))
+                                .map(Observation::id)
+                                .distinct()
+                                .count())
+                        .thenComparing(seen -> seen.refusal().isEmpty())
+                        .thenComparing(Observation::hasLeader)
+                        .thenComparingLong(seen -> seen.status().appliedIndex()));
+    }
+
+    private static boolean belongs(Observation seen, Observation statusSource) {
+        return sameCluster(seen, statusSource)
+                && statusSource.members().stream().anyMatch(member -> member.id() == seen.id());
+    }
+
+    private static boolean sameCluster(Observation one, Observation other) {
+        long first = one.status().clusterId();
+        long second = other.status().clusterId();
+        return first == second || first == 0 || second == 0;
+    }
+
+    /** Returns one observation per member. */
+    List<Observation> observations() {
+        return members.stream().flatMap(member -> member.observation().stream()).toList();
+    }
+
+    List<MemberState> voters() {
+        return members.stream().filter(member -> !member.info().learner()).toList();
+    }
+
+    int quorum() {
+        return voters().size() / 2 + 1;
+    }
+
+    int working() {
+        return (int) voters().stream().filter(MemberState::works).count();
+    }
+
+    int voting() {
+        return (int) voters().stream().filter(MemberState::votes).count();
+    }
+
+    int answering() {
+        return (int) voters().stream().filter(MemberState::answers).count();
+    }
+
+    boolean hasLeader() {
+        return observations().stream().anyMatch(Observation::hasLeader);
+    }
+
+    /**
+     * Without metrics, members that the observer does not reach may work: then the existence of a leader implies a
+     * quorum.
+     */
+    boolean majorityWorks() {
+        boolean connectionsKnown =
+                observations().stream().anyMatch(seen -> seen.measurements().isPresent());
+        return hasLeader() && (voting() >= quorum() || (!connectionsKnown && answering() < quorum()));
+    }
+
+    boolean majorityLost() {
+        return !members.isEmpty() && !hasLeader() && answering() < quorum();
+    }
+
+    /** Returns the members that have raised an alarm of this kind. */
+    List<Long> alarmed(int kind) {
+        return alarmed(observations(), kind);
+    }
+
+    static List<Long> alarmed(List<Observation> observations, int kind) {
+        // A member without a leader may not know that an alarm was cleared.
+        boolean led = observations.stream().anyMatch(Observation::hasLeader);
+        return observations.stream()
+                .filter(seen -> seen.hasLeader() || !led)
+                .flatMap(seen -> seen.status().alarms().stream())
+                .filter(alarm -> alarm.alarm() == kind)
+                .map(AlarmRequest::memberId)
+                .distinct()
+                .toList();
+    }
+
+    /** Returns what the Kvorum members that have a leader, and so are up to date, know about repairs. */
+    List<Inspection.Repairs> repairs() {
+        return observations().stream()
+                .filter(Observation::hasLeader)
+                .flatMap(seen -> seen.inspection().map(Inspection::repairs).stream())
+                .toList();
+    }
+
+    /** Returns the members that have left to be replaced, and have no replacement yet. */
+    List<MemberInfo> pendingReplacements() {
+        return repairs().stream()
+                .flatMap(known -> known.pendingReplacements().stream())
+                .distinct()
+                .toList();
+    }
+
+    /** Returns the name of a member, or else the id in hexadecimal. */
+    String name(long id) {
+        return members.stream()
+                .filter(member -> member.id() == id)
+                .map(MemberState::name)
+                .findFirst()
+                .orElse(Long.toHexString(id));
+    }
+
+    String names(Stream<Long> ids) {
+        return ids.map(this::name).collect(Collectors.joining(", "));
+    }
+}

@@ -1,0 +1,44 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.admin.diagnosis;
+
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.kvorum.api.kv.KvHash;
+import org.kvorum.api.member.MemberInfo;
+
+/**
+ * The known facts about a cluster.
+ *
+ * @param observations the latest one of each endpoint that has responded
+ * @param failures why the other endpoints have not, by endpoint
+ * @param earlierCommits the commit index of members at least a second before their observation, by id
+ * @param hashes the hashes of members at one revision, by id; empty if they were not compared
+ */
+public record ClusterObservations(
+        List<Observation> observations,
+        Map<String, Failure> failures,
+        Map<Long, Long> earlierCommits,
+        Map<Long, KvHash.Value> hashes) {
+    /**
+     * Why an endpoint has not responded.
+     *
+     * @param asked false if the observer cannot query it, which does not indicate a failure
+     */
+    public record Failure(String reason, boolean asked) {}
+
+    /** Copies the collections. */
+    public ClusterObservations {
+        observations = List.copyOf(observations);
+        failures = Collections.unmodifiableMap(new TreeMap<>(failures));
+        earlierCommits = Map.copyOf(earlierCommits);
+        hashes = Map.copyOf(hashes);
+    }
+
+    /** Returns the failure at the first client URL of a member. */
+    Optional<Failure> failureOf(MemberInfo member) {
+        return member.clientUrls().stream().findFirst().map(failures::get);
+    }
+}

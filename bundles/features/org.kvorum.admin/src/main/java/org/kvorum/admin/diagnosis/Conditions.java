@@ -1,0 +1,127 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.admin.diagnosis;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.kvorum.admin.diagnosis.MemberState.Condition;
+import org.kvorum.api.kv.KvHash;
+import org.kvorum.api.member.Inspection;
+import org.kvorum.api.member.MemberFault;
+import org.kvorum.api.member.MemberInfo;
+import org.kvorum.command.AlarmRequest;
+
+/**
+ * Determines the condition of each member.
+ *
+ * @param observations those of members of the cluster
+ */
+record Conditions(ClusterObservations facts, List<Observation> observations) {
+    MemberState of(MemberInfo member) {
+        var seen =
+                observations.stream().filter(each -> each.id() == member.id()).findFirst();
+        // A list that comes from metrics does not say who is a learner.
+        var info = new MemberInfo(
+                member.id(),
+                member.name(),
+                member.peerUrls(),
+                member.clientUrls(),
+                member.learner()
+                        || (member.peerUrls().isEmpty()
+                                && seen.filter(own -> own.status().learner()).isPresent()));
+        var reason = repair(member.id(), seen)
+                .or(() -> corruption(member.id(), seen))
+                .orElseGet(() -> seen.map(Conditions::answering).orElseGet(() -> silent(member)));
+        boolean votes =
+                switch (reason.condition()) {
+                    case HEALTHY, CONNECTED -> true;
+                    case LEADERLESS, STALLED, DOWN -> false;
+                    case CORRUPT, WAITING, REPAIRING, HELD_BACK, BLOCKED ->
+                        seen.map(Observation::hasLeader)
+                                .orElseGet(() -> reports(member.id(), seen).anyMatch(Inspection.Report::inRaft));
+                };
+        return new MemberState(info, reason.condition(), reason.detail(), seen, votes);
+    }
+
+    private record Reason(Condition condition, String detail) {}
+
+    /** A member that responds reports its own condition. If its client port is closed, its peers report it. */
+    private Stream<Inspection.Report> reports(long id, Optional<Observation> seen) {
+        return seen.map(List::of).orElse(observations).stream()
+                .flatMap(statusSource -> statusSource.inspection().stream())
+                .flatMap(inspection -> inspection.repairs().reports().stream())
+                .filter(report -> report.memberId() == id);
+    }
+
+    private Optional<Reason> repair(long id, Optional<Observation> seen) {
+        return reports(id, seen)
+                .flatMap(
+                        report -> conditionOf(report).map(condition -> new Reason(condition, report.detail())).stream())
+                .findFirst();
+    }
+
+    private static Optional<Condition> conditionOf(Inspection.Report report) {
+        return switch (report.state()) {
+            case HEALTHY -> Optional.empty();
+            case STALLED -> Optional.of(Condition.STALLED);
+            case CORRUPT, EMPTY, BOOTSTRAP -> Optional.of(Condition.WAITING);
+            case REPAIRING -> Optional.of(Condition.REPAIRING);
+            case HELD_BACK -> Optional.of(Condition.HELD_BACK);
+            case BLOCKED -> Optional.of(Condition.BLOCKED);
+        };
+    }
+
+    private Optional<Reason> corruption(long id, Optional<Observation> seen) {
+        var found = seen.flatMap(Observation::fault).filter(MemberFault::corrupt);
+        if (found.isPresent()) {
+            return Optional.of(new Reason(Condition.CORRUPT, found.get().reason()));
+        }
+        if (ClusterMembers.alarmed(observations, AlarmRequest.CORRUPT).contains(id)) {
+            return Optional.of(new Reason(Condition.CORRUPT, "the alarm CORRUPT names it"));
+        }
+        return differsFromMajority(id)
+                ? Optional.of(new Reason(Condition.CORRUPT, "its hash differs from that of the majority"))
+                : Optional.empty();
+    }
+
+    private boolean differsFromMajority(long id) {
+        var own = facts.hashes().get(id);
+        int size = observations.stream()
+                .mapToInt(seen -> seen.members().size())
+                .max()
+                .orElse(0);
+        return own != null
+                && facts.hashes().values().stream()
+                        .filter(other -> differ(own, other))
+                        .collect(Collectors.groupingBy(KvHash.Value::hash, Collectors.counting()))
+                        .values()
+                        .stream()
+                        .anyMatch(count -> count > size / 2);
+    }
+
+    /** Hashes can only be compared if they cover the same revisions. */
+    static boolean differ(KvHash.Value one, KvHash.Value other) {
+        return one.compactRevision() == other.compactRevision() && one.hash() != other.hash();
+    }
+
+    private static Reason answering(Observation seen) {
+        return seen.fault()
+                .map(fault -> new Reason(Condition.STALLED, fault.reason()))
+                .orElseGet(() -> new Reason(seen.hasLeader() ? Condition.HEALTHY : Condition.LEADERLESS, ""));
+    }
+
+    private Reason silent(MemberInfo member) {
+        boolean connected = observations.stream().anyMatch(seen -> seen.reaches(member.id()));
+        return new Reason(connected ? Condition.CONNECTED : Condition.DOWN, whySilent(member));
+    }
+
+    private String whySilent(MemberInfo member) {
+        if (member.clientUrls().isEmpty()) {
+            return member.peerUrls().isEmpty() ? "its address is not known" : "it has never started";
+        }
+        return facts.failureOf(member)
+                .map(ClusterObservations.Failure::reason)
+                .orElse("another server answers at " + member.clientUrls().get(0));
+    }
+}

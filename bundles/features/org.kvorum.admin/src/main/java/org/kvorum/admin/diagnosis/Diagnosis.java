@@ -1,0 +1,121 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.admin.diagnosis;
+
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.kvorum.api.member.RepairEvent;
+import org.kvorum.command.AlarmRequest;
+
+/**
+ * The result of a cluster health check.
+ *
+ * @param verdict in one word
+ * @param summary the verdict in one sentence, and a second one about the failures that the cluster tolerates
+ * @param backup one sentence if the cluster has a backup that works
+ * @param failuresTolerated how many more voters may fail without loss of quorum
+ * @param members in the order of their names
+ * @param findings the most urgent first
+ * @param actions the last automatic actions of the members that have responded, oldest first
+ * @param survivor the member to recover from; empty unless the quorum is lost, and one has data that can be trusted
+ */
+public record Diagnosis(
+        Verdict verdict,
+        String summary,
+        Optional<String> backup,
+        int failuresTolerated,
+        List<MemberState> members,
+        List<Finding> findings,
+        List<Action> actions,
+        Optional<SurvivingMember> survivor) {
+    private static final int ACTIONS_MAX = 10;
+
+    /** Copies the lists. */
+    public Diagnosis {
+        members = List.copyOf(members);
+        findings = List.copyOf(findings);
+        actions = List.copyOf(actions);
+    }
+
+    /**
+     * An automatic action of a member.
+     *
+     * @param member its name
+     * @param event what, when and why
+     */
+    public record Action(String member, RepairEvent event) {}
+
+    /** Diagnoses a cluster. */
+    public static Diagnosis of(ClusterObservations facts) {
+        var roster = ClusterMembers.of(facts);
+        var survivor = roster.majorityLost() ? SurvivingMember.of(roster) : Optional.<SurvivingMember>empty();
+        var backup = BackupChecks.of(roster);
+        var findings = Stream.of(
+                        QuorumChecks.of(facts, roster, survivor),
+                        MemberChecks.of(facts, roster),
+                        MembershipChecks.of(roster),
+                        HostChecks.of(roster),
+                        SpaceChecks.of(roster),
+                        backup.findings(),
+                        AccessChecks.of(facts, roster))
+                .flatMap(List::stream)
+                .sorted(Comparator.comparing(Finding::severity))
+                .toList();
+        var verdict = verdict(roster, findings);
+        int tolerated = roster.majorityWorks() ? Math.max(0, roster.working() - roster.quorum()) : 0;
+        return new Diagnosis(
+                verdict,
+                summary(verdict, roster, tolerated),
+                backup.summary(),
+                tolerated,
+                roster.members(),
+                findings,
+                actions(roster),
+                survivor);
+    }
+
+    private static Verdict verdict(ClusterMembers roster, List<Finding> findings) {
+        if (roster.members().isEmpty()) {
+            return Verdict.UNKNOWN;
+        }
+        if (roster.majorityLost()) {
+            return Verdict.MAJORITY_LOST;
+        }
+        if (!roster.majorityWorks()
+                || !roster.alarmed(AlarmRequest.NOSPACE).isEmpty()
+                || !roster.alarmed(AlarmRequest.CORRUPT).isEmpty()) {
+            return Verdict.UNAVAILABLE;
+        }
+        return findings.stream().allMatch(finding -> finding.severity() == Finding.Severity.NOTE)
+                ? Verdict.HEALTHY
+                : Verdict.DEGRADED;
+    }
+
+    private static String summary(Verdict verdict, ClusterMembers roster, int tolerated) {
+        String voters =
+                " of " + FindingFormat.count(roster.voters().size(), "voter") + ", and needs " + roster.quorum() + ".";
+        String tolerance = " It tolerates "
+                + (tolerated == 0 ? "no failure" : FindingFormat.count(tolerated, "failure"))
+                + " now: it can count on " + Math.max(roster.working(), Math.min(roster.voting(), roster.quorum()))
+                + voters;
+        return switch (verdict) {
+            case HEALTHY -> "The cluster is healthy." + tolerance;
+            case DEGRADED -> "The cluster works, but needs attention." + tolerance;
+            case UNAVAILABLE -> "The cluster cannot take writes." + tolerance;
+            case MAJORITY_LOST ->
+                "The cluster has lost its majority, and cannot take writes. It has " + roster.answering() + voters;
+            case UNKNOWN -> "The state of the cluster is unknown: no endpoint has told who its members are.";
+        };
+    }
+
+    private static List<Action> actions(ClusterMembers roster) {
+        var all = roster.observations().stream()
+                .flatMap(seen -> seen.inspection().stream()
+                        .flatMap(inspection -> inspection.repairs().history().stream())
+                        .map(event -> new Action(roster.name(seen.id()), event)))
+                .sorted(Comparator.comparing(action -> action.event().time()))
+                .toList();
+        return all.subList(Math.max(0, all.size() - ACTIONS_MAX), all.size());
+    }
+}

@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.admin.diagnosis;
+
+import java.util.LinkedHashMap;
+import java.util.Locale;
+import java.util.Map;
+
+/** The fields of a diagnosis, as {@code kvorumctl doctor} and the console show them. */
+public record DiagnosisFields(Diagnosis diagnosis) {
+    /** Returns {@code leader}, {@code voter} or {@code learner}. */
+    public String role(MemberState member) {
+        if (member.info().learner()) {
+            return "learner";
+        }
+        // For one that works but cannot be asked, the others speak.
+        boolean leads = member.observation()
+                .map(Observation::leads)
+                .orElseGet(() -> member.works()
+                        && diagnosis.members().stream()
+                                .flatMap(other -> other.observation().stream())
+                                .anyMatch(seen -> seen.status().leader() == member.id()));
+        return leads ? "leader" : "voter";
+    }
+
+    /** Returns the name of a verdict, condition, severity or topic, as in JSON. */
+    public static String word(Enum<?> constant) {
+        return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    /**
+     * Returns the diagnosis as maps, lists, strings and numbers. Ids are hexadecimal strings: many JSON parsers would
+     * round them as numbers.
+     */
+    public Map<String, Object> json() {
+        var json = new LinkedHashMap<String, Object>();
+        json.put("verdict", word(diagnosis.verdict()));
+        json.put("summary", diagnosis.summary());
+        diagnosis.backup().ifPresent(sentence -> json.put("backup", sentence));
+        json.put("failuresTolerated", diagnosis.failuresTolerated());
+        json.put("members", diagnosis.members().stream().map(this::json).toList());
+        json.put(
+                "findings",
+                diagnosis.findings().stream().map(DiagnosisFields::json).toList());
+        json.put(
+                "actions",
+                diagnosis.actions().stream().map(DiagnosisFields::json).toList());
+        diagnosis.survivor().ifPresent(survivor -> json.put("survivor", json(survivor)));
+        return json;
+    }
+
+    private Map<String, Object> json(MemberState member) {
+        var json = new LinkedHashMap<String, Object>();
+        json.put("name", member.name());
+        json.put("id", Long.toHexString(member.id()));
+        json.put("role", role(member));
+        json.put("state", word(member.condition()));
+        member.observation().ifPresent(seen -> {
+            json.put("endpoint", seen.endpoint());
+            json.put("version", seen.version());
+            json.put("revision", seen.status().revision());
+            json.put("dbSize", seen.status().dbSizeBytes());
+        });
+        return json;
+    }
+
+    private static Map<String, Object> json(Finding finding) {
+        var json = new LinkedHashMap<String, Object>();
+        json.put("severity", word(finding.severity()));
+        json.put("topic", word(finding.topic()));
+        json.put("where", finding.where());
+        json.put("problem", finding.problem());
+        json.put("advice", finding.advice());
+        return json;
+    }
+
+    private static Map<String, Object> json(Diagnosis.Action action) {
+        var json = new LinkedHashMap<String, Object>();
+        json.put("time", action.event().time().toString());
+        json.put("member", action.member());
+        json.put("action", action.event().action());
+        json.put("reason", action.event().reason());
+        return json;
+    }
+
+    private Map<String, Object> json(SurvivingMember survivor) {
+        var json = json(survivor.member());
+        json.put("loss", survivor.loss());
+        return json;
+    }
+}

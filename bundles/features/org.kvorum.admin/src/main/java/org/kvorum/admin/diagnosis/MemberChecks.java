@@ -1,0 +1,185 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.admin.diagnosis;
+
+import static org.kvorum.admin.diagnosis.Finding.Severity.CRITICAL;
+import static org.kvorum.admin.diagnosis.Finding.Severity.WARNING;
+
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.kvorum.admin.diagnosis.Finding.Topic;
+import org.kvorum.api.member.Inspection;
+import org.kvorum.api.member.MemberInfo;
+
+/** Finds the members that do not work, are being repaired, or are behind. */
+final class MemberChecks {
+    private MemberChecks() {}
+
+    static List<Finding> of(ClusterObservations facts, ClusterMembers roster) {
+        return Stream.of(
+                        roster.members().stream().flatMap(member -> condition(facts, roster, member).stream()),
+                        roster.pendingReplacements().stream().map(MemberChecks::pendingReplacement),
+                        roster.members().stream().flatMap(MemberChecks::quarantined))
+                .flatMap(findings -> findings)
+                .toList();
+    }
+
+    private static Stream<Finding> quarantined(MemberState member) {
+        return member.observation().flatMap(Observation::inspection).stream()
+                .flatMap(inspection -> inspection.repairs().quarantined().stream())
+                .map(directory -> new Finding(
+                        WARNING,
+                        Topic.DATA,
+                        member.name(),
+                        "A repair has quarantined data that may have writes which the cluster lacks: " + directory
+                                + ".",
+                        "Check that the cluster has the keys that you expect. Then delete that directory."));
+    }
+
+    /** Returns whether the cluster would lose its quorum without this member. */
+    private static boolean isNeeded(ClusterMembers roster, MemberState member) {
+        return member.votes() && !member.info().learner() && roster.voting() == roster.quorum() && roster.working() > 0;
+    }
+
+    private static String keepRunning(ClusterMembers roster, MemberState member) {
+        return isNeeded(roster, member) ? "Do not stop or restart it now: the quorum needs its vote. " : "";
+    }
+
+    private static Finding pendingReplacement(MemberInfo left) {
+        return new Finding(
+                WARNING,
+                Topic.REPAIR,
+                left.name(),
+                "It has left the member list to be replaced, and has not come back as a learner yet.",
+                "Nothing, if it runs: that takes seconds. Otherwise start it.");
+    }
+
+    private static Optional<Finding> condition(ClusterObservations facts, ClusterMembers roster, MemberState member) {
+        return switch (member.condition()) {
+            case HEALTHY -> member.observation().flatMap(seen -> lag(facts, roster, seen));
+            case CONNECTED -> connected(facts, member);
+            case LEADERLESS ->
+                roster.hasLeader()
+                        ? about(
+                                member,
+                                WARNING,
+                                Topic.NETWORK,
+                                "It has no leader, although other members have one",
+                                "Check the network between its peer URL and those of the others, and its log.")
+                        : Optional.empty();
+            case STALLED ->
+                about(
+                        member,
+                        WARNING,
+                        Topic.MEMBER,
+                        "It runs, but does not work",
+                        "Check its disk, its memory and its log. If it stays so, restart it.");
+            case CORRUPT ->
+                about(
+                        member,
+                        CRITICAL,
+                        Topic.DATA,
+                        "Its data is corrupt",
+                        isNeeded(roster, member)
+                                ? keepRunning(roster, member) + "Bring the other members back first."
+                                : roster.majorityWorks()
+                                        ? "Stop it, " + replacement(member)
+                                        : "Stop it, and keep its files. Then look again: without it,"
+                                                + " the majority may be lost.");
+            case WAITING ->
+                about(
+                        member,
+                        WARNING,
+                        Topic.REPAIR,
+                        "It needs a repair, and waits until that is safe",
+                        roster.majorityWorks() && !isNeeded(roster, member)
+                                ? "Nothing: it repairs itself. If it goes on waiting, its log says for what."
+                                : keepRunning(roster, member)
+                                        + "Bring the other members back: a repair needs a healthy majority of them.");
+            case REPAIRING ->
+                about(
+                        member,
+                        WARNING,
+                        Topic.REPAIR,
+                        "It is being repaired",
+                        "Nothing. Do not stop another member until it has finished.");
+            case HELD_BACK ->
+                about(
+                        member,
+                        CRITICAL,
+                        Topic.REPAIR,
+                        "It has needed too many repairs, so the next one is held back",
+                        "Its disk is probably bad: replace that, and start the member with an empty data directory.");
+            case BLOCKED ->
+                about(
+                        member,
+                        CRITICAL,
+                        Topic.REPAIR,
+                        "It cannot repair itself",
+                        keepRunning(roster, member)
+                                + "Remove that cause; see \"When a member needs an operator\" in docs/operate/self-repair.md.");
+            case DOWN ->
+                about(
+                        member,
+                        WARNING,
+                        Topic.MEMBER,
+                        "It does not answer",
+                        roster.majorityWorks()
+                                ? "Start it, or read its log. " + afterLoss(roster, member)
+                                : "Start it, or read its log.");
+        };
+    }
+
+    private static Optional<Finding> connected(ClusterObservations facts, MemberState member) {
+        return facts.failureOf(member.info())
+                        .filter(failure -> !failure.asked())
+                        .isPresent()
+                ? about(
+                        member,
+                        Finding.Severity.NOTE,
+                        Topic.ACCESS,
+                        "Other members reach it, but it cannot be examined from here",
+                        "Run 'kvorumctl doctor', which asks its client port.")
+                : about(
+                        member,
+                        WARNING,
+                        Topic.ACCESS,
+                        "Other members reach it, but it does not answer here",
+                        "Check its --advertise-client-urls, or name an address that works in --endpoints.");
+    }
+
+    private static String afterLoss(ClusterMembers roster, MemberState member) {
+        return roster.repairs().stream().anyMatch(Inspection.Repairs::enabled)
+                ? "If its data is gone, start it all the same: with --auto-repair, it repairs itself."
+                : "If its data is gone, " + replacement(member);
+    }
+
+    private static String replacement(MemberState member) {
+        return "run 'member remove " + Long.toHexString(member.id())
+                + "' and 'member add', and start it with an empty data directory.";
+    }
+
+    private static Optional<Finding> about(
+            MemberState member, Finding.Severity severity, Topic topic, String problem, String advice) {
+        return Optional.of(
+                new Finding(severity, topic, member.name(), FindingFormat.because(problem, member.detail()), advice));
+    }
+
+    /** Members are not queried at the same time, so only an earlier commit index shows a lag under any load. */
+    private static Optional<Finding> lag(ClusterObservations facts, ClusterMembers roster, Observation seen) {
+        long committed = roster.members().stream()
+                .mapToLong(member -> facts.earlierCommits().getOrDefault(member.id(), 0L))
+                .max()
+                .orElse(0);
+        long applied = seen.status().appliedIndex();
+        return applied >= committed
+                ? Optional.empty()
+                : Optional.of(new Finding(
+                        WARNING,
+                        Topic.LAG,
+                        roster.name(seen.id()),
+                        "It is more than a second behind: it has applied the log up to index " + applied + " of "
+                                + committed + ".",
+                        "After a start, it catches up. Otherwise check its disk, its CPU and its network."));
+    }
+}

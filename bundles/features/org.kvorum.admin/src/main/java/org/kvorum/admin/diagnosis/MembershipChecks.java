@@ -1,0 +1,197 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.admin.diagnosis;
+
+import static org.kvorum.admin.diagnosis.Finding.Severity.CRITICAL;
+import static org.kvorum.admin.diagnosis.Finding.Severity.NOTE;
+import static org.kvorum.admin.diagnosis.Finding.Severity.WARNING;
+
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
+import org.kvorum.admin.diagnosis.Finding.Topic;
+import org.kvorum.admin.diagnosis.MemberState.Condition;
+import org.kvorum.api.member.Inspection;
+
+/** Finds what is wrong with the composition of the cluster: its size, its versions, and its ability to repair. */
+final class MembershipChecks {
+    /** These releases of etcd can lose writes when a member crashes. */
+    private static final Set<String> UNSAFE_VERSIONS = Set.of("3.5.0", "3.5.1", "3.5.2");
+
+    /** With fewer voters, the cluster loses its quorum when one fails. */
+    private static final int VOTERS_FOR_REPAIR = 3;
+
+    private final ClusterMembers roster;
+    private final List<Finding> findings = new ArrayList<>();
+
+    private MembershipChecks(ClusterMembers roster) {
+        this.roster = roster;
+    }
+
+    static List<Finding> of(ClusterMembers roster) {
+        var checks = new MembershipChecks(roster);
+        if (!roster.members().isEmpty()) {
+            checks.strangers();
+            if (checks.areVotersKnown()) {
+                checks.size();
+            }
+            checks.learners();
+            checks.versions();
+            checks.autoRepair();
+        }
+        return checks.findings;
+    }
+
+    private void strangers() {
+        var clusters = roster.observations().stream()
+                .map(seen -> seen.status().clusterId())
+                .toList();
+        for (var stranger : roster.strangers()) {
+            long cluster = stranger.status().clusterId();
+            findings.add(
+                    cluster != 0 && !clusters.contains(cluster)
+                            ? new Finding(
+                                    CRITICAL,
+                                    Topic.MEMBERSHIP,
+                                    stranger.endpoint(),
+                                    "It belongs to another cluster, " + Long.toHexString(cluster)
+                                            + ", and serves other data.",
+                                    "Correct the endpoints of your clients. If it should be a"
+                                            + " member, stop it, and add it with an empty data directory.")
+                            : new Finding(
+                                    CRITICAL,
+                                    Topic.MEMBERSHIP,
+                                    stranger.endpoint(),
+                                    "It runs as " + Long.toHexString(stranger.id())
+                                            + ", which is not in the member list, and serves other data.",
+                                    "Stop it, and do not start it on this data again."));
+        }
+    }
+
+    private void size() {
+        int voters = votersAfterRepairs();
+        if (voters == 1) {
+            findings.add(new Finding(
+                    NOTE, Topic.MEMBERSHIP, "", "There is only one voter.", "Keep backups, or add two members."));
+        } else if (voters % 2 == 0) {
+            findings.add(new Finding(
+                    NOTE,
+                    Topic.MEMBERSHIP,
+                    "",
+                    voters + " voters tolerate no more failures than " + (voters - 1) + ".",
+                    "Add a member, or remove one."));
+        }
+    }
+
+    private void learners() {
+        for (var learner : idleLearners()) {
+            if (learner.works()) {
+                findings.add(new Finding(
+                        NOTE,
+                        Topic.MEMBERSHIP,
+                        learner.name(),
+                        "It is a learner, and does not count for the majority.",
+                        "To let it vote, run 'member promote " + Long.toHexString(learner.id()) + "'."));
+            }
+        }
+    }
+
+    /** A learner that is down may be in the middle of a repair, and then votes when it is back. */
+    private boolean areVotersKnown() {
+        return idleLearners().stream().noneMatch(learner -> learner.condition() == Condition.DOWN);
+    }
+
+    private int votersAfterRepairs() {
+        return roster.members().size()
+                - idleLearners().size()
+                + roster.pendingReplacements().size();
+    }
+
+    /** Returns the learners that are not part of a repair. */
+    private List<MemberState> idleLearners() {
+        return roster.members().stream()
+                .filter(member -> member.info().learner())
+                .filter(member -> member.condition() != Condition.REPAIRING && member.condition() != Condition.WAITING)
+                .toList();
+    }
+
+    private void versions() {
+        var known = roster.observations().stream()
+                .filter(seen -> !seen.version().isEmpty())
+                .toList();
+        if (known.stream().map(Observation::version).distinct().count() > 1) {
+            long releases = known.stream()
+                    .map(seen -> seen.version().replaceFirst("^(\\d+\\.\\d+).*", "$1"))
+                    .distinct()
+                    .count();
+            var list = known.stream()
+                    .map(seen -> roster.name(seen.id()) + " has " + seen.version())
+                    .collect(Collectors.joining(", "));
+            findings.add(new Finding(
+                    releases > 1 ? WARNING : NOTE,
+                    Topic.VERSION,
+                    "",
+                    "The versions differ: " + list + ".",
+                    "Finish the upgrade, one member at a time."));
+        }
+        for (var seen : known) {
+            if (UNSAFE_VERSIONS.contains(seen.version())) {
+                findings.add(new Finding(
+                        WARNING,
+                        Topic.VERSION,
+                        roster.name(seen.id()),
+                        "etcd " + seen.version() + " can lose writes when it crashes.",
+                        "Upgrade it."));
+            }
+        }
+    }
+
+    /** etcd members have no inspection, and no such flag. */
+    private void autoRepair() {
+        var off = new ArrayList<Long>();
+        var places = new ArrayList<Long>();
+        for (var seen : roster.observations()) {
+            seen.inspection().map(Inspection::repairs).ifPresent(repairs -> {
+                if (repairs.enabled()) {
+                    places.add(repairs.learnersMax());
+                } else {
+                    off.add(seen.id());
+                }
+            });
+        }
+        if (!off.isEmpty()) {
+            findings.add(new Finding(
+                    NOTE,
+                    Topic.REPAIR,
+                    "",
+                    "--auto-repair is off on " + roster.names(off.stream())
+                            + ": corruption and a lost disk need a person.",
+                    "Start the members with --auto-repair."));
+        }
+        if (!places.isEmpty()) {
+            obstacles(Collections.min(places));
+        }
+    }
+
+    private void obstacles(long learnersMax) {
+        if (votersAfterRepairs() < VOTERS_FOR_REPAIR) {
+            if (areVotersKnown()) {
+                findings.add(new Finding(
+                        NOTE,
+                        Topic.REPAIR,
+                        "",
+                        "--auto-repair cannot repair corrupt data: that needs a majority without the corrupt member.",
+                        "Run at least three voters."));
+            }
+        } else if (idleLearners().size() >= learnersMax) {
+            findings.add(new Finding(
+                    WARNING,
+                    Topic.REPAIR,
+                    "",
+                    "--auto-repair cannot replace a member: that needs a place for a learner, and --max-learners="
+                            + learnersMax + " leaves none.",
+                    "Promote or remove a learner, or raise --max-learners on all members."));
+        }
+    }
+}

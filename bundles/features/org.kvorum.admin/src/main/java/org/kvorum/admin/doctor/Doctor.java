@@ -1,0 +1,201 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.admin.doctor;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.time.InstantSource;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Collectors;
+import org.kvorum.admin.AdminException;
+import org.kvorum.admin.BlockingRpc;
+import org.kvorum.admin.diagnosis.ClusterObservations;
+import org.kvorum.admin.diagnosis.Observation;
+import org.kvorum.api.client.rpc.ApiMethod;
+import org.kvorum.api.kv.KvHash;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.client.net.HttpGetResponse;
+import org.kvorum.proto.etcdserverpb.HashKVRequest;
+import org.kvorum.proto.etcdserverpb.HashKVResponse;
+import org.osgi.annotation.versioning.ConsumerType;
+
+/**
+ * Collects the facts about a cluster. It visits the given endpoints, then the other members that these name, and after
+ * a pause again all that have answered. The visits of each round run at the same time.
+ */
+public final class Doctor implements AutoCloseable {
+    /** The time in which a member must apply what is committed, and over which its syncs are measured. */
+    private static final Duration PAUSE = Duration.ofSeconds(1);
+
+    private final List<String> endpoints;
+    private final ParallelRequests requests;
+    private final Members members;
+
+    /**
+     * The way to the members. Thread-safe; its methods may block. A failure is an {@link IOException} that says why.
+     */
+    @ConsumerType
+    public interface Members {
+        /** Calls a method at an endpoint, and returns its encoded response. */
+        Future<Bytes> call(String endpoint, ApiMethod method, Bytes request);
+
+        /** Returns the response to an HTTP GET request to an endpoint. */
+        HttpGetResponse page(String endpoint, String path) throws IOException;
+
+        /** Returns whether a call reaches the endpoint without a connection, also if its port is closed. */
+        default boolean isLocal(String endpoint) {
+            return false;
+        }
+
+        /** Waits for a time. Returns true at once if the examination is stopped, or the thread is interrupted. */
+        default boolean awaitStop(Duration time) {
+            try {
+                return new CountDownLatch(1).await(time.toNanos(), TimeUnit.NANOSECONDS);
+            } catch (InterruptedException interrupted) {
+                Thread.currentThread().interrupt();
+                return true;
+            }
+        }
+    }
+
+    /** The failure of a call that has no way to its member. */
+    public static final class NotAskedException extends IOException {
+        private static final long serialVersionUID = 1;
+
+        /** Creates an exception that says why there is no way. */
+        public NotAskedException(String reason) {
+            super(reason);
+        }
+    }
+
+    /**
+     * Creates a doctor. The caller closes it.
+     *
+     * @param endpoints where each examination begins
+     * @param timeout of each request
+     * @param clock must not jump
+     */
+    public Doctor(Members members, List<String> endpoints, Duration timeout, InstantSource clock) {
+        this.members = members;
+        this.endpoints = List.copyOf(endpoints);
+        this.requests = new ParallelRequests(members, timeout, clock);
+    }
+
+    /**
+     * Queries one endpoint once; empty if it does not respond.
+     *
+     * @throws AdminException if the thread is interrupted
+     */
+    public Optional<Observation> observe(String endpoint) {
+        return EndpointProbe.of(requests, endpoint, Optional.empty()).observation();
+    }
+
+    /**
+     * Queries all members. Blocks for more than a second.
+     *
+     * @param withHashes whether to request the hashes of the voters, for which each reads all of its data
+     * @throws AdminException if it is stopped, or if a member that responds refuses its hash
+     */
+    public ClusterObservations examine(boolean withHashes) {
+        var visits = new LinkedHashMap<String, EndpointProbe>();
+        visit(endpoints, visits);
+        visit(unvisited(visits), visits);
+        var earlier = observations(visits);
+        if (!earlier.isEmpty() && members.awaitStop(PAUSE)) {
+            throw AdminException.canceled();
+        }
+        visit(earlier.stream().map(Observation::endpoint).toList(), visits);
+
+        var observations = observations(visits);
+        return new ClusterObservations(
+                observations,
+                visits.values().stream()
+                        .filter(visit -> visit.observation().isEmpty())
+                        .collect(Collectors.toMap(EndpointProbe::endpoint, visit -> visit.failure()
+                                .orElseThrow())),
+                earlier.stream()
+                        .collect(Collectors.toMap(
+                                Observation::id, seen -> seen.status().committedIndex(), Math::max)),
+                withHashes ? hashes(observations) : Map.of());
+    }
+
+    private void visit(List<String> targets, Map<String, EndpointProbe> visits) {
+        var running = targets.stream()
+                .distinct()
+                .map(endpoint -> {
+                    var earlier = Optional.ofNullable(visits.get(endpoint)).flatMap(EndpointProbe::scrape);
+                    return requests.start(() -> EndpointProbe.of(requests, endpoint, earlier));
+                })
+                .toList();
+        for (var each : running) {
+            var answer = ProbeResult.of(each);
+            var visit = answer.value().orElseThrow(() -> new AdminException(answer.error()));
+            visits.put(visit.endpoint(), visit);
+        }
+    }
+
+    /** Returns the client URLs of the members that have not answered yet. */
+    private static List<String> unvisited(Map<String, EndpointProbe> visits) {
+        var seen = observations(visits);
+        return seen.stream()
+                .flatMap(observation -> observation.members().stream())
+                .filter(member -> seen.stream().noneMatch(observation -> observation.id() == member.id()))
+                .flatMap(member -> member.clientUrls().stream())
+                .filter(url -> !visits.containsKey(url))
+                .toList();
+    }
+
+    private static List<Observation> observations(Map<String, EndpointProbe> visits) {
+        return visits.values().stream()
+                .flatMap(visit -> visit.observation().stream())
+                .toList();
+    }
+
+    /** Hashes at the latest revision that all have. Learners refuse that, and members with a fault are known. */
+    private Map<Long, KvHash.Value> hashes(List<Observation> observations) {
+        var voters = observations.stream()
+                .filter(seen -> !seen.status().learner() && seen.fault().isEmpty())
+                .toList();
+        long revision = voters.stream()
+                .mapToLong(seen -> seen.status().revision())
+                .min()
+                .orElse(0);
+        var request = BlockingRpc.encode(
+                HashKVRequest.newBuilder().setRevision(revision).build());
+        var running = new LinkedHashMap<Observation, CompletableFuture<HashKVResponse>>();
+        voters.forEach(seen -> running.put(
+                seen,
+                requests.ask(
+                        seen.endpoint(),
+                        ApiMethod.HASH_KV,
+                        request,
+                        got -> BlockingRpc.parse(HashKVResponse.parser(), got))));
+        var hashes = new HashMap<Long, KvHash.Value>();
+        running.forEach((seen, response) -> {
+            var answer = ProbeResult.of(response);
+            var hash = answer.value()
+                    .orElseThrow(() ->
+                            new AdminException("cannot get the hash of " + seen.endpoint() + ": " + answer.error()));
+            hashes.put(
+                    seen.id(),
+                    new KvHash.Value(
+                            hash.getHash(),
+                            hash.getCompactRevision(),
+                            revision,
+                            hash.getHeader().getRevision()));
+        });
+        return hashes;
+    }
+
+    @Override
+    public void close() {
+        requests.close();
+    }
+}

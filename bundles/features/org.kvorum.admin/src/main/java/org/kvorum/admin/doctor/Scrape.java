@@ -1,0 +1,100 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.admin.doctor;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.kvorum.admin.diagnosis.ClockOffset;
+import org.kvorum.admin.diagnosis.Measurements;
+import org.kvorum.admin.diagnosis.Observation;
+import org.kvorum.api.member.MemberInfo;
+import org.kvorum.api.member.MemberStatus;
+import org.kvorum.client.net.HttpGetResponse;
+
+/**
+ * The metrics of a member at one time. They need neither a user nor a majority.
+ *
+ * @param clock by the header {@code Date}
+ * @param certificateLeft by the handshake
+ */
+record Scrape(MetricsPage metrics, Optional<ClockOffset> clock, Optional<Duration> certificateLeft) {
+    private static final String SYNCS = "etcd_disk_wal_fsync_duration_seconds";
+    private static final String ROUND_TRIPS = "etcd_network_peer_round_trip_time_seconds";
+    private static final double SLOWEST_SYNCS = 0.01;
+    private static final double HALF = 0.5;
+
+    /** A slow disk makes few syncs between two pages. */
+    private static final int RECENT_SYNCS_MIN = 4;
+
+    /** With fewer, a single slow sync at the start would be a hundredth of all. */
+    private static final int SYNCS_MIN = 200;
+
+    private static final int ROUND_TRIPS_MIN = 5;
+
+    static Scrape of(HttpGetResponse page, Instant sent, Instant answered) {
+        return new Scrape(
+                MetricsPage.parse(page.body()),
+                page.date().map(date -> ClockOffset.of(date, Duration.ofSeconds(1), sent, answered)),
+                page.certificateEnd().map(end -> Duration.between(page.date().orElse(answered), end)));
+    }
+
+    /** Returns the id of the member; 0 if the page is not that of a member. */
+    long memberId() {
+        return metrics.ids("etcd_server_id", "server_id").stream().findFirst().orElse(0L);
+    }
+
+    String version() {
+        return metrics.active("etcd_server_version", "server_version")
+                .findFirst()
+                .orElse("");
+    }
+
+    /** Returns the part of the status that the metrics have. */
+    MemberStatus status() {
+        long leader = metrics.number("etcd_server_has_leader") == 0 ? 0 : Observation.UNNAMED_LEADER;
+        return new MemberStatus(
+                memberId(),
+                0,
+                0,
+                metrics.number("etcd_server_is_leader") == 0 ? leader : memberId(),
+                metrics.number("etcd_server_is_learner") != 0,
+                metrics.number("etcd_server_proposals_committed_total"),
+                metrics.number("etcd_server_proposals_applied_total"),
+                metrics.number("etcd_debugging_mvcc_current_revision"),
+                "",
+                "",
+                metrics.number("etcd_mvcc_db_total_size_in_bytes"),
+                metrics.number("etcd_mvcc_db_total_size_in_use_in_bytes"),
+                metrics.number("etcd_server_quota_backend_bytes"),
+                List.of());
+    }
+
+    /** Returns the members, of which the metrics have only the ids. */
+    List<MemberInfo> members() {
+        return metrics.ids("etcd_network_known_peers", "Remote").stream()
+                .map(id -> new MemberInfo(id, "", List.of(), List.of(), false))
+                .toList();
+    }
+
+    /** Judges the disk by the syncs since an earlier scrape, or else by all since the member's start. */
+    Measurements measurements(Optional<Scrape> earlier) {
+        var syncTime = earlier.flatMap(before ->
+                        metrics.since(before.metrics).exceeded(SYNCS, Map.of(), SLOWEST_SYNCS, RECENT_SYNCS_MIN))
+                .or(() -> metrics.exceeded(SYNCS, Map.of(), SLOWEST_SYNCS, SYNCS_MIN));
+        var roundTrips = new HashMap<Long, Duration>();
+        for (long id : metrics.ids(ROUND_TRIPS + "_count", "To")) {
+            metrics.exceeded(ROUND_TRIPS, Map.of("To", Long.toHexString(id)), HALF, ROUND_TRIPS_MIN)
+                    .ifPresent(time -> roundTrips.put(id, time));
+        }
+        var certificates = new HashMap<String, Duration>();
+        metrics.by("kvorum_tls_certificate_expiry_seconds", "endpoint")
+                .forEach((port, seconds) -> certificates.put(port, Duration.ofSeconds(seconds.longValue())));
+        certificateLeft.ifPresent(left -> certificates.put("client", left));
+        return new Measurements(
+                syncTime, roundTrips, Set.copyOf(metrics.ids("etcd_network_active_peers", "Remote")), certificates);
+    }
+}

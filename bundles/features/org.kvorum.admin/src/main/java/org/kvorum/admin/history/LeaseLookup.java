@@ -1,0 +1,40 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.admin.history;
+
+import java.util.HashMap;
+import java.util.Map;
+import org.kvorum.admin.BlockingRpc;
+import org.kvorum.api.client.rpc.ApiMethod;
+import org.kvorum.proto.etcdserverpb.LeaseTimeToLiveRequest;
+import org.kvorum.proto.etcdserverpb.LeaseTimeToLiveResponse;
+
+/** Asks the cluster whether leases exist, and remembers a bounded number of responses. Not thread-safe. */
+final class LeaseLookup {
+    private static final int ANSWERS_MAX = 100_000;
+
+    private final BlockingRpc client;
+    private final Map<Long, Boolean> answers = new HashMap<>();
+
+    LeaseLookup(BlockingRpc client) {
+        this.client = client;
+    }
+
+    boolean lives(long lease) {
+        if (ANSWERS_MAX <= answers.size()) {
+            answers.clear();
+        }
+        return answers.computeIfAbsent(lease, this::ask);
+    }
+
+    /** Forgets that a lease lives, so that it is asked for again. */
+    void doubt(long lease) {
+        answers.remove(lease, true);
+    }
+
+    private boolean ask(long lease) {
+        var request = LeaseTimeToLiveRequest.newBuilder().setID(lease).build();
+        return 0
+                <= client.call(ApiMethod.LEASE_TIME_TO_LIVE, LeaseTimeToLiveResponse.parser(), request)
+                        .getTTL();
+    }
+}

@@ -1,0 +1,76 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.admin.history;
+
+import java.time.Instant;
+import java.util.function.Consumer;
+import org.kvorum.admin.AdminException;
+import org.kvorum.admin.history.KeysAt.Source;
+import org.kvorum.api.backup.RecoveryTarget;
+import org.kvorum.api.client.ErrorCode;
+import org.kvorum.api.client.KvorumException;
+import org.kvorum.api.member.RevisionTimes;
+
+/**
+ * Finds the revision of a time for an undo. It fails if it cannot tell which keys existed at that time.
+ *
+ * @param say prints a sentence
+ */
+record TimeSearch(HistoryReader past, RevisionTimes times, Consumer<String> say) {
+    /** Returns the keys at the time. */
+    KeysAt keysAt(Instant time) {
+        if (times.spans().isEmpty()) {
+            throw new AdminException(
+                    "this server keeps no times of revisions; use --to-revision, which 'history KEY' helps to find");
+        }
+        var bounds = times.at(time);
+        long certain = bounds.certain();
+        if (certain != 0 && (certain == bounds.possible() || areEqual(certain, bounds.possible()))) {
+            return past.at(certain, Source.EITHER);
+        }
+        past.announceBackup("The member does not know the exact revision at " + time + ".");
+        long backedUp = inBackup(time, certain != 0);
+        if (backedUp != 0) {
+            return certain < backedUp ? past.at(backedUp, Source.BACKUP) : past.at(certain, Source.EITHER);
+        }
+        throw new AdminException(
+                certain == 0
+                        ? "this member knows no revision as old as " + time
+                                + ", and has no backup (--backup-to); its times" + " begin at "
+                                + times.spans().get(0).to() + "; ask another member, or use --to-revision"
+                        : "the time is not exact: revisions " + (certain + 1) + " to " + bounds.possible()
+                                + " may be older or newer than " + time
+                                + "; ask another member, or see their changes with 'diff "
+                                + certain + " " + bounds.possible() + "', and use --to-revision");
+    }
+
+    /** Returns whether the member's history shows that the keys are the same at two revisions. */
+    private boolean areEqual(long first, long second) {
+        return !past.isCompacted(first)
+                && Differences.between(
+                                past.at(first, Source.HISTORY).iterator(),
+                                past.at(second, Source.HISTORY).iterator())
+                        .findFirst()
+                        .isEmpty();
+    }
+
+    /**
+     * Returns the revision of a time in the backup, which has the time of each entry; 0 if there is no backup.
+     *
+     * @param optional whether the caller has a better error if the backup cannot be read
+     */
+    private long inBackup(Instant time, boolean optional) {
+        // The backup cuts its times to milliseconds, so an entry in the same one may be later.
+        var moment = new RecoveryTarget.Time(time.minusMillis(1));
+        try {
+            return past.inBackup(moment, past.firstKey(), 1)
+                    .map(page -> page.getHeader().getRevision())
+                    .orElse(0L);
+        } catch (KvorumException refusal) {
+            if (!optional || refusal.code() != ErrorCode.BACKUP_UNREADABLE) {
+                throw refusal;
+            }
+            say.accept("The backup cannot help (" + refusal.getMessage() + ").");
+            return 0;
+        }
+    }
+}

@@ -1,0 +1,10 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Reads earlier revisions of keys, from the member or from its backup, compares them, and undoes changes. */
+@Export
+@Version("1.0.0")
+@NullMarked
+package org.kvorum.admin.history;
+
+import org.jspecify.annotations.NullMarked;
+import org.osgi.annotation.bundle.Export;
+import org.osgi.annotation.versioning.Version;

@@ -1,0 +1,469 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.admin.diagnosis;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.StringJoiner;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.kvorum.api.kv.PrefixSize;
+import org.kvorum.api.member.MemberFault;
+import org.kvorum.api.member.RepairEvent;
+import org.kvorum.api.member.RepairReport.State;
+import org.kvorum.api.member.SpaceStatus;
+import org.kvorum.api.member.SpaceStatus.Forecast;
+import org.kvorum.api.member.SpaceStatus.Limit;
+import org.kvorum.bytes.Bytes;
+
+final class DiagnosisTest {
+    private static final Optional<MemberFault> CORRUPTION = Optional.of(new MemberFault(true, "a checksum differs"));
+    private static final Optional<MemberFault> STALL = Optional.of(new MemberFault(false, "a sync takes 9s"));
+
+    private static Scene three() {
+        return new Scene(3);
+    }
+
+    /**
+     * Returns a row.
+     *
+     * @param expected the verdict and the tolerated failures; then severity, topic and place of each finding
+     * @param words occur in the summary or in a finding
+     */
+    private static Arguments row(String name, Scene scene, String expected, String words) {
+        return Arguments.of(Named.of(name, scene), expected, words);
+    }
+
+    private static SpaceStatus forecast(Limit limit, long freeBytes, long seconds) {
+        return new SpaceStatus(
+                List.of(new Forecast(limit, freeBytes, seconds)),
+                List.of(new PrefixSize(Bytes.utf8("/events/"), 900_000, 800_000)));
+    }
+
+    static Stream<Arguments> members() {
+        return Stream.of(
+                row("three", three(), "HEALTHY 1", "It tolerates 1 failure now"),
+                row("five", new Scene(5), "HEALTHY 2", "count on 5 of 5 voters, and needs 3"),
+                row(
+                        "one of three down",
+                        three().down(3).all(m -> m.kvorum = false),
+                        "DEGRADED 0; WARNING MEMBER m3",
+                        "member remove 3"),
+                row("one of five down", new Scene(5).down(2), "DEGRADED 1; WARNING MEMBER m2", "connection refused"),
+                row(
+                        "hidden from the observer",
+                        three().hidden(1),
+                        "DEGRADED 1; WARNING ACCESS m1",
+                        "Other members reach it"),
+                row("not asked", three().unasked(2), "HEALTHY 1; NOTE ACCESS m2", "cannot be examined from here"),
+                row(
+                        "a leader proves a majority",
+                        three().hidden(2, 3).all(m -> m.metrics = false),
+                        "DEGRADED 0; WARNING MEMBER m2; WARNING MEMBER m3; NOTE ACCESS m1",
+                        "serves no /metrics"),
+                row(
+                        "the leader has not noticed yet",
+                        three().down(2, 3),
+                        "UNAVAILABLE 0; CRITICAL QUORUM; WARNING MEMBER m2; WARNING MEMBER m3",
+                        "A leader is known"),
+                row("an election", three().leaderless(), "UNAVAILABLE 0; CRITICAL QUORUM", "none knows a leader"),
+                row(
+                        "a hidden majority",
+                        three().hidden(2, 3).leaderless(),
+                        "UNAVAILABLE 0; CRITICAL QUORUM; WARNING ACCESS m2; WARNING ACCESS m3",
+                        "A majority of the voters answers"),
+                row(
+                        "the majority is lost",
+                        three().down(1, 2).leaderless(),
+                        "MAJORITY_LOST 0; CRITICAL QUORUM; WARNING MEMBER m1; WARNING MEMBER m2",
+                        "the most data is m3"),
+                row(
+                        "a learner is no part of a majority",
+                        three().with(4, m -> m.learner = true)
+                                .down(1, 2)
+                                .leaderless()
+                                .all(m -> m.kvorum = false),
+                        "MAJORITY_LOST 0; CRITICAL QUORUM; WARNING MEMBER m1; WARNING MEMBER m2",
+                        "It has 1 of 3 voters"),
+                row(
+                        "nobody answers",
+                        new Scene(1).down(1),
+                        "UNKNOWN 0; CRITICAL ACCESS http://m1",
+                        "Check --endpoints"),
+                row("a wrong endpoint", three().failing("old:2379"), "DEGRADED 1; WARNING ACCESS old:2379", "refused"),
+                row(
+                        "cut off",
+                        three().with(3, m -> m.leader = 0),
+                        "DEGRADED 0; WARNING NETWORK m3",
+                        "It has no leader"),
+                row(
+                        "two leaders",
+                        three().with(3, m -> m.leader = 3),
+                        "DEGRADED 1; CRITICAL QUORUM",
+                        "leaders: m1, m3"),
+                row(
+                        "stalled",
+                        three().with(2, m -> m.fault = STALL),
+                        "DEGRADED 0; WARNING MEMBER m2",
+                        "a sync takes 9s"),
+                row("behind", three().with(2, m -> m.applied = 99), "DEGRADED 1; WARNING LAG m2", "index 99 of 100"),
+                row(
+                        "only pages of one",
+                        three().with(2, m -> m.refusal = "no user"),
+                        "HEALTHY 1; NOTE ACCESS m2",
+                        "no user"),
+                row(
+                        "only pages of all",
+                        three().all(m -> m.refusal = "no user"),
+                        "DEGRADED 1; WARNING ACCESS m1; WARNING ACCESS m2; WARNING ACCESS m3",
+                        "--user"));
+    }
+
+    static Stream<Arguments> dataAndRepairs() {
+        return Stream.of(
+                row(
+                        "corrupt",
+                        three().with(2, m -> m.fault = CORRUPTION),
+                        "DEGRADED 0; CRITICAL DATA m2",
+                        "a checksum differs"),
+                row("CORRUPT", three().alarm(2, 2), "UNAVAILABLE 0; CRITICAL DATA; CRITICAL DATA m2", "alarm disarm"),
+                row("equal hashes", three().hash(1, 7, 0).hash(2, 7, 0).hash(3, 7, 0), "HEALTHY 1", ""),
+                row("another compaction", three().hash(1, 7, 0).hash(2, 7, 0).hash(3, 8, 9), "HEALTHY 1", ""),
+                row(
+                        "one hash differs",
+                        three().hash(1, 8, 0).hash(2, 7, 0).hash(3, 7, 0),
+                        "DEGRADED 0; CRITICAL DATA m1",
+                        "that of the majority"),
+                row(
+                        "all hashes differ",
+                        three().hash(1, 6, 0).hash(2, 7, 0).hash(3, 8, 0),
+                        "DEGRADED 1; CRITICAL DATA",
+                        "no majority agrees"),
+                row(
+                        "repairing",
+                        three().reported(3, State.REPAIRING),
+                        "DEGRADED 0; WARNING REPAIR m3",
+                        "being repaired: its detail"),
+                row(
+                        "waiting",
+                        three().reported(3, State.CORRUPT),
+                        "DEGRADED 0; WARNING REPAIR m3",
+                        "it repairs itself"),
+                row(
+                        "held back",
+                        three().reported(3, State.HELD_BACK),
+                        "DEGRADED 0; CRITICAL REPAIR m3",
+                        "disk is probably bad"),
+                row(
+                        "blocked",
+                        three().reported(3, State.BLOCKED),
+                        "DEGRADED 0; CRITICAL REPAIR m3",
+                        "cannot repair itself: its detail"),
+                row(
+                        "a corrupt store in the quorum",
+                        three().with(2, m -> m.fault = CORRUPTION).down(3),
+                        "DEGRADED 0; CRITICAL DATA m2; WARNING MEMBER m3",
+                        "Do not stop or restart it"),
+                row(
+                        "a vote without a store",
+                        three().votesOnly(2, State.CORRUPT).down(3),
+                        "DEGRADED 0; WARNING REPAIR m2; WARNING MEMBER m3",
+                        "Do not stop or restart it"),
+                row(
+                        "doubtful data in the quarantine",
+                        three().with(2, m -> m.quarantined = List.of("/d/quarantine/1")),
+                        "DEGRADED 1; WARNING DATA m2",
+                        "/d/quarantine/1"),
+                row(
+                        "an open peer port is no vote",
+                        three().reported(2, State.EMPTY)
+                                .reported(3, State.EMPTY)
+                                .leaderless()
+                                .all(m -> m.unreached.clear()),
+                        "MAJORITY_LOST 0; CRITICAL QUORUM; WARNING REPAIR m2; WARNING REPAIR m3",
+                        "needs a healthy majority"),
+                row(
+                        "the flag is off",
+                        three().with(2, m -> m.autoRepair = false),
+                        "HEALTHY 1; NOTE REPAIR",
+                        "off on m2"),
+                row("between two ids", three().vacated(3), "DEGRADED 0; WARNING REPAIR m3", "left the member list"),
+                row("a lost disk with the flag", three().down(3), "DEGRADED 0; WARNING MEMBER m3", "it repairs itself"),
+                row("etcd has no flag", three().all(m -> m.kvorum = false), "HEALTHY 1", ""),
+                row("alone", new Scene(1), "HEALTHY 0; NOTE MEMBERSHIP; NOTE REPAIR", "at least three voters"),
+                row(
+                        "no place for a learner",
+                        three().with(4, m -> m.learner = true),
+                        "DEGRADED 1; WARNING REPAIR; NOTE MEMBERSHIP m4",
+                        "--max-learners=1"),
+                row(
+                        "the learner of a repair is down",
+                        three().with(3, m -> m.learner = true).down(3),
+                        "DEGRADED 0; WARNING MEMBER m3",
+                        "Start it"),
+                row(
+                        "the learner of a repair",
+                        three().with(3, m -> m.learner = true).reported(3, State.REPAIRING),
+                        "DEGRADED 0; WARNING REPAIR m3",
+                        "being repaired"));
+    }
+
+    static Stream<Arguments> hostsAndMembership() {
+        return Stream.of(
+                row("four", new Scene(4), "HEALTHY 1; NOTE MEMBERSHIP", "4 voters tolerate no more failures than 3"),
+                row(
+                        "another cluster",
+                        three().with(1, m -> m.cluster = 0xc2)
+                                .all(m -> m.leader = 2)
+                                .all(m -> m.unreached.add(1L)),
+                        "DEGRADED 0; CRITICAL MEMBERSHIP http://m1; WARNING MEMBER m1",
+                        "another cluster, c2"),
+                row(
+                        "removed",
+                        three().with(4, m -> m.listed = false),
+                        "DEGRADED 1; CRITICAL MEMBERSHIP http://m4",
+                        "not in the member list"),
+                row(
+                        "another patch",
+                        three().with(2, m -> m.version = "3.7.1"),
+                        "HEALTHY 1; NOTE VERSION",
+                        "m2 has 3.7.1"),
+                row(
+                        "another release",
+                        three().with(2, m -> m.version = "3.6.9"),
+                        "DEGRADED 1; WARNING VERSION",
+                        "m2 has 3.6.9"),
+                row(
+                        "an unsafe release",
+                        three().all(m -> m.version = "3.5.9").with(2, m -> m.version = "3.5.2"),
+                        "DEGRADED 1; WARNING VERSION m2; NOTE VERSION",
+                        "can lose writes"),
+                row(
+                        "a slow disk",
+                        three().with(2, m -> m.sync = Duration.ofMillis(128)),
+                        "DEGRADED 1; WARNING DISK m2",
+                        "128 ms"),
+                row(
+                        "a slow network",
+                        three().with(2, m -> m.roundTrip = Duration.ofMillis(204)),
+                        "DEGRADED 1; WARNING NETWORK m2",
+                        "204 ms to m1"),
+                row(
+                        "a broken link",
+                        three().with(2, m -> m.unreached.add(3L)),
+                        "DEGRADED 1; WARNING NETWORK m2",
+                        "no connection to m3"),
+                row("the observer's clock is wrong", three().all(m -> m.clock = Duration.ofHours(1)), "HEALTHY 1", ""),
+                row("within the uncertainty", three().with(2, m -> m.clock = Duration.ofSeconds(2)), "HEALTHY 1", ""),
+                row(
+                        "a clock ahead",
+                        three().with(2, m -> m.clock = Duration.ofSeconds(9)),
+                        "DEGRADED 1; WARNING CLOCK",
+                        "m2 is at least 8 seconds ahead"),
+                row(
+                        "a certificate ends",
+                        three().with(2, m -> m.certificate = Duration.ofDays(13)),
+                        "DEGRADED 1; WARNING CERTIFICATE m2",
+                        "peer port ends in 13 days"),
+                row(
+                        "a certificate has ended",
+                        three().with(2, m -> m.certificate = Duration.ofHours(-3)),
+                        "DEGRADED 1; CRITICAL CERTIFICATE m2",
+                        "ended 3 hours ago"));
+    }
+
+    static Stream<Arguments> space() {
+        return Stream.of(
+                row("NOSPACE", three().alarm(2, 1), "UNAVAILABLE 1; CRITICAL SPACE", "NOSPACE of m2"),
+                row(
+                        "near the quota",
+                        three().with(2, m -> m.size = m.inUse = 1_700_000_000),
+                        "DEGRADED 1; WARNING SPACE m2",
+                        "compact the history"),
+                row(
+                        "near the quota, but unused",
+                        three().with(2, m -> m.size = 1_700_000_000),
+                        "DEGRADED 1; WARNING SPACE m2",
+                        "Run 'defrag' on it; or raise"),
+                row(
+                        "unused",
+                        three().with(2, m -> m.size = 200_000_000),
+                        "HEALTHY 1; NOTE SPACE m2",
+                        "only 1.0 MB are in use"),
+                row(
+                        "full in a week",
+                        three().with(2, m -> m.space = forecast(Limit.DISK, 9_000_000, 604_800)),
+                        "HEALTHY 1",
+                        ""),
+                row(
+                        "full today",
+                        three().with(2, m -> m.space = forecast(Limit.HEAP, 9_000_000, 18_000)),
+                        "DEGRADED 1; WARNING SPACE m2",
+                        "full in 5 hours. The largest prefixes: \"/events/\" (900 kB, of which 800 kB history)"),
+                row(
+                        "full at once",
+                        three().with(2, m -> m.space = forecast(Limit.QUOTA, 9_000, 1)),
+                        "DEGRADED 1; WARNING SPACE m2",
+                        "will be full within a minute."),
+                row(
+                        "nothing grows under the alarm",
+                        three().alarm(2, 1).with(2, m -> m.space = forecast(Limit.QUOTA, 9_000, 1)),
+                        "UNAVAILABLE 1; CRITICAL SPACE; WARNING SPACE m2",
+                        "kB left. The largest"),
+                row(
+                        "no room for a copy",
+                        three().with(2, m -> m.space = forecast(Limit.DISK, 5_000, Forecast.NEVER)),
+                        "DEGRADED 1; WARNING SPACE m2",
+                        "enlarge its disk"));
+    }
+
+    private static Scene backedUp() {
+        return three().all(m -> m.target = "s3://a").with(1, m -> m.writing = true);
+    }
+
+    static Stream<Arguments> backup() {
+        return Stream.of(
+                row(
+                        "backed up",
+                        backedUp(),
+                        "HEALTHY 1",
+                        "backup to s3://a works: its last snapshot is 10 minutes old."),
+                row(
+                        "the newest verification counts",
+                        backedUp()
+                                .all(m -> m.verificationAge = Optional.of(Duration.ofDays(9)))
+                                .with(2, m -> m.verificationAge = Optional.of(Duration.ofHours(3))),
+                        "HEALTHY 1",
+                        "it was verified 3 hours ago"),
+                row(
+                        "an old verification",
+                        backedUp().all(m -> m.verificationAge = Optional.of(Duration.ofDays(9))),
+                        "DEGRADED 1; WARNING BACKUP",
+                        "needs 2. A member has last verified the backup 9 days ago"),
+                row(
+                        "the target is away for all",
+                        backedUp().all(m -> m.backupProblems = List.of("no route to the target")),
+                        "DEGRADED 1; WARNING BACKUP",
+                        "the log of m1, m2, m3"),
+                row(
+                        "a verification has failed",
+                        backedUp().with(2, m -> m.backupProblems = List.of("the verification has failed")),
+                        "DEGRADED 1; WARNING BACKUP m2",
+                        "It says: the verification has failed."),
+                row(
+                        "the writer is behind",
+                        backedUp()
+                                .with(1, m -> m.lag = Duration.ofMinutes(3))
+                                .with(1, m -> m.backupProblems = List.of("the target is too slow")),
+                        "DEGRADED 1; WARNING BACKUP m1; WARNING BACKUP",
+                        "the last 3 minutes"),
+                row("a long interval", backedUp().all(m -> m.lag = Duration.ofMinutes(3)), "HEALTHY 1", ""),
+                row("the writer changes", backedUp().all(m -> m.writing = false), "HEALTHY 1", ""),
+                row(
+                        "nobody writes",
+                        backedUp().all(m -> m.writing = false).all(m -> m.lag = Duration.ofSeconds(20)),
+                        "DEGRADED 1; WARNING BACKUP",
+                        "No member that answers writes"),
+                row(
+                        "two targets",
+                        backedUp().with(3, m -> m.target = "s3://b"),
+                        "DEGRADED 1; WARNING BACKUP",
+                        "m3 has s3://b"),
+                row("two writers for a while", backedUp().with(2, m -> m.writing = true), "HEALTHY 1", "works"),
+                row(
+                        "no shared disk",
+                        backedUp().all(m -> m.writing = true).with(2, m -> m.snapshotAge = Duration.ofMinutes(9)),
+                        "DEGRADED 1; WARNING BACKUP",
+                        "the target is not shared"),
+                row("one lacks the flag", backedUp().with(3, m -> m.target = ""), "HEALTHY 1; NOTE BACKUP", "on m3"),
+                row("beside etcd", backedUp().with(3, m -> m.kvorum = false), "HEALTHY 1", "s3://a works"));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource({"members", "dataAndRepairs", "hostsAndMembership", "space", "backup"})
+    void findsExactlyThis(Scene scene, String expected, String words) {
+        var diagnosis = scene.diagnosis();
+
+        var found = new StringJoiner("; ").add(diagnosis.verdict() + " " + diagnosis.failuresTolerated());
+        var text = new StringJoiner(" ").add(diagnosis.summary());
+        diagnosis.backup().ifPresent(text::add);
+        for (var finding : diagnosis.findings()) {
+            found.add((finding.severity() + " " + finding.topic() + " " + finding.where()).strip());
+            text.add(finding.problem()).add(finding.advice());
+        }
+        assertThat(found).as("%s", text).hasToString(expected);
+        assertThat(text.toString()).contains(words);
+    }
+
+    private static Scene twoOfFive() {
+        return new Scene(5).down(1, 2, 3).leaderless();
+    }
+
+    private static Scene learnerWithMore() {
+        return three().with(4, m -> m.learner = true).down(1, 2).leaderless().with(4, m -> m.committed = 102);
+    }
+
+    static Stream<Arguments> survivors() {
+        return Stream.of(
+                row(
+                        "the highest commit index",
+                        twoOfFive().with(5, m -> m.committed = m.applied = 120),
+                        "m5",
+                        "up to revision 60"),
+                row(
+                        "not the longest log",
+                        twoOfFive().with(4, m -> m.lastIndex = 130).with(5, m -> m.committed = 101),
+                        "m5",
+                        "only m1, m2, m3"),
+                row(
+                        "entries are discarded",
+                        three().down(1, 2).leaderless().with(3, m -> m.lastIndex = 107),
+                        "m3",
+                        "goes on to index 107"),
+                row(
+                        "never a corrupt one",
+                        twoOfFive().with(4, m -> m.committed = m.applied = 120).with(4, m -> m.fault = CORRUPTION),
+                        "m5",
+                        "m4 has more, up to revision 60"),
+                row("a learner of Kvorum", learnerWithMore(), "m4", ""),
+                row("no learner of etcd", learnerWithMore().all(m -> m.kvorum = false), "m3", "m4 has more"),
+                row("only a corrupt one", three().down(1, 2).leaderless().with(3, m -> m.fault = CORRUPTION), "", ""),
+                row("a majority answers", three().down(1).leaderless(), "", ""));
+    }
+
+    @ParameterizedTest(name = "{0}")
+    @MethodSource("survivors")
+    void namesTheSurvivor(Scene scene, String expected, String words) {
+        var survivor = scene.diagnosis().survivor();
+
+        assertThat(survivor.map(best -> best.member().name()).orElse("")).isEqualTo(expected);
+        assertThat(survivor.map(SurvivingMember::loss).orElse("")).contains(words);
+    }
+
+    @Test
+    void mergesTheLastTenActionsByTime() {
+        var scene = three().with(1, m -> m.history = events(1, 3, 5, 7, 9, 11))
+                .with(2, m -> m.history = events(2, 4, 6, 8, 10, 12));
+
+        assertThat(scene.diagnosis().actions())
+                .extracting(
+                        action -> action.member() + "@" + action.event().time().getEpochSecond())
+                .hasSize(10)
+                .startsWith("m1@3", "m2@4")
+                .endsWith("m1@11", "m2@12");
+    }
+
+    private static List<RepairEvent> events(long... seconds) {
+        return LongStream.of(seconds)
+                .mapToObj(second -> new RepairEvent(Instant.ofEpochSecond(second), "defragment", "it pays"))
+                .toList();
+    }
+}

@@ -1,0 +1,218 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.admin.diagnosis;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+import java.util.stream.Collectors;
+import java.util.stream.LongStream;
+import org.kvorum.api.kv.KvHash;
+import org.kvorum.api.member.BackupStatus;
+import org.kvorum.api.member.Inspection;
+import org.kvorum.api.member.MemberFault;
+import org.kvorum.api.member.MemberInfo;
+import org.kvorum.api.member.MemberStatus;
+import org.kvorum.api.member.RepairEvent;
+import org.kvorum.api.member.RepairReport;
+import org.kvorum.api.member.SpaceStatus;
+import org.kvorum.command.AlarmRequest;
+
+/** The facts about a healthy cluster with {@code --auto-repair}, which a test then spoils. Member mN has the id N. */
+final class Scene {
+    private final Map<Long, Actor> actors = new TreeMap<>();
+    private final Map<String, ClusterObservations.Failure> failures = new HashMap<>();
+    private final Map<Long, KvHash.Value> hashes = new HashMap<>();
+    private final List<Inspection.Report> reports = new ArrayList<>();
+    private final List<MemberInfo> pendingReplacements = new ArrayList<>();
+    private final List<AlarmRequest> alarms = new ArrayList<>();
+
+    /** One member. */
+    static final class Actor {
+        boolean listed = true;
+        boolean learner;
+        boolean answers = true;
+        boolean kvorum = true;
+        boolean autoRepair = true;
+        boolean metrics = true;
+        long cluster = 0xc1;
+        long leader = 1;
+        long committed = 100;
+        long applied = 100;
+        long lastIndex = 100;
+        long size = 1_000_000;
+        long inUse = 1_000_000;
+        String version = "3.7.5";
+        String refusal = "";
+        Optional<MemberFault> fault = Optional.empty();
+        Duration clock = Duration.ZERO;
+        Duration sync = Duration.ofMillis(8);
+        Duration roundTrip = Duration.ofMillis(1);
+        Duration certificate = Duration.ofDays(90);
+        SpaceStatus space = SpaceStatus.UNKNOWN;
+        List<RepairEvent> history = List.of();
+        List<String> quarantined = List.of();
+        String target = "";
+        boolean writing;
+        Duration lag = Duration.ZERO;
+        Duration snapshotAge = Duration.ofMinutes(10);
+        Optional<Duration> verificationAge = Optional.empty();
+        List<String> backupProblems = List.of();
+        final Set<Long> unreached = new HashSet<>();
+    }
+
+    Scene(int size) {
+        for (long id = 1; id <= size; id++) {
+            actors.put(id, new Actor());
+        }
+    }
+
+    Scene with(long id, Consumer<Actor> change) {
+        change.accept(actors.computeIfAbsent(id, unused -> new Actor()));
+        return this;
+    }
+
+    Scene all(Consumer<Actor> change) {
+        actors.values().forEach(change);
+        return this;
+    }
+
+    /** Lets members be silent for the observer only. */
+    Scene hidden(long... ids) {
+        for (long id : ids) {
+            with(id, member -> member.answers = false).failing(url(id));
+        }
+        return this;
+    }
+
+    /** Leaves the observer no way to ask a member. */
+    Scene unasked(long id) {
+        failures.put(url(id), new ClusterObservations.Failure("it is an etcd", false));
+        return with(id, member -> member.answers = false);
+    }
+
+    Scene down(long... ids) {
+        LongStream.of(ids).forEach(id -> all(member -> member.unreached.add(id)));
+        return hidden(ids);
+    }
+
+    Scene leaderless() {
+        return all(member -> member.leader = 0);
+    }
+
+    Scene failing(String endpoint) {
+        failures.put(endpoint, new ClusterObservations.Failure("connection refused", true));
+        return this;
+    }
+
+    Scene reported(long id, RepairReport.State state) {
+        reports.add(new Inspection.Report(id, state, "its detail", false));
+        return down(id);
+    }
+
+    /** Lets a member vote without a store. */
+    Scene votesOnly(long id, RepairReport.State state) {
+        reports.add(new Inspection.Report(id, state, "its detail", true));
+        return hidden(id);
+    }
+
+    Scene vacated(long id) {
+        actors.remove(id);
+        pendingReplacements.add(new MemberInfo(id, "m" + id, List.of("peer"), List.of(), false));
+        return this;
+    }
+
+    Scene alarm(long id, int kind) {
+        alarms.add(new AlarmRequest(0, id, kind));
+        return this;
+    }
+
+    Scene hash(long id, int hash, long compactRevision) {
+        hashes.put(id, new KvHash.Value(hash, compactRevision, 50, 50));
+        return this;
+    }
+
+    Diagnosis diagnosis() {
+        var observations = new ArrayList<Observation>();
+        var commits = new HashMap<Long, Long>();
+        actors.forEach((id, actor) -> {
+            if (actor.answers) {
+                observations.add(observation(id, actor));
+                commits.put(id, actor.committed);
+            }
+        });
+        return Diagnosis.of(new ClusterObservations(observations, failures, commits, hashes));
+    }
+
+    private Observation observation(long id, Actor actor) {
+        var members = actors.entrySet().stream()
+                .filter(each -> each.getValue().listed)
+                .map(each -> new MemberInfo(
+                        each.getKey(),
+                        "m" + each.getKey(),
+                        List.of("peer"),
+                        List.of(url(each.getKey())),
+                        each.getValue().learner))
+                .toList();
+        var connected = actors.keySet().stream()
+                .filter(other -> other != id && !actor.unreached.contains(other))
+                .collect(Collectors.toSet());
+        var measurements = new Measurements(
+                Optional.of(actor.sync),
+                connected.stream().collect(Collectors.toMap(other -> other, other -> actor.roundTrip)),
+                connected,
+                Map.of("peer", actor.certificate));
+        var inspection = new Inspection(
+                Instant.EPOCH,
+                true,
+                actor.fault,
+                actor.lastIndex,
+                members,
+                new Inspection.Repairs(
+                        actor.autoRepair, 1, reports, pendingReplacements, actor.history, actor.quarantined),
+                actor.space,
+                new BackupStatus(
+                        actor.target,
+                        "",
+                        actor.writing,
+                        actor.lag,
+                        Optional.of(Instant.EPOCH.minus(actor.snapshotAge)),
+                        actor.verificationAge.map(Instant.EPOCH::minus),
+                        actor.backupProblems));
+        return new Observation(
+                url(id),
+                new MemberStatus(
+                        id,
+                        actor.cluster,
+                        2,
+                        actor.leader,
+                        actor.learner,
+                        actor.committed,
+                        actor.applied,
+                        actor.applied / 2,
+                        "",
+                        "",
+                        actor.size,
+                        actor.inUse,
+                        2_000_000_000,
+                        alarms),
+                actor.version,
+                members,
+                actor.fault,
+                actor.refusal,
+                Optional.of(new ClockOffset(actor.clock, actor.clock.plusSeconds(1))),
+                Optional.of(measurements).filter(unused -> actor.metrics),
+                Optional.of(inspection).filter(unused -> actor.kvorum));
+    }
+
+    private static String url(long id) {
+        return "http://m" + id;
+    }
+}
