@@ -12,7 +12,7 @@ class OwnErrors:
     name, reason = "own-errors", "kvorumctl has its own sentences; errors of servers are the same"
     start = re.compile(
         r"! (Error: (?!etcdserver: |rpc error: |context )|Warning: |Invalid command"
-        r"|.*(conflicting environment variable|exclude each other))"
+        r"|.*(conflicting environment variable|are mutually exclusive))"
     )
 
     def apply(self, lines):

@@ -184,7 +184,7 @@ final class Restores {
                 .flatMap(machine -> machine.member().stream())
                 .map(member -> member.diagnostics().backup())
                 .toList();
-        if (statuses.stream().anyMatch(status -> status.problems().toString().contains("needs --timeline"))) {
+        if (statuses.stream().anyMatch(status -> status.problems().toString().contains("requires --timeline"))) {
             run.target.deleteOverlappingTimelines();
         }
         return statuses.stream()

@@ -246,7 +246,7 @@ final class SimTarget {
             }
             long end = Math.max(outages.getOrDefault("", 0L), outages.getOrDefault(machine.name(), 0L));
             if (run.simulation.nanos() < end || fails(0.03)) {
-                throw new IOException("the target does not answer");
+                throw new IOException("the target is unreachable");
             }
         }
 

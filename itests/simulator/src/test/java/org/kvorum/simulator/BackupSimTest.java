@@ -149,8 +149,7 @@ final class BackupSimTest {
         putAndWait("b");
 
         var moment = new RecoveryTarget.Time(now());
-        assertThatThrownBy(() -> restore(moment))
-                .hasMessageContainingAll("it ends before that", "is revision " + saved);
+        assertThatThrownBy(() -> restore(moment)).hasMessageContainingAll("it ends earlier", "is revision " + saved);
     }
 
     @Test
@@ -167,7 +166,7 @@ final class BackupSimTest {
         putAndWait("accident");
 
         var refusal = String.valueOf(catchThrowable(() -> restore(moment)));
-        assertThat(refusal).contains("occurs more than once");
+        assertThat(refusal).contains("is ambiguous in the backup");
         assertThat(revisionOf(
                         new RecoveryTarget.Index(Long.parseLong(refusal.replaceAll(".*--to-index (.*)\\)", "$1")))))
                 .isEqualTo(wanted);
@@ -185,7 +184,7 @@ final class BackupSimTest {
         long revision = putAndWait("c");
 
         assertThat(revisionOf(LATEST)).isEqualTo(revision);
-        assertThatThrownBy(() -> restore(moment)).hasMessageContaining("has no times for the writes");
+        assertThatThrownBy(() -> restore(moment)).hasMessageContaining("has no timestamps for the writes");
     }
 
     private void restartWith(String flag) {
@@ -279,7 +278,7 @@ final class BackupSimTest {
         assertThat(leader.diagnostics().backup().problems())
                 .singleElement()
                 .asString()
-                .contains("does not answer");
+                .contains("is unreachable");
         for (int i = 0; i < 40; i++) {
             revision = putAndWait("k");
         }
@@ -307,7 +306,7 @@ final class BackupSimTest {
         assertThat(revisionOf(LATEST)).isEqualTo(revision);
         for (var moment : List.of(new RecoveryTarget.Time(lost), new RecoveryTarget.Revision(last + 1))) {
             assertThatThrownBy(() -> restore(moment))
-                    .hasMessageContaining("The last moment that can be reached is revision " + last)
+                    .hasMessageContaining("The closest earlier recovery point is revision " + last)
                     .hasMessageContaining("The next is revision " + revision);
         }
     }
@@ -344,7 +343,7 @@ final class BackupSimTest {
         }
         assertThatThrownBy(() -> restore(LATEST))
                 .hasMessageContaining(kind)
-                .hasMessageContaining("The last moment that can be reached is revision " + good + " at ");
+                .hasMessageContaining("The closest earlier recovery point is revision " + good + " at ");
         assertThatThrownBy(this::verify).hasMessageContaining(kind).hasMessageContaining("revision " + good);
         var advice = String.valueOf(catchThrowable(() -> restore(LATEST))).replaceAll(".*--to-index (.*)\\)", "$1");
         assertThat(revisionOf(new RecoveryTarget.Index(Long.parseLong(advice)))).isEqualTo(good);
@@ -382,7 +381,7 @@ final class BackupSimTest {
     void memberNoticesACutSnapshotAndWritesAnother() throws IOException {
         long revision = putAndWait("a");
         cluster.target().objects().computeIfPresent(fromEnd("/snapshots/", 0), (name, all) -> Arrays.copyOf(all, 100));
-        assertThatThrownBy(() -> restore(LATEST)).hasMessageContaining("is corrupt or cut");
+        assertThatThrownBy(() -> restore(LATEST)).hasMessageContaining("is corrupt or truncated");
         pass(130);
         assertThat(revisionOf(LATEST)).isEqualTo(revision);
     }
@@ -468,8 +467,8 @@ final class BackupSimTest {
         var snapshot = fromEnd("/snapshots/", 0);
         var objects = cluster.target().objects();
         objects.put(snapshot.replace("_" + Integer.toUnsignedString(hash) + "_", "_7_"), objects.remove(snapshot));
-        assertThatThrownBy(this::verify).hasMessageContaining("but the member had 7");
-        assertThatThrownBy(() -> restore(LATEST)).hasMessageContaining("but the member had 7");
+        assertThatThrownBy(this::verify).hasMessageContaining("but the member recorded 7");
+        assertThatThrownBy(() -> restore(LATEST)).hasMessageContaining("but the member recorded 7");
     }
 
     @Test

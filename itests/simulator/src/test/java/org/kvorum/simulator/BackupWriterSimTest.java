@@ -301,9 +301,9 @@ final class BackupWriterSimTest {
         cluster.machines().forEach(cluster::kill);
         work(90, drill);
         assertThat(timelines()).extracting(Timeline::origin).containsExactly(Origin.NEW, Origin.RESTORED);
-        assertThat(problems(drill)).contains("overlaps with that of this cluster");
+        assertThat(problems(drill)).contains("overlaps with this cluster's timeline");
         assertThatThrownBy(this::latest, "a drill is not taken for the recovery")
-                .hasMessageContaining("histories that overlap");
+                .hasMessageContaining("overlapping timelines");
     }
 
     @Test
@@ -435,7 +435,7 @@ final class BackupWriterSimTest {
         assertThat(cluster.leader().maintenance().alarms(0))
                 .as("writes continue")
                 .isEmpty();
-        assertThat(problems(cluster.leader())).contains("grew towards its quota");
+        assertThat(problems(cluster.leader())).contains("approached its quota");
     }
 
     @Test
@@ -476,7 +476,7 @@ final class BackupWriterSimTest {
         var done = leader.maintenance().defragment(Caller.process());
         pass(20);
         assertThat(done).as("defragmented").isCompleted();
-        assertThat(problems(leader)).contains("a defragmentation waited");
+        assertThat(problems(leader)).contains("it blocked a defragmentation");
     }
 
     @Test
@@ -510,7 +510,7 @@ final class BackupWriterSimTest {
         var leader = cluster.leader();
         cluster.machineOf(leader).stallLoop("kvorum-backup-log", Duration.ofMinutes(5));
         pass(130);
-        assertThat(problems(leader)).contains("does not answer");
+        assertThat(problems(leader)).contains("is unreachable");
     }
 
     @Test
@@ -526,7 +526,7 @@ final class BackupWriterSimTest {
         var member = run(machine);
         work(30, member);
         assertThat(machine.files().keySet()).as("own disk").noneMatch(path -> path.startsWith("/mnt"));
-        assertThat(problems(member)).contains("is missing in file:///mnt/backup", "Mount");
+        assertThat(problems(member)).contains("is missing in file:///mnt/backup", "is mounted");
 
         all.forEach((path, content) -> {
             if (path.startsWith("/mnt")) {
@@ -556,7 +556,7 @@ final class BackupWriterSimTest {
         cluster.kill(follower);
         var member = run(follower);
         pass(10);
-        assertThat(problems(member)).as("recipients").contains("other --backup-recipients");
+        assertThat(problems(member)).as("recipients").contains("different --backup-recipients");
 
         restartAll(files -> files);
         pass(20);

@@ -39,55 +39,65 @@ public final class Setting<T> {
     private static final String PEER_TLS = "peer-transport-security/";
     private static final String DISCOVERY = "discovery-config/client/";
 
-    public static final Setting<String> NAME = text(MEMBER, "name", "default", "The member's name.");
+    public static final Setting<String> NAME = text(MEMBER, "name", "default", "Human-readable name of this member.");
     public static final Setting<String> DATA_DIR =
-            text(MEMBER, "data-dir", "", "Where the member keeps its data; '${name}.etcd' if empty.");
-    public static final Setting<String> WAL_DIR =
-            text(MEMBER, "wal-dir", "", "Where the write-ahead log goes, if not into the data directory.");
+            text(MEMBER, "data-dir", "", "Path to the data directory; '${name}.etcd' if empty.");
+    public static final Setting<String> WAL_DIR = text(
+            MEMBER,
+            "wal-dir",
+            "",
+            "Path to a dedicated directory for the write-ahead log (WAL); inside the data directory if" + " empty.");
     public static final Setting<Long> SNAPSHOT_COUNT = count(
-                    MEMBER, "snapshot-count", 10_000, "Applied entries from one snapshot to the next.")
+                    MEMBER, "snapshot-count", 10_000, "Number of applied entries that triggers a Raft snapshot.")
             .live();
     public static final Setting<Long> SNAPSHOT_CATCHUP_ENTRIES = count(
-                    MEMBER, "snapshot-catchup-entries", 5_000, "Entries kept behind a snapshot, for slow followers.")
+                    MEMBER,
+                    "snapshot-catchup-entries",
+                    5_000,
+                    "Number of Raft log entries kept after a snapshot, so that slow followers can catch up.")
             .live();
     public static final Setting<Long> HEARTBEAT_INTERVAL =
-            count(MEMBER, "heartbeat-interval", 100, "Milliseconds from one heartbeat to the next.");
+            count(MEMBER, "heartbeat-interval", 100, "Heartbeat interval in milliseconds.");
     public static final Setting<Long> ELECTION_TIMEOUT =
-            count(MEMBER, "election-timeout", 1_000, "Milliseconds without a leader until an election.");
+            count(MEMBER, "election-timeout", 1_000, "Election timeout in milliseconds.");
     public static final Setting<Boolean> INITIAL_ELECTION_TICK_ADVANCE =
-            bool(MEMBER, "initial-election-tick-advance", true, "Make the first election of a start come sooner.");
+            bool(MEMBER, "initial-election-tick-advance", true, "Shorten the first election timeout after startup.");
     public static final Setting<List<String>> LISTEN_PEER_URLS =
-            urls(MEMBER, "listen-peer-urls", "http://localhost:2380", "URLs to listen on for other members.");
+            urls(MEMBER, "listen-peer-urls", "http://localhost:2380", "URLs to listen on for peer traffic.");
     public static final Setting<List<String>> LISTEN_CLIENT_URLS = urls(
             MEMBER,
             "listen-client-urls",
             "http://localhost:2379",
-            "URLs to listen on for clients: gRPC, and HTTP unless --listen-client-http-urls is given.");
+            "URLs to listen on for client traffic: gRPC, and HTTP unless --listen-client-http-urls is" + " set.");
     public static final Setting<List<String>> LISTEN_CLIENT_HTTP_URLS =
-            urls(MEMBER, "listen-client-http-urls", "", "URLs to listen on for clients that speak HTTP only.");
-    public static final Setting<Long> MAX_SNAPSHOTS =
-            count(MEMBER, "max-snapshots", 5, "Snapshot files to keep, 0 for all (deprecated).");
+            urls(MEMBER, "listen-client-http-urls", "", "URLs to listen on for HTTP-only client traffic.");
+    public static final Setting<Long> MAX_SNAPSHOTS = count(
+            MEMBER, "max-snapshots", 5, "Maximum number of snapshot files to retain; 0 for unlimited (deprecated).");
     public static final Setting<Long> MAX_WALS =
-            count(MEMBER, "max-wals", 5, "Files of the write-ahead log to keep, 0 for all.");
+            count(MEMBER, "max-wals", 5, "Maximum number of WAL files to retain; 0 for unlimited.");
     public static final Setting<Long> QUOTA_BACKEND_BYTES = number(
                     MEMBER,
                     "quota-backend-bytes",
                     0,
-                    "Maximum size of the store in bytes; above it, writes are refused; 0 for 2 GiB, negative for no limit.")
+                    "Database size quota in bytes; writes are rejected above it. 0 for 2 GiB, negative for no"
+                            + " quota.")
             .live();
     public static final Setting<String> BACKEND_BBOLT_FREELIST_TYPE =
-            text(MEMBER, "backend-bbolt-freelist-type", "map", "Meant for etcd's own engine: accepted without effect.");
+            text(MEMBER, "backend-bbolt-freelist-type", "map", "Accepted for compatibility; has no effect.");
     public static final Setting<Duration> BACKEND_BATCH_INTERVAL = duration(
             MEMBER,
             "backend-batch-interval",
             Duration.ZERO,
-            "Longest time between two commits of the store; 0 for 100ms.");
-    public static final Setting<Long> BACKEND_BATCH_LIMIT =
-            number(MEMBER, "backend-batch-limit", 0, "Most operations in a commit of the store; 0 for 10000.");
+            "Maximum time before a backend transaction is committed; 0 for 100ms.");
+    public static final Setting<Long> BACKEND_BATCH_LIMIT = number(
+            MEMBER,
+            "backend-batch-limit",
+            0,
+            "Maximum number of operations before a backend transaction is committed; 0 for 10000.");
     public static final Setting<Long> MAX_TXN_OPS =
-            count(MEMBER, "max-txn-ops", 128, "Most operations in a transaction.");
+            count(MEMBER, "max-txn-ops", 128, "Maximum number of operations in a transaction.");
     public static final Setting<Long> MAX_REQUEST_BYTES =
-            count(MEMBER, "max-request-bytes", 1_572_864, "Most bytes in a request.");
+            count(MEMBER, "max-request-bytes", 1_572_864, "Maximum size of a client request in bytes.");
     public static final Setting<Long> MAX_CONCURRENT_STREAMS = new Setting<>(
             Type.UINT32,
             MEMBER,
@@ -95,57 +105,63 @@ public final class Setting<T> {
             0xFFFF_FFFFL,
             "Maximum number of concurrent streams on a client connection.");
     public static final Setting<Boolean> ENABLE_GRPC_GATEWAY =
-            bool(MEMBER, "enable-grpc-gateway", true, "Serve JSON over HTTP.");
-    public static final Setting<Duration> GRPC_KEEPALIVE_MIN_TIME =
-            duration(MEMBER, "grpc-keepalive-min-time", ofSeconds(5), "Least time between two pings of a client.");
-    public static final Setting<Duration> GRPC_KEEPALIVE_INTERVAL =
-            duration(MEMBER, "grpc-keepalive-interval", ofHours(2), "Time between two pings to a client, 0 for none.");
+            bool(MEMBER, "enable-grpc-gateway", true, "Enable the gRPC gateway (JSON over HTTP).");
+    public static final Setting<Duration> GRPC_KEEPALIVE_MIN_TIME = duration(
+            MEMBER,
+            "grpc-keepalive-min-time",
+            ofSeconds(5),
+            "Minimum interval that a client must wait between keepalive pings.");
+    public static final Setting<Duration> GRPC_KEEPALIVE_INTERVAL = duration(
+            MEMBER, "grpc-keepalive-interval", ofHours(2), "Interval of keepalive pings to clients; 0 disables them.");
     public static final Setting<Duration> GRPC_KEEPALIVE_TIMEOUT =
-            duration(MEMBER, "grpc-keepalive-timeout", ofSeconds(20), "How long to wait for the answer to a ping.");
+            duration(MEMBER, "grpc-keepalive-timeout", ofSeconds(20), "Timeout for the response to a keepalive ping.");
     public static final Setting<Boolean> SOCKET_REUSE_PORT = bool(
                     MEMBER,
                     "socket-reuse-port",
                     false,
-                    "Let several processes listen at the same ports (SO_REUSEPORT).")
+                    "Set SO_REUSEPORT, so that several processes can listen on the same port.")
             .yaml("socket-options/reuse-port");
     public static final Setting<Boolean> SOCKET_REUSE_ADDRESS = bool(
-                    MEMBER, "socket-reuse-address", false, "Accepted without effect: SO_REUSEADDR is always set.")
+                    MEMBER, "socket-reuse-address", false, "Accepted for compatibility; SO_REUSEADDR is always set.")
             .yaml("socket-options/reuse-address");
     public static final Setting<Duration> RAFT_READ_TIMEOUT = duration(
-                    MEMBER, "raft-read-timeout", ofSeconds(5), "Read timeout of connections between members.")
+                    MEMBER, "raft-read-timeout", ofSeconds(5), "Read timeout of peer connections.")
             .notInYaml();
     public static final Setting<Duration> RAFT_WRITE_TIMEOUT = duration(
-                    MEMBER, "raft-write-timeout", ofSeconds(5), "Write timeout of connections between members.")
+                    MEMBER, "raft-write-timeout", ofSeconds(5), "Write timeout of peer connections.")
             .notInYaml();
 
     public static final Setting<List<String>> INITIAL_ADVERTISE_PEER_URLS = urls(
             CLUSTERING,
             "initial-advertise-peer-urls",
             "http://localhost:2380",
-            "This member's peer URLs, as the other members reach them.");
+            "This member's peer URLs to advertise to the rest of the cluster.");
     public static final Setting<String> INITIAL_CLUSTER = text(
             CLUSTERING,
             "initial-cluster",
             "default=http://localhost:2380",
-            "Names and peer URLs of the first members.");
+            "Names and peer URLs of the initial members, for bootstrapping.");
     public static final Setting<String> INITIAL_CLUSTER_STATE = text(
                     CLUSTERING,
                     "initial-cluster-state",
                     "new",
-                    "Whether the cluster is 'new' or 'existing'; matters once.")
+                    "Initial cluster state: 'new' or 'existing'. Used only at bootstrap.")
             .oneOf("new", "existing");
-    public static final Setting<String> INITIAL_CLUSTER_TOKEN =
-            text(CLUSTERING, "initial-cluster-token", "etcd-cluster", "Keeps clusters apart that have the same URLs.");
+    public static final Setting<String> INITIAL_CLUSTER_TOKEN = text(
+            CLUSTERING,
+            "initial-cluster-token",
+            "etcd-cluster",
+            "Token that distinguishes clusters with the same URLs at bootstrap.");
     public static final Setting<List<String>> ADVERTISE_CLIENT_URLS = urls(
             CLUSTERING,
             "advertise-client-urls",
             "http://localhost:2379",
-            "This member's client URLs, as clients reach them.");
+            "This member's client URLs to advertise to clients.");
     public static final Setting<List<String>> DISCOVERY_ENDPOINTS = list(
                     CLUSTERING, "discovery-endpoints", "", "Endpoints of the discovery service.")
             .yaml(DISCOVERY + "endpoints");
     public static final Setting<String> DISCOVERY_TOKEN = text(
-                    CLUSTERING, "discovery-token", "", "Token of the cluster in the discovery service.")
+                    CLUSTERING, "discovery-token", "", "Token that identifies the cluster in the discovery service.")
             .yaml("discovery-config/token");
     public static final Setting<Duration> DISCOVERY_DIAL_TIMEOUT = duration(
                     CLUSTERING, "discovery-dial-timeout", ofSeconds(2), "Dial timeout for discovery.")
@@ -154,16 +170,22 @@ public final class Setting<T> {
                     CLUSTERING, "discovery-request-timeout", ofSeconds(5), "Request timeout for discovery.")
             .yaml(DISCOVERY + "request-timeout");
     public static final Setting<Duration> DISCOVERY_KEEPALIVE_TIME = duration(
-                    CLUSTERING, "discovery-keepalive-time", ofSeconds(2), "Time between two pings for discovery.")
+                    CLUSTERING,
+                    "discovery-keepalive-time",
+                    ofSeconds(2),
+                    "Interval of keepalive pings to the discovery service.")
             .yaml(DISCOVERY + "keepalive-time");
     public static final Setting<Duration> DISCOVERY_KEEPALIVE_TIMEOUT = duration(
                     CLUSTERING,
                     "discovery-keepalive-timeout",
                     ofSeconds(6),
-                    "How long discovery waits for the answer to a ping.")
+                    "Timeout for the response to a keepalive ping to the discovery service.")
             .yaml(DISCOVERY + "keepalive-timeout");
     public static final Setting<Boolean> DISCOVERY_INSECURE_TRANSPORT = bool(
-                    CLUSTERING, "discovery-insecure-transport", true, "Let discovery do without TLS.")
+                    CLUSTERING,
+                    "discovery-insecure-transport",
+                    true,
+                    "Allow connections to the discovery service without TLS.")
             .yaml(DISCOVERY + "secure/insecure-transport");
     public static final Setting<Boolean> DISCOVERY_INSECURE_SKIP_TLS_VERIFY = bool(
                     CLUSTERING,
@@ -172,287 +194,315 @@ public final class Setting<T> {
                     "Do not verify the discovery service's certificate.")
             .yaml(DISCOVERY + "secure/insecure-skip-tls-verify");
     public static final Setting<String> DISCOVERY_CERT = text(
-                    CLUSTERING, "discovery-cert", "", "Certificate file for discovery.")
+                    CLUSTERING, "discovery-cert", "", "TLS client certificate file for the discovery service.")
             .yaml(DISCOVERY + "secure/cert");
-    public static final Setting<String> DISCOVERY_KEY =
-            text(CLUSTERING, "discovery-key", "", "Key file for discovery.").yaml(DISCOVERY + "secure/key");
+    public static final Setting<String> DISCOVERY_KEY = text(
+                    CLUSTERING, "discovery-key", "", "TLS private key file for the discovery service.")
+            .yaml(DISCOVERY + "secure/key");
     public static final Setting<String> DISCOVERY_CACERT = text(
-                    CLUSTERING, "discovery-cacert", "", "Authority file that verifies the discovery service.")
+                    CLUSTERING,
+                    "discovery-cacert",
+                    "",
+                    "Certificate authority (CA) file that verifies the discovery service.")
             .yaml(DISCOVERY + "secure/cacert");
     public static final Setting<String> DISCOVERY_USER = text(
-                    CLUSTERING, "discovery-user", "", "User for discovery; may be 'name:password'.")
+                    CLUSTERING, "discovery-user", "", "User name for the discovery service; may be 'name:password'.")
             .yaml(DISCOVERY + "auth/username");
     public static final Setting<String> DISCOVERY_PASSWORD = text(
-                    CLUSTERING, "discovery-password", "", "Password for discovery.")
+                    CLUSTERING, "discovery-password", "", "Password for the discovery service.")
             .yaml(DISCOVERY + "auth/password");
     public static final Setting<String> DISCOVERY_SRV =
-            text(CLUSTERING, "discovery-srv", "", "DNS domain whose SRV records name the members.");
+            text(CLUSTERING, "discovery-srv", "", "DNS domain whose SRV records list the initial members.");
     public static final Setting<String> DISCOVERY_SRV_NAME =
-            text(CLUSTERING, "discovery-srv-name", "", "Suffix of the SRV records' name.");
+            text(CLUSTERING, "discovery-srv-name", "", "Suffix of the DNS SRV service name.");
     public static final Setting<String> DISCOVERY_FALLBACK = text(
                     CLUSTERING, "discovery-fallback", "exit", "What to do if discovery fails.")
             .notInYaml()
             .oneOf("exit", "proxy");
     public static final Setting<Boolean> STRICT_RECONFIG_CHECK =
-            bool(CLUSTERING, "strict-reconfig-check", true, "Refuse changes of membership that would cost the quorum.");
-    public static final Setting<Boolean> PRE_VOTE =
-            bool(CLUSTERING, "pre-vote", true, "Ask whether an election could be won before it is held.");
+            bool(CLUSTERING, "strict-reconfig-check", true, "Reject membership changes that would cause quorum loss.");
+    public static final Setting<Boolean> PRE_VOTE = bool(
+            CLUSTERING,
+            "pre-vote",
+            true,
+            "Enable Raft Pre-Vote, so that a rejoining member does not disrupt the cluster.");
     public static final Setting<String> AUTO_COMPACTION_RETENTION = text(
                     CLUSTERING,
                     "auto-compaction-retention",
                     "0",
-                    "How much history compaction keeps: hours, a duration such as 5m, or revisions; 0 for all.")
+                    "History that auto-compaction retains: hours, a duration such as 5m, or a number of"
+                            + " revisions; 0 disables it.")
             .live();
     public static final Setting<String> AUTO_COMPACTION_MODE = text(
                     CLUSTERING,
                     "auto-compaction-mode",
                     "periodic",
-                    "Whether history is kept by time or by revisions: periodic|revision.")
+                    "Whether auto-compaction retains history by time or by revision count: periodic|revision.")
             .live();
     public static final Setting<String> V2_DEPRECATION = new Setting<>(
                     Type.V2_STAGE,
                     CLUSTERING,
                     "v2-deprecation",
                     "write-only",
-                    "There is no v2 store. With write-only-skip-check, its keys are dropped instead of refused.")
+                    "Kvorum has no v2 store. With write-only-skip-check, existing v2 keys are dropped instead"
+                            + " of causing an error.")
             .notInYaml();
 
     public static final Setting<String> CERT_FILE = text(
-                    SECURITY, "cert-file", "", "Certificate file for clients' connections.")
+                    SECURITY, "cert-file", "", "TLS certificate file of the client port.")
             .yaml(CLIENT_TLS + "cert-file");
-    public static final Setting<String> KEY_FILE =
-            text(SECURITY, "key-file", "", "Key file for clients' connections.").yaml(CLIENT_TLS + "key-file");
+    public static final Setting<String> KEY_FILE = text(
+                    SECURITY, "key-file", "", "TLS private key file of the client port.")
+            .yaml(CLIENT_TLS + "key-file");
     public static final Setting<String> CLIENT_CERT_FILE = text(
                     SECURITY,
                     "client-cert-file",
                     "",
-                    "Certificate with which the shell asks other members; --cert-file if empty.")
+                    "TLS client certificate that the shell uses to connect to other members; --cert-file if"
+                            + " empty.")
             .yaml(CLIENT_TLS + "client-cert-file");
     public static final Setting<String> CLIENT_KEY_FILE = text(
                     SECURITY, "client-key-file", "", "Private key of --client-cert-file.")
             .yaml(CLIENT_TLS + "client-key-file");
     public static final Setting<Boolean> CLIENT_CERT_AUTH = bool(
-                    SECURITY, "client-cert-auth", false, "Require certificates of clients.")
+                    SECURITY, "client-cert-auth", false, "Enable client certificate authentication (mutual TLS).")
             .yaml(CLIENT_TLS + "client-cert-auth");
     public static final Setting<String> CLIENT_CRL_FILE = text(
-                    SECURITY, "client-crl-file", "", "Revocation list for clients' certificates.")
+                    SECURITY, "client-crl-file", "", "Certificate revocation list (CRL) file for client certificates.")
             .notInYaml();
     public static final Setting<List<String>> CLIENT_CERT_ALLOWED_HOSTNAME = list(
                     SECURITY,
                     "client-cert-allowed-hostname",
                     "",
-                    "Host names of which one must be in a client's certificate.")
+                    "Allowed host names; a client certificate must contain one of them.")
             .yaml(CLIENT_TLS + "allowed-hostname");
     public static final Setting<String> TRUSTED_CA_FILE = text(
                     SECURITY,
                     "trusted-ca-file",
                     "",
-                    "Authority file that verifies clients' certificates; requires them.")
+                    "Certificate authority (CA) file that verifies client certificates; setting it makes them"
+                            + " mandatory.")
             .yaml(CLIENT_TLS + "trusted-ca-file");
     public static final Setting<Boolean> AUTO_TLS = bool(
-                    SECURITY, "auto-tls", false, "Serve clients with a certificate made at the first start.")
+                    SECURITY,
+                    "auto-tls",
+                    false,
+                    "Use TLS on the client port with a self-signed certificate, generated at the first start.")
             .yaml(CLIENT_TLS + "auto-tls");
     public static final Setting<String> PEER_CERT_FILE = text(
-                    SECURITY, "peer-cert-file", "", "Certificate file for members' connections.")
+                    SECURITY, "peer-cert-file", "", "TLS certificate file of the peer port.")
             .yaml(PEER_TLS + "cert-file");
     public static final Setting<String> PEER_KEY_FILE = text(
-                    SECURITY, "peer-key-file", "", "Key file for members' connections.")
+                    SECURITY, "peer-key-file", "", "TLS private key file of the peer port.")
             .yaml(PEER_TLS + "key-file");
     public static final Setting<String> PEER_CLIENT_CERT_FILE = text(
-                    SECURITY, "peer-client-cert-file", "", "Certificate file for connections opened to members.")
+                    SECURITY, "peer-client-cert-file", "", "TLS client certificate file for outgoing peer connections.")
             .yaml(PEER_TLS + "client-cert-file");
     public static final Setting<String> PEER_CLIENT_KEY_FILE = text(
-                    SECURITY, "peer-client-key-file", "", "Key file for connections opened to members.")
+                    SECURITY, "peer-client-key-file", "", "TLS private key file for outgoing peer connections.")
             .yaml(PEER_TLS + "client-key-file");
     public static final Setting<Boolean> PEER_CLIENT_CERT_AUTH = bool(
-                    SECURITY, "peer-client-cert-auth", false, "Require certificates of members.")
+                    SECURITY, "peer-client-cert-auth", false, "Enable peer certificate authentication (mutual TLS).")
             .yaml(PEER_TLS + "client-cert-auth");
     public static final Setting<String> PEER_TRUSTED_CA_FILE = text(
-                    SECURITY, "peer-trusted-ca-file", "", "Authority file that verifies members' certificates.")
+                    SECURITY,
+                    "peer-trusted-ca-file",
+                    "",
+                    "Certificate authority (CA) file that verifies peer certificates.")
             .yaml(PEER_TLS + "trusted-ca-file");
     public static final Setting<String> PEER_CRL_FILE = text(
-                    SECURITY, "peer-crl-file", "", "Revocation list for members' certificates.")
+                    SECURITY, "peer-crl-file", "", "Certificate revocation list (CRL) file for peer certificates.")
             .notInYaml();
     public static final Setting<Boolean> PEER_AUTO_TLS = bool(
-                    SECURITY, "peer-auto-tls", false, "Connect members with certificates made at the first start.")
+                    SECURITY,
+                    "peer-auto-tls",
+                    false,
+                    "Use TLS between peers with self-signed certificates, generated at the first start.")
             .yaml(PEER_TLS + "auto-tls");
     public static final Setting<List<String>> PEER_CERT_ALLOWED_CN = list(
-                    SECURITY, "peer-cert-allowed-cn", "", "Common names allowed to members.")
+                    SECURITY, "peer-cert-allowed-cn", "", "Allowed common names (CN) of peer certificates.")
             .yaml(PEER_TLS + "allowed-cn");
     public static final Setting<List<String>> PEER_CERT_ALLOWED_HOSTNAME = list(
                     SECURITY,
                     "peer-cert-allowed-hostname",
                     "",
-                    "Host names of which one must be in a member's certificate.")
+                    "Allowed host names; a peer certificate must contain one of them.")
             .yaml(PEER_TLS + "allowed-hostname");
     public static final Setting<Boolean> PEER_SKIP_CLIENT_SAN_VERIFICATION = bool(
                     SECURITY,
                     "peer-skip-client-san-verification",
                     false,
-                    "Do not compare a member's certificate with its address.")
+                    "Do not check the subject alternative names (SAN) of a peer certificate against the peer's"
+                            + " address.")
             .yaml(PEER_TLS + "skip-client-san-verification");
     public static final Setting<Long> SELF_SIGNED_CERT_VALIDITY = count(
-            SECURITY, "self-signed-cert-validity", 1, "Years for which certificates made at the first start hold.");
+            SECURITY, "self-signed-cert-validity", 1, "Validity of generated self-signed certificates, in years.");
     public static final Setting<List<String>> CIPHER_SUITES =
-            list(SECURITY, "cipher-suites", "", "TLS cipher suites; empty for the runtime's choice.");
+            list(SECURITY, "cipher-suites", "", "TLS cipher suites; the runtime's defaults if empty.");
     public static final Setting<String> TLS_MIN_VERSION =
-            text(SECURITY, "tls-min-version", "TLS1.2", "Oldest version of TLS: TLS1.2 or TLS1.3.");
+            text(SECURITY, "tls-min-version", "TLS1.2", "Minimum TLS version: TLS1.2 or TLS1.3.");
     public static final Setting<String> TLS_MAX_VERSION =
-            text(SECURITY, "tls-max-version", "", "Newest version of TLS: TLS1.2, TLS1.3, or empty for no limit.");
+            text(SECURITY, "tls-max-version", "", "Maximum TLS version: TLS1.2, TLS1.3, or empty for no limit.");
     public static final Setting<List<String>> CORS = new Setting<>(
             Type.ORIGINS,
             SECURITY,
             "cors",
             List.of("*"),
-            "Origins whose pages may call, as URLs with a port; * for all.");
-    public static final Setting<List<String>> HOST_WHITELIST =
-            list(SECURITY, "host-whitelist", "*", "Host names that may be asked for without TLS; * for all.");
+            "Allowed origins for cross-origin resource sharing (CORS), as URLs with a port; * for all.");
+    public static final Setting<List<String>> HOST_WHITELIST = list(
+            SECURITY,
+            "host-whitelist",
+            "*",
+            "Allowed values of the HTTP Host header on connections without TLS; * for all.");
 
     public static final Setting<String> AUTH_TOKEN =
-            text(AUTH, "auth-token", "simple", "Kind of token with its options: 'simple' or 'jwt,…'.");
+            text(AUTH, "auth-token", "simple", "Authentication token type and its options: 'simple' or 'jwt,…'.");
     public static final Setting<Long> BCRYPT_COST =
-            count(AUTH, "bcrypt-cost", 10, "Cost of hashing a password, 4 to 31.");
+            count(AUTH, "bcrypt-cost", 10, "bcrypt cost for password hashing, 4 to 31.");
     public static final Setting<Long> AUTH_TOKEN_TTL =
-            count(AUTH, "auth-token-ttl", 300, "Seconds until a simple token runs out.");
+            count(AUTH, "auth-token-ttl", 300, "Lifetime (TTL) of a simple token in seconds.");
 
     public static final Setting<Boolean> ENABLE_PPROF =
-            bool(MONITORING, "enable-pprof", false, "Serve profiles under /debug/pprof.");
+            bool(MONITORING, "enable-pprof", false, "Serve runtime profiling data at /debug/pprof.");
     public static final Setting<String> METRICS =
-            text(MONITORING, "metrics", "basic", "How many metrics there are: basic|extensive.");
+            text(MONITORING, "metrics", "basic", "Level of detail of the metrics: basic|extensive.");
     public static final Setting<List<String>> LISTEN_METRICS_URLS =
-            urls(MONITORING, "listen-metrics-urls", "", "Further URLs to listen on for /metrics and /health.");
+            urls(MONITORING, "listen-metrics-urls", "", "Additional URLs to listen on for /metrics and /health.");
 
     public static final Setting<String> LOGGER = text(LOGGING, "logger", "zap", "Accepted for compatibility: zap.");
     public static final Setting<List<String>> LOG_OUTPUTS =
-            list(LOGGING, "log-outputs", "default", "Where the log goes: default, stderr, stdout, or paths of files.");
+            list(LOGGING, "log-outputs", "default", "Log outputs: default, stderr, stdout, or file paths.");
     public static final Setting<String> LOG_LEVEL = new Setting<>(
-                    Type.LEVEL,
-                    LOGGING,
-                    "log-level",
-                    "info",
-                    "Lowest level that is logged: debug, info, warn, error, panic, fatal.")
+                    Type.LEVEL, LOGGING, "log-level", "info", "Log level: debug, info, warn, error, panic, fatal.")
             .live();
-    public static final Setting<String> LOG_FORMAT =
-            text(LOGGING, "log-format", "json", "Form of the log: json|console.");
-    public static final Setting<Boolean> ENABLE_LOG_ROTATION =
-            bool(LOGGING, "enable-log-rotation", false, "Rotate the one file the log goes to.");
+    public static final Setting<String> LOG_FORMAT = text(LOGGING, "log-format", "json", "Log format: json|console.");
+    public static final Setting<Boolean> ENABLE_LOG_ROTATION = bool(
+            LOGGING, "enable-log-rotation", false, "Enable log rotation; requires exactly one file in --log-outputs.");
     public static final Setting<String> LOG_ROTATION_CONFIG_JSON = text(
             LOGGING,
             "log-rotation-config-json",
             "{\"maxsize\": 100, \"maxage\": 0, \"maxbackups\": 0, \"localtime\": false, \"compress\": false}",
-            "How the log is rotated: maxsize in MB, maxage in days, maxbackups as a number of files; 0 for no"
-                    + " limit.");
+            "Log rotation settings: maxsize in MB, maxage in days, maxbackups as a number of files; 0"
+                    + " for no limit.");
 
     public static final Setting<Boolean> ENABLE_DISTRIBUTED_TRACING =
-            bool(TRACING, "enable-distributed-tracing", false, "Send traces to a collector of OpenTelemetry.");
+            bool(TRACING, "enable-distributed-tracing", false, "Enable distributed tracing with OpenTelemetry.");
     public static final Setting<String> DISTRIBUTED_TRACING_ADDRESS = text(
-            TRACING, "distributed-tracing-address", "localhost:4317", "The collector's address for OTLP over gRPC.");
+            TRACING,
+            "distributed-tracing-address",
+            "localhost:4317",
+            "Address of the OpenTelemetry collector (OTLP over gRPC).");
     public static final Setting<String> DISTRIBUTED_TRACING_SERVICE_NAME =
-            text(TRACING, "distributed-tracing-service-name", "etcd", "The service's name in traces.");
+            text(TRACING, "distributed-tracing-service-name", "etcd", "Service name in traces.");
     public static final Setting<String> DISTRIBUTED_TRACING_INSTANCE_ID =
-            text(TRACING, "distributed-tracing-instance-id", "", "The member's name in traces. The default is --name.");
+            text(TRACING, "distributed-tracing-instance-id", "", "Service instance ID in traces; --name if empty.");
     public static final Setting<Long> DISTRIBUTED_TRACING_SAMPLING_RATE = number(
             TRACING,
             "distributed-tracing-sampling-rate",
             0,
-            "How many of a million requests begin a trace. Requests with a sampled parent are always traced.");
+            "Number of requests per million that are sampled. Requests with a sampled parent span are"
+                    + " always traced.");
 
     public static final Setting<Duration> CORRUPT_CHECK_TIME = duration(
             FEATURES,
             "corrupt-check-time",
             Duration.ZERO,
-            "Time after which the leader compares its keys with those of the others again, 0 for never.");
+            "Interval of the corruption check, in which the leader compares the members' hashes; 0" + " disables it.");
     public static final Setting<Duration> COMPACT_HASH_CHECK_TIME = duration(
             FEATURES,
             "compact-hash-check-time",
             ofMinutes(1),
-            "Time between two comparisons of compactions, with the feature gate CompactHashCheck.");
+            "Interval of the compaction hash check (feature gate CompactHashCheck).");
     public static final Setting<Long> COMPACTION_BATCH_LIMIT = number(
-            FEATURES, "compaction-batch-limit", 0, "Most revisions that a step of a compaction removes; 0 for 1000.");
-    public static final Setting<Duration> COMPACTION_SLEEP_INTERVAL = duration(
             FEATURES,
-            "compaction-sleep-interval",
-            Duration.ZERO,
-            "Pause between two steps of a compaction; 0 for 10ms.");
+            "compaction-batch-limit",
+            0,
+            "Maximum number of revisions deleted in one compaction batch; 0 for 1000.");
+    public static final Setting<Duration> COMPACTION_SLEEP_INTERVAL = duration(
+            FEATURES, "compaction-sleep-interval", Duration.ZERO, "Interval between compaction batches; 0 for 10ms.");
     public static final Setting<Duration> WATCH_PROGRESS_NOTIFY_INTERVAL = duration(
-            FEATURES, "watch-progress-notify-interval", Duration.ZERO, "Time between two progress notices; 0 for 10m.");
+            FEATURES,
+            "watch-progress-notify-interval",
+            Duration.ZERO,
+            "Interval of watch progress notifications; 0 for 10m.");
     public static final Setting<Duration> DOWNGRADE_CHECK_TIME =
-            duration(FEATURES, "downgrade-check-time", ofSeconds(5), "Time between two checks of a downgrade.");
+            duration(FEATURES, "downgrade-check-time", ofSeconds(5), "Interval of downgrade status checks.");
     public static final Setting<Duration> WARNING_APPLY_DURATION = duration(
                     FEATURES,
                     "warning-apply-duration",
                     ofMillis(100),
-                    "Applying for longer than this is worth a warning.")
+                    "Log a warning if applying an entry takes longer than this.")
             .live();
     public static final Setting<Duration> WARNING_UNARY_REQUEST_DURATION = duration(
                     FEATURES,
                     "warning-unary-request-duration",
                     ofMillis(300),
-                    "A request longer than this is worth a warning.")
+                    "Log a warning if a unary request takes longer than this.")
             .live();
     public static final Setting<Boolean> MEMORY_MLOCK =
-            bool(FEATURES, "memory-mlock", false, "Refused: a Java virtual machine cannot lock its memory.");
+            bool(FEATURES, "memory-mlock", false, "Not supported: the JVM cannot lock its memory.");
     public static final Setting<Long> BOOTSTRAP_DEFRAG_THRESHOLD_MEGABYTES = count(
             FEATURES,
             "bootstrap-defrag-threshold-megabytes",
             0,
-            "Defragment at the start if that frees at least this many mebibytes.");
-    public static final Setting<Long> MAX_LEARNERS = number(FEATURES, "max-learners", 1, "Most learners in a cluster.");
+            "Defragment at startup if that frees at least this many MiB.");
+    public static final Setting<Long> MAX_LEARNERS =
+            number(FEATURES, "max-learners", 1, "Maximum number of learners in the cluster.");
     public static final Setting<List<String>> FEATURE_GATES = new Setting<>(
             Type.GATES,
             FEATURES,
             "feature-gates",
             List.of(),
-            "Experiments to switch on or off: 'Name=true,Other=false'.");
+            "Feature gates to enable or disable: 'Name=true,Other=false'.");
 
     public static final Setting<Boolean> UNSAFE_NO_FSYNC =
-            bool(UNSAFE, "unsafe-no-fsync", false, "Do not wait for the disk. A crash then loses data.");
+            bool(UNSAFE, "unsafe-no-fsync", false, "Disable fsync. A crash then causes data loss.");
     public static final Setting<Boolean> FORCE_NEW_CLUSTER = bool(
             UNSAFE,
             "force-new-cluster",
             false,
-            "Make this member the only one of its cluster, with the data it has; the others are lost.");
+            "Force a new one-member cluster from this member's data; all other members are removed.");
 
     public static final Setting<String> STORAGE_ENGINE = text(
             KVORUM,
             "storage-engine",
             "bbolt",
-            "Storage engine for new data: bbolt, xodus, memory, or one of a plugin, such as rocksdb.");
+            "Storage engine for a new data directory: bbolt, xodus, memory, or a plugin's engine, such"
+                    + " as rocksdb.");
     public static final Setting<Duration> SCRUB_INTERVAL = duration(
             KVORUM,
             "scrub-interval",
             Duration.ofHours(8),
-            "Time from one background check of all stored data to the next; 0 for none.");
+            "Interval of the scrub, a background integrity check of all stored data; 0 disables it.");
     public static final Setting<Long> HINT_INTERVAL_BYTES = count(
             KVORUM,
             "hint-interval-bytes",
             64 << 20,
-            "Least bytes written to the store between two hint files, with which a start need not read the values; 0"
-                    + " for none, so that each start reads and checks all data.");
+            "Minimum number of bytes written between two hint files, which speed up startup; 0"
+                    + " disables them, so that every startup reads and verifies all data.");
     public static final Setting<String> PLUGINS_DIR = text(
             KVORUM,
             "plugins-dir",
             "",
-            "Directory with jars to install, also while the member runs, beside those in 'plugins' of the"
-                    + " distribution.");
+            "Additional plugin directory, besides the distribution's 'plugins'. Its jars are installed"
+                    + " at startup and at runtime.");
     public static final Setting<String> CONFIG_DIR = text(
             KVORUM,
             "config-dir",
             "",
-            "Directory with *.cfg files that are applied while the member runs; 'conf' of the distribution if empty.");
+            "Directory with *.cfg files that are applied at runtime; the distribution's 'conf' if empty.");
     public static final Setting<Boolean> ISOLATE_BUNDLES = bool(
             KVORUM,
             "isolate-bundles",
             false,
-            "Give each bundle its own class loader: the start is slower, but libraries can be updated while the"
-                    + " process runs.");
+            "Give each bundle its own class loader. Startup is slower, but libraries can be updated at" + " runtime.");
     public static final Setting<Boolean> SHELL =
-            bool(KVORUM, "shell", false, "Open the shell at the terminal; the member stops when the shell ends.");
+            bool(KVORUM, "shell", false, "Open the Gogo shell on the terminal; the member stops when the shell exits.");
     public static final Setting<String> SHELL_LISTEN = text(
             KVORUM,
             "shell-listen",
             "",
-            "Loopback address and port of the shell, such as 127.0.0.1:2399; empty for none.");
+            "Loopback address and port of the remote shell, such as 127.0.0.1:2399; disabled if empty.");
     public static final Setting<String> SHELL_TOKEN_FILE = text(
             KVORUM,
             "shell-token-file",
@@ -463,123 +513,147 @@ public final class Setting<T> {
             KVORUM,
             "console-web",
             false,
-            "Serve the console in the browser (/console on the client port) also to other machines.");
-    public static final Setting<Boolean> AUTO_PROMOTE_LEARNERS =
-            bool(KVORUM, "auto-promote-learners", false, "Give learners their vote as soon as they have caught up.");
+            "Allow access to the web console (/console on the client port) from other hosts.");
+    public static final Setting<Boolean> AUTO_PROMOTE_LEARNERS = bool(
+            KVORUM,
+            "auto-promote-learners",
+            false,
+            "Promote learners to voting members as soon as they have caught up.");
     public static final Setting<Boolean> AUTO_REPAIR = bool(
             KVORUM,
             "auto-repair",
             false,
-            "Repair this member while a majority of the others is healthy: corrupt or lost data, space, a slow leader."
-                    + " A new cluster then waits for all its initial members.");
+            "Repair this member automatically while a quorum of other members is healthy: corrupt or"
+                    + " lost data, low space, a slow leader. A new cluster then waits for all its initial"
+                    + " members.");
     public static final Setting<String> MEMBERS_FILE = text(
             KVORUM,
             "members-file",
             "",
-            "With --auto-repair: a file with the members that the cluster should have, in the form of"
-                    + " --initial-cluster. Listed members join by themselves; others are removed when they have stopped.");
+            "With --auto-repair: file with the desired cluster membership, in the format of"
+                    + " --initial-cluster. Listed members join automatically; unlisted members are removed once"
+                    + " they have stopped.");
     public static final Setting<String> BACKUP_TO = text(
             KVORUM,
             "backup-to",
             "",
-            "Back up all the time to this place, such as file:///mnt/backup or s3://bucket/prefix; none if empty.");
+            "Target URL of the continuous backup, such as file:///mnt/backup or s3://bucket/prefix;"
+                    + " disabled if empty.");
     public static final Setting<Duration> BACKUP_LOG_INTERVAL = duration(
-            KVORUM, "backup-log-interval", ofSeconds(1), "Longest time from a write until it is in the backup.");
+            KVORUM,
+            "backup-log-interval",
+            ofSeconds(1),
+            "Maximum delay until a write is in the backup (recovery point objective, RPO).");
     public static final Setting<Duration> BACKUP_SNAPSHOT_INTERVAL = duration(
             KVORUM,
             "backup-snapshot-interval",
             ofHours(1),
-            "Time between two snapshots of the database, while it changes.");
+            "Interval between base snapshots in the backup, as long as the database changes.");
     public static final Setting<Long> BACKUP_SNAPSHOT_LOG_BYTES = count(
             KVORUM,
             "backup-snapshot-log-bytes",
             256L << 20,
-            "A new snapshot is also due when the log since the last one is larger than this, and than the database.");
+            "Also take a base snapshot when the Raft log since the last one exceeds both this size and"
+                    + " the database size.");
     public static final Setting<List<String>> BACKUP_RECIPIENTS = list(
-            KVORUM, "backup-recipients", "", "Encrypt the backup to these public keys of age (age1...); not if empty.");
+            KVORUM,
+            "backup-recipients",
+            "",
+            "Public keys (age1...) for encrypting the backup with age; unencrypted if empty.");
     public static final Setting<String> BACKUP_IDENTITY_FILE = text(
             KVORUM,
             "backup-identity-file",
             "",
-            "A file with a private key of age, so that the member can read its encrypted backup: to verify it, to"
-                    + " undo, and to restore itself.");
+            "File with an age private key. The member needs it to read its encrypted backup for"
+                    + " verification, undo and automatic restore.");
     public static final Setting<Duration> BACKUP_RETENTION_LOG = duration(
-            KVORUM, "backup-retention-log", ofHours(24), "How far back every moment can be restored; 0 for ever.");
+            KVORUM,
+            "backup-retention-log",
+            ofHours(24),
+            "Length of the recovery window for point-in-time recovery (PITR); 0 for unlimited.");
     public static final Setting<Duration> BACKUP_RETENTION_AGE = duration(
             KVORUM,
             "backup-retention-age",
             Duration.ofDays(30),
-            "How long older snapshots are kept: one a day for a week, then one a week; 0 for ever.");
+            "Retention of snapshots older than the recovery window: daily ones for a week, then weekly"
+                    + " ones; 0 for unlimited.");
     public static final Setting<Long> BACKUP_RETENTION_COUNT = count(
-            KVORUM, "backup-retention-count", 3, "How many of the newest snapshots are kept, whatever their age.");
+            KVORUM,
+            "backup-retention-count",
+            3,
+            "Minimum number of recent snapshots to retain, regardless of their age.");
     public static final Setting<Duration> BACKUP_VERIFY_INTERVAL = duration(
             KVORUM,
             "backup-verify-interval",
             Duration.ZERO,
-            "Time between two trial restores of the backup by a member, such as 24h; 0 for none.");
+            "Interval of backup verification, a test restore by a member, such as 24h; 0 disables it.");
     public static final Setting<Boolean> RESTORE_IF_EMPTY = bool(
             KVORUM,
             "restore-if-empty",
             false,
-            "If all initial members are empty, restore the cluster from --backup-to instead of bootstrap a new one."
-                    + " Needs --auto-repair.");
+            "If all initial members are empty, restore the cluster from --backup-to instead of"
+                    + " bootstrapping a new one. Requires --auto-repair.");
     public static final Setting<String> MAX_CLUSTER_VERSION = text(
             KVORUM,
             "max-cluster-version",
             "",
-            "Highest cluster version that this member sets as the leader, such as 3.5; empty for its own."
-                    + " Allows going back to older members.");
+            "Maximum cluster version that this member sets as the leader, such as 3.5; its own version"
+                    + " if empty. Allows a rollback to older members.");
     public static final Setting<List<String>> UNSAFE_SKIP_ENTRIES = list(
             KVORUM,
             "unsafe-skip-entries",
             "",
-            "Log entries that the member does not apply, by index, such as 17,20-25. Only for an entry that"
-                    + " stops every member; must be equal on all.");
-    public static final Setting<String> AUDIT_LOG =
-            text(KVORUM, "audit-log", "", "File for the audit log, 'stdout', or 'journal' for systemd; none if empty.");
+            "Indexes of Raft log entries to skip, such as 17,20-25. Use it only for an entry that"
+                    + " crashes every member. Must be the same on all members.");
+    public static final Setting<String> AUDIT_LOG = text(
+            KVORUM,
+            "audit-log",
+            "",
+            "Audit log output: a file, 'stdout', or 'journal' for systemd; disabled if empty.");
     public static final Setting<String> AUDIT_POLICY = text(
             KVORUM,
             "audit-policy",
             "writes",
-            "Requests in the audit log: none, writes, all, or a file with rules. Refused requests are always there.");
+            "Requests to audit: none, writes, all, or a file with rules. Denied requests are always" + " audited.");
     public static final Setting<String> TLS_PROVIDER = text(
             KVORUM,
             "tls-provider",
             "auto",
-            "TLS for clients: 'auto' selects by the certificates; 'boringssl' is faster with client"
-                    + " certificates, but unusual ones need a second attempt; 'jdk'.");
+            "TLS provider of the client port: 'auto' selects one based on the certificates;"
+                    + " 'boringssl' is faster with client certificates, but clients with unusual ones must"
+                    + " reconnect once; 'jdk'.");
     public static final Setting<String> LIMITS_FILE = text(
                     KVORUM,
                     "limits-file",
                     "",
-                    "File with limits for users and key prefixes: requests, bytes, large reads, watches, leases, keys."
-                            + " Read again when it changes.")
+                    "File with rate limits and quotas per user and key prefix: requests, bytes, large reads,"
+                            + " watches, leases, keys. Reloaded when it changes.")
             .live();
     public static final Setting<Boolean> METRICS_WITH_NAMES = bool(
             KVORUM,
             "metrics-with-names",
             false,
-            "Show requests by user and by key prefix in the metrics, which need no login.");
+            "Export request metrics per user and key prefix. Note that /metrics requires no" + " authentication.");
     public static final Setting<String> DISCOVERY_MODE = text(
             KVORUM,
             "discovery-mode",
             "",
-            "How the first members find each other: static, dns, etcd or a mode of another bundle; if empty, it"
-                    + " depends on the other flags.");
+            "Discovery mode for bootstrapping: static, dns, etcd, or a plugin's mode; derived from the"
+                    + " other flags if empty.");
     public static final Setting<String> DISCOVERY_DNS_SERVER = text(
             KVORUM,
             "discovery-dns-server",
             "",
-            "Name server for --discovery-srv, as 'host' or 'host:port'; empty for the system's.");
+            "DNS server for --discovery-srv, as 'host' or 'host:port'; the system's resolver if empty.");
 
     public static final Setting<String> CONFIG_FILE = text(
                     GENERAL,
                     "config-file",
                     "",
-                    "YAML file with settings; all other flags and variables are then ignored.")
+                    "YAML configuration file. If set, all other flags and environment variables are ignored.")
             .notInYaml();
     public static final Setting<Boolean> VERSION =
-            bool(GENERAL, "version", false, "Print the version and end.").notInYaml();
+            bool(GENERAL, "version", false, "Print the version and exit.").notInYaml();
 
     static {
         for (var flag : List.of(

@@ -228,7 +228,7 @@ public final class WireReader {
             each.accept(rawVarint());
         }
         if (position != stop) {
-            throw malformed("packed field " + field() + " runs over its end");
+            throw malformed("packed field " + field() + " exceeds its length");
         }
     }
 
@@ -276,7 +276,7 @@ public final class WireReader {
                 }
                 case GROUP_END -> {
                     if (open.pop() != raw >>> 3) {
-                        throw malformed("the end of another group");
+                        throw malformed("mismatched end-group tag");
                     }
                 }
                 default -> skipValue(wireType(raw));

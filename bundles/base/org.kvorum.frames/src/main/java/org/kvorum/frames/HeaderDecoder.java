@@ -85,7 +85,8 @@ public final class HeaderDecoder {
                 add(field);
             } else if ((first & 0x20) != 0) {
                 if (bytes > 0) {
-                    throw new Http2Error(Http2Error.COMPRESSION, "the table for headers is resized after a field");
+                    throw new Http2Error(
+                            Http2Error.COMPRESSION, "HPACK dynamic table size update after a header field");
                 }
                 resize(integer(in, end, first, 5));
                 continue;
@@ -133,7 +134,7 @@ public final class HeaderDecoder {
     private void resize(int bytesMax) throws Http2Error {
         if (bytesMax > TABLE_BYTES_MAX) {
             throw new Http2Error(
-                    Http2Error.COMPRESSION, "the table for headers is smaller than " + bytesMax + " bytes");
+                    Http2Error.COMPRESSION, "the HPACK dynamic table size " + bytesMax + " exceeds the limit");
         }
         changes++;
         tableBytesMax = bytesMax;
@@ -170,7 +171,7 @@ public final class HeaderDecoder {
 
     private static int octet(FrameInput in, int end) throws Http2Error {
         if (in.position() >= end) {
-            throw new Http2Error(Http2Error.COMPRESSION, "the headers end too early");
+            throw new Http2Error(Http2Error.COMPRESSION, "the header block is truncated");
         }
         return in.u8();
     }
@@ -179,7 +180,7 @@ public final class HeaderDecoder {
         int first = octet(in, end);
         int length = integer(in, end, first, 7);
         if (length > end - in.position()) {
-            throw new Http2Error(Http2Error.COMPRESSION, "the headers end too early");
+            throw new Http2Error(Http2Error.COMPRESSION, "the header block is truncated");
         }
         boolean compressed = (first & 0x80) != 0;
         // The shortest code has five bits.

@@ -29,7 +29,7 @@ public final class FailedWrites extends ChannelOutboundHandlerAdapter {
 
     private static void check(ChannelFuture write) {
         if (!write.isSuccess() && UnexpectedErrors.include(write.cause())) {
-            UnexpectedErrors.log("a connection is closed after an error in a write", write.cause());
+            UnexpectedErrors.log("closing a connection after a write error", write.cause());
             var unused = write.channel().close();
         }
     }

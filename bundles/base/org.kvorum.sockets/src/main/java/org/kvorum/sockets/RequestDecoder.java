@@ -146,7 +146,7 @@ public final class RequestDecoder extends ChannelInboundHandlerAdapter {
     private void count() throws BadRequest {
         int now = line.length + (request == null ? 0 : headBytesMax - allowed - lineLength + fields * FIELD_BYTES);
         if (now != used && !memory.test(now - used)) {
-            throw new BadRequest(503, "too many requests are unfinished; try again later");
+            throw new BadRequest(503, "too many requests in progress; try again later");
         }
         used = now;
     }

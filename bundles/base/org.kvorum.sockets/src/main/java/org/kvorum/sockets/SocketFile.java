@@ -41,7 +41,7 @@ public final class SocketFile {
             throw new IOException(file + " exists and is not a socket");
         }
         if (hasListener(file)) {
-            throw new IOException("address already in use: another process listens at " + file
+            throw new IOException("address already in use: another process is listening on " + file
                     + ", or this user may not write to it");
         }
         Files.deleteIfExists(file);
@@ -55,7 +55,7 @@ public final class SocketFile {
         try {
             Files.deleteIfExists(file);
         } catch (IOException e) {
-            LOG.atWarn().addKeyValue("file", file).setCause(e).log("socket file cannot be deleted");
+            LOG.atWarn().addKeyValue("file", file).setCause(e).log("failed to delete the socket file");
         }
     }
 

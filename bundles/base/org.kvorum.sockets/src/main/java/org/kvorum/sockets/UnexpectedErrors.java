@@ -38,7 +38,7 @@ public final class UnexpectedErrors {
             try {
                 callback.accept(result, failure);
             } catch (RuntimeException | Error e) {
-                log("cannot handle the result of a request", e);
+                log("failed to handle the result of a request", e);
                 throw e;
             }
         };
@@ -48,7 +48,7 @@ public final class UnexpectedErrors {
     public static <T> ScheduledFuture<T> watched(ScheduledFuture<T> timer) {
         var unused = timer.addListener(done -> {
             if (!done.isCancelled()) {
-                log("a timer of a connection has failed", done.cause());
+                log("a connection timer failed", done.cause());
             }
         });
         return timer;

@@ -43,7 +43,7 @@ public final class TimeArguments {
     private static Duration ago(String text) {
         var duration = text.replaceFirst("^-", "").replaceFirst(" ago$", "");
         if (duration.startsWith("+") || duration.startsWith("-")) {
-            throw new IllegalArgumentException("a duration into the future");
+            throw new IllegalArgumentException("the duration is negative");
         }
         return GoDuration.parse(duration);
     }

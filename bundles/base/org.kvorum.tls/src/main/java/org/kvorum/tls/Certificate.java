@@ -55,7 +55,7 @@ record Certificate(
 
     private static Certificate read(byte[] der) throws IOException, GeneralSecurityException {
         var whole = Der.first(der);
-        Der.require(Der.bytes(whole).length == der.length, "other data follows it");
+        Der.require(Der.bytes(whole).length == der.length, "it has trailing data");
         var parts = Der.list(whole);
         var fields = Der.list(parts.get(0));
         int version = 1;

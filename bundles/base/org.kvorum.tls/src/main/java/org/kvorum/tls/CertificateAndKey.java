@@ -17,7 +17,7 @@ record CertificateAndKey(PrivateKey key, List<X509Certificate> chain) {
     private static final byte[] SAMPLE = {1, 2, 3, 4};
 
     static final String UNSUITABLE_KEY =
-            "a key that TLS cannot use: it needs RSA with at least 1024 bits, P-256, P-384, P-521 or Ed25519";
+            "a key that is not supported for TLS: use RSA with at least 1024 bits, P-256, P-384, P-521" + " or Ed25519";
 
     /** Reads the certificate and the key, and checks that they belong together. */
     static CertificateAndKey of(TlsFiles files, FileContents contents) throws IOException, GeneralSecurityException {

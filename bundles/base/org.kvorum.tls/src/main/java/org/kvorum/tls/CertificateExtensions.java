@@ -60,7 +60,7 @@ final class CertificateExtensions {
 
     private static boolean isTrue(ASN1Encodable flag) throws IOException {
         int value = Der.bytes(flag)[2];
-        Der.require(value == 0 || value == -1, "a boolean is not encoded by the rules of DER");
+        Der.require(value == 0 || value == -1, "a boolean is not valid DER");
         return value != 0;
     }
 
@@ -68,7 +68,7 @@ final class CertificateExtensions {
     private boolean read(String oid, boolean critical, byte[] value) throws IOException {
         switch (oid) {
             case "2.5.29.14" -> {
-                Der.require(!critical, "the subject's key identifier must not be critical");
+                Der.require(!critical, "the subject key identifier must not be critical");
                 keyId = ASN1OctetString.getInstance(Der.first(value)).getOctets();
             }
             case "2.5.29.15" ->
@@ -86,7 +86,7 @@ final class CertificateExtensions {
             case "2.5.29.32" -> policies.readAsserted(list(value));
             case "2.5.29.33" -> policies.readMappings(list(value));
             case "2.5.29.35" -> {
-                Der.require(!critical, "the authority's key identifier must not be critical");
+                Der.require(!critical, "the authority key identifier must not be critical");
                 var fields = list(value);
                 if (!fields.isEmpty() && Der.tag(fields.get(0)) == 0) {
                     issuerKeyId = Der.taggedBytes(fields.get(0));
@@ -96,7 +96,7 @@ final class CertificateExtensions {
             case "2.5.29.37" -> list(value).forEach(purpose -> purposes.add(Der.oid(purpose)));
             case "2.5.29.54" -> policies.readInhibitAny(Der.first(value));
             case "1.3.6.1.5.5.7.1.1" -> {
-                Der.require(!critical, "the access to the authority must not be critical");
+                Der.require(!critical, "the authority information access extension must not be critical");
                 for (var access : list(value)) {
                     Der.require(Der.list(access).get(0) instanceof ASN1ObjectIdentifier, "it names no method");
                 }

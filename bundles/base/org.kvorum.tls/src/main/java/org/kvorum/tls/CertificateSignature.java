@@ -70,7 +70,7 @@ final class CertificateSignature {
             Der.require(
                     ALGORITHMS.containsKey(oid()),
                     "its algorithm " + oid() + " is insecure or unknown; sign with SHA-256, SHA-384 or SHA-512");
-            Der.require(KeyConverter.isSound(key), "the authority's key is too short, or of an unknown kind");
+            Der.require(KeyConverter.isSound(key), "the CA's key is too short, or of an unknown type");
             Der.require(!name().equals(ED25519) || algorithm.getParameters() == null, "Ed25519 has no parameters");
             var verifier = Signature.getInstance(name());
             if (name().equals(PSS)) {
@@ -78,7 +78,7 @@ final class CertificateSignature {
             }
             verifier.initVerify(key);
             verifier.update(signed);
-            Der.require(verifier.verify(value), "it was not made with the authority's key");
+            Der.require(verifier.verify(value), "it was not made with the CA's key");
             return true;
         });
     }

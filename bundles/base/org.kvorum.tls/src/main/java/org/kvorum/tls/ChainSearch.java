@@ -120,14 +120,14 @@ final class ChainSearch {
         var extensions = issuer.extensions();
         try {
             // The first two versions have no extensions, so they cannot say that they are CAs.
-            Der.require(extensions.isAuthority() || issuer.version() < 3, "it is not an authority");
+            Der.require(extensions.isAuthority() || issuer.version() < 3, "it is not a CA certificate");
             Der.require(extensions.allowsCertificateSignatures(), "its key usage lacks keyCertSign");
             chain.get(chain.size() - 1).signature().verify(issuer.key());
             checkAlone(issuer);
             if (!isTrusted && !extensions.isAuthority()) {
                 throw CertificateRejectedException.unverified(
                         CertificateRejectedException.Alert.BAD_CERTIFICATE,
-                        "an intermediate authority must have version 3");
+                        "an intermediate CA certificate must be X.509 version 3");
             }
             if (chain.size() - 1 > extensions.pathLength()) {
                 throw CertificateRejectedException.unverified(
@@ -151,8 +151,8 @@ final class ChainSearch {
             Der.require(Policies.allow(chain), "no valid chains built: a required certificate policy is missing");
             Der.require(
                     chain.stream().allMatch(link -> link.extensions().allowsPurpose(purpose)),
-                    "certificate specifies an incompatible key usage: it and all its authorities must allow "
-                            + (purpose.equals(SERVER) ? "serverAuth" : "clientAuth"));
+                    "certificate specifies an incompatible key usage: it and all CA certificates in its chain"
+                            + " must allow " + (purpose.equals(SERVER) ? "serverAuth" : "clientAuth"));
             checkNames(chain);
             return true;
         } catch (IOException e) {

@@ -56,7 +56,7 @@ final class Der {
             var again = bytes(value);
             require(
                     again.length <= bytes.length && Arrays.equals(again, 0, again.length, bytes, 0, again.length),
-                    "a value is not encoded by the rules of DER");
+                    "a value is not valid DER");
             return value;
         }
     }

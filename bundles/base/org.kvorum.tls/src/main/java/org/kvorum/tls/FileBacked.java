@@ -74,13 +74,13 @@ public final class FileBacked<T> {
             LoggerFactory.getLogger(FileBacked.class)
                     .atInfo()
                     .addKeyValue("files", names)
-                    .log("changed files are in use");
+                    .log("reloaded changed TLS files");
         } catch (IOException | GeneralSecurityException e) {
             LoggerFactory.getLogger(FileBacked.class)
                     .atError()
                     .addKeyValue("files", names)
                     .addKeyValue("error", e.getMessage())
-                    .log("changed files are not valid, so the previous ones stay in use");
+                    .log("the changed TLS files are invalid; continuing with the previous ones");
         }
         return value;
     }

@@ -48,7 +48,7 @@ final class HandshakeEnd extends ChannelInboundHandlerAdapter {
     void failed(Channel channel, Throwable failure) {
         failed(channel, HandshakeErrors.text(failure));
         if (isDefect.test(failure)) {
-            LOG.error("a TLS handshake has failed by an error in the server", failure);
+            LOG.error("TLS handshake failed with an internal server error", failure);
             var unused = channel.close();
         }
     }

@@ -138,7 +138,7 @@ final class KeyConverter {
 
     private static Secret pkcs1(byte[] der) throws IOException, GeneralSecurityException {
         var value = Der.first(der);
-        Der.require(Der.bytes(value).length == der.length, "other data follows it");
+        Der.require(Der.bytes(value).length == der.length, "it has trailing data");
         var fields = Der.list(value);
         Der.require(ASN1Integer.getInstance(fields.get(0)).intValueExact() <= 1, "its version is unknown");
         var n = new ArrayList<BigInteger>();

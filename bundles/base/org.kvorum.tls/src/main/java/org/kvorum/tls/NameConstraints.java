@@ -83,7 +83,9 @@ final class NameConstraints {
     /** Returns the address with its domain in lower case. */
     private static String mailbox(String text) throws IOException {
         var parts = MAILBOX.matcher(text);
-        Der.require(parts.matches() && AlternativeNames.isDomain(parts.group(1)), "\"" + text + "\" is not a mailbox");
+        Der.require(
+                parts.matches() && AlternativeNames.isDomain(parts.group(1)),
+                "\"" + text + "\" is not an email address");
         var local = text.substring(0, parts.start(1) - 1).replaceAll("\\\\(.)|\"", "$1");
         return local + "@" + AlternativeNames.lowerCase(parts.group(1));
     }

@@ -57,7 +57,8 @@ sealed class PeerVerifier extends X509ExtendedTrustManager {
         }
         if (ofSystem == null) {
             ofSystem = Der.read(
-                    "cannot read the authorities of the system", () -> CertificatePool.ofSystem(System.getenv()));
+                    "cannot read the system's trusted CA certificates",
+                    () -> CertificatePool.ofSystem(System.getenv()));
         }
         return ofSystem;
     }
@@ -205,7 +206,7 @@ sealed class PeerVerifier extends X509ExtendedTrustManager {
                 LoggerFactory.getLogger(PeerVerifier.class)
                         .atWarn()
                         .addKeyValue("file", options.files().authorities())
-                        .log("the file of trusted authorities has no certificate in PEM format, so nobody is trusted");
+                        .log("the trusted CA file contains no PEM certificate, so all certificates are rejected");
             }
         }
 

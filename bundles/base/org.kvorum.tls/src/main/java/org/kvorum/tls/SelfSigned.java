@@ -77,7 +77,7 @@ public final class SelfSigned {
                 write(key, "PRIVATE KEY", pair.getPrivate().getEncoded());
                 write(certificate, "CERTIFICATE", certificate(pair, hosts, years, clock));
             } catch (GeneralSecurityException e) {
-                throw new IOException("cannot make a certificate: " + e.getMessage(), e);
+                throw new IOException("cannot generate a self-signed certificate: " + e.getMessage(), e);
             }
         }
         return new TlsFiles(certificate.toString(), key.toString(), "", "");

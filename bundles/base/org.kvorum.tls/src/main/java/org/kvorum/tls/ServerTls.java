@@ -115,7 +115,7 @@ public final class ServerTls implements AutoCloseable {
                     .addKeyValue("endpoint", endpoint)
                     .addKeyValue("not-after", end)
                     .addKeyValue("days", left.toDays())
-                    .log("the TLS certificate of this server ends soon");
+                    .log("the TLS certificate of this server expires soon");
         }
     }
 

@@ -105,7 +105,7 @@ final class SystemNames {
         LOG.atDebug()
                 .addKeyValue("query", query)
                 .addKeyValue("error", e.toString())
-                .log("a name was not resolved");
+                .log("failed to resolve a host name");
         return List.of();
     }
 }

@@ -42,7 +42,7 @@ final class EntryDeque {
     }
 
     void add(Entry entry) {
-        assert entry.index() == endIndex() : entry.index() + " follows on " + endIndex();
+        assert entry.index() == endIndex() : entry.index() + " does not follow " + endIndex();
         if (size == ring.length) {
             resize(ring.length * 2);
         }

@@ -415,7 +415,7 @@ final class Leader extends RoleBehavior {
     private Progress heard(long id) {
         var member = consensus.tracker().progress(id);
         if (member == null) {
-            throw new AssertionError("answers of strangers do not get here");
+            throw new AssertionError("responses from non-members are dropped earlier");
         }
         member.setRecentlyActive(true);
         return member;

@@ -52,7 +52,7 @@ public final class MemoryLog implements RaftStorage {
         }
         long from = appended.get(0).index();
         if (lastIndex() + 1 < from) {
-            throw new IllegalArgumentException("entry " + from + " does not follow on " + lastIndex());
+            throw new IllegalArgumentException("entry " + from + " does not follow " + lastIndex());
         }
         int skipped = (int) Math.max(0, firstIndex() - from);
         entries.truncateFrom(from + skipped);

@@ -90,7 +90,7 @@ public record RaftConfig(
         check(id != 0, "id must not be 0");
         check(
                 readOnlyMode == ReadOnlyMode.SAFE || elections.checkQuorum(),
-                "lease-based reads need checkQuorum: a leader cut off must notice");
+                "lease-based reads require checkQuorum, so that a partitioned leader steps down");
     }
 
     /**

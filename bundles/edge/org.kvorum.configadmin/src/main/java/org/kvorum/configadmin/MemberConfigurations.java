@@ -77,7 +77,7 @@ public final class MemberConfigurations implements ManagedServiceFactory {
                     .addKeyValue("pid", pid)
                     .addKeyValue("member", name)
                     .addKeyValue("error", e.getMessage())
-                    .log("settings refused; the previous ones stay in effect");
+                    .log("settings rejected; the previous ones stay in effect");
         }
     }
 
@@ -127,7 +127,7 @@ public final class MemberConfigurations implements ManagedServiceFactory {
             LOG.atWarn()
                     .addKeyValue("member", name)
                     .addKeyValue("flags", flags)
-                    .log("these settings need a restart; pass them as flags and restart the process");
+                    .log("these settings require a restart; pass them as flags and restart the process");
         }
     }
 
@@ -139,7 +139,7 @@ public final class MemberConfigurations implements ManagedServiceFactory {
         }
         if (member.own()) {
             members.withdraw(member.name());
-            LOG.atInfo().addKeyValue("member", member.name()).log("member withdrawn");
+            LOG.atInfo().addKeyValue("member", member.name()).log("member configuration removed");
         } else if (members.names().contains(member.name())) {
             var change = members.change(member.name(), Map.of());
             LOG.atInfo()

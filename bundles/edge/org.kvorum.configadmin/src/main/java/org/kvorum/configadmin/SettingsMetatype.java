@@ -41,7 +41,7 @@ public final class SettingsMetatype implements MetaTypeProvider {
 
         @Override
         public String getDescription() {
-            return "A member of a cluster in this framework; the settings are etcd's flags.";
+            return "A cluster member in this OSGi framework. The settings are etcd's flags.";
         }
 
         /** All attributes are optional: a member keeps its start value for a setting without a value. */
@@ -73,7 +73,7 @@ public final class SettingsMetatype implements MetaTypeProvider {
 
         @Override
         public String getDescription() {
-            return setting.help() + (setting.isLive() ? " May change while the member runs." : "");
+            return setting.help() + (setting.isLive() ? " Can be changed at runtime." : "");
         }
 
         @Override

@@ -60,7 +60,7 @@ final class Assets {
         var libraries = new Properties();
         try (var file = Assets.class.getResourceAsStream("libraries.properties")) {
             if (file == null) {
-                throw new IllegalStateException("libraries.properties is missing in the bundle");
+                throw new IllegalStateException("libraries.properties is missing from the bundle");
             }
             libraries.load(file);
         } catch (IOException e) {

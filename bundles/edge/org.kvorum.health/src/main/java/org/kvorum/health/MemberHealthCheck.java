@@ -34,7 +34,7 @@ final class MemberHealthCheck implements HealthCheck {
             Thread.currentThread().interrupt();
             return new Result(Result.Status.HEALTH_CHECK_ERROR, "interrupted while checking the member", e);
         } catch (TimeoutException e) {
-            return new Result(Result.Status.CRITICAL, "no answer within " + TIMEOUT.toSeconds() + " s");
+            return new Result(Result.Status.CRITICAL, "no response within " + TIMEOUT.toSeconds() + " s");
         } catch (ExecutionException e) {
             return new Result(Result.Status.HEALTH_CHECK_ERROR, "the check could not run", e);
         }

@@ -84,8 +84,9 @@ final class ClientEdge implements ClientEdgeFactory.Edge {
         int messageBytesMax = options.limits().messageBytesMax();
         this.longAnswers = new LargeMessageSender(environment.memory().part(Share.LONG_ANSWERS), MemberGate.ERRORS);
         this.profiles = settings.get(Setting.ENABLE_PPROF) ? new Profiles(environment) : null;
-        this.loop = environment.newEventLoop("client-edge", failure -> LOG.error("client edge failed", failure));
-        this.scrapes = environment.newEventLoop("metrics-page", failure -> LOG.error("metrics page failed", failure));
+        this.loop = environment.newEventLoop("client-edge", failure -> LOG.error("the client port failed", failure));
+        this.scrapes =
+                environment.newEventLoop("metrics-page", failure -> LOG.error("the metrics endpoint failed", failure));
         this.slowCalls = new SlowCalls(
                 settings.get(Setting.WARNING_UNARY_REQUEST_DURATION), environment.clock(), environment.ticker());
         this.gate = new MemberGate(

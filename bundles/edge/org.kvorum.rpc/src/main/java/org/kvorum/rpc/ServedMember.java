@@ -116,7 +116,8 @@ final class ServedMember implements AutoCloseable {
                     metrics,
                     accept -> exposition
                             .now()
-                            .orElseThrow(() -> new IllegalStateException("no bundle for the metrics page is installed"))
+                            .orElseThrow(
+                                    () -> new IllegalStateException("no bundle that provides /metrics is installed"))
                             .page(accept),
                     mounts,
                     pages,

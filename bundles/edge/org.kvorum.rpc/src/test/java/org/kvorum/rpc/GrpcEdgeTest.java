@@ -499,13 +499,13 @@ final class GrpcEdgeTest {
         var none = new Responses<SnapshotResponse>();
         ClientCalls.asyncBidiStreamingCall(fixture.channel.newCall(snapshot, CallOptions.DEFAULT), none)
                 .onCompleted();
-        assertThat(none.end()).isEqualTo("INTERNAL: grpc: no request came before the end of the stream");
+        assertThat(none.end()).isEqualTo("INTERNAL: grpc: received no request message before the end of the stream");
 
         var two = new Responses<SnapshotResponse>();
         var requests = ClientCalls.asyncBidiStreamingCall(fixture.channel.newCall(snapshot, CallOptions.DEFAULT), two);
         requests.onNext(SnapshotRequest.getDefaultInstance());
         requests.onNext(SnapshotRequest.getDefaultInstance());
-        assertThat(two.end()).isEqualTo("INTERNAL: grpc: more than one request came");
+        assertThat(two.end()).isEqualTo("INTERNAL: grpc: received more than one request message");
         await(() -> fixture.member.openSnapshots() == 0);
     }
 

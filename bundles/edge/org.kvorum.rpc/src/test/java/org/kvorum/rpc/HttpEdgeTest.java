@@ -220,7 +220,7 @@ final class HttpEdgeTest {
         var garbage = post("/v3/kv/put", "{\"key\":7");
         assertThat(garbage.statusCode()).isEqualTo(400);
         assertThat(garbage.body())
-                .startsWith("{\"code\":3,\"message\":\"the body is no PutRequest in JSON: ")
+                .startsWith("{\"code\":3,\"message\":\"the body is not a valid PutRequest in JSON: ")
                 .doesNotContain("Exception", "github");
 
         var missing = post("/v3/nothing", "{}");

@@ -159,7 +159,7 @@ final class TlsTest {
     void doesNotStartWithoutACertificate() {
         assertThatThrownBy(() -> serve(Map.of("cert-file", "", "key-file", "")))
                 .isInstanceOf(UncheckedIOException.class)
-                .hasMessage("cannot listen on https://127.0.0.1:0: TLS needs a certificate: set --cert-file and"
+                .hasMessage("cannot listen on https://127.0.0.1:0: TLS requires a certificate: set --cert-file and"
                         + " --key-file, or --auto-tls");
         assertThatThrownBy(() -> serve(Map.of("cert-file", "absent.pem")))
                 .hasMessage("cannot listen on https://127.0.0.1:0: open absent.pem: no such file or directory");

@@ -67,6 +67,6 @@ public final class GoStatus {
         if (text.contains("unknown authority")) {
             return " (see --cacert)";
         }
-        return text.contains("certificate of the client") ? " (see --cert and --key)" : " (see --endpoints)";
+        return text.contains("client certificate") ? " (see --cert and --key)" : " (see --endpoints)";
     }
 }

@@ -53,7 +53,7 @@ final class AutoRestore {
 
     /** Looks into the target; returns the reason to wait, if that has failed. */
     Optional<String> find() {
-        return attempt("cannot find out whether there is a backup to restore", () -> {
+        return attempt("failed to check whether there is a backup to restore", () -> {
             seen = member.hasBackup() ? RecoveryInput.Backup.FOUND : RecoveryInput.Backup.NONE;
             seenNanos = context.nanos();
         });
@@ -65,7 +65,7 @@ final class AutoRestore {
      * @param done called after the last step
      */
     Optional<String> restore(InitialCluster initialMembers, Runnable done) {
-        return attempt("cannot restore the backup", () -> member.restoreBackup(initialMembers, new LoggedProgress())
+        return attempt("failed to restore the backup", () -> member.restoreBackup(initialMembers, new LoggedProgress())
                 .ifPresent(position -> {
                     context.journal()
                             .record(
@@ -107,7 +107,9 @@ final class AutoRestore {
 
         @Override
         public void skipped(String finding) {
-            LOG.atWarn().addKeyValue("reason", finding).log("restoring the same moment from other objects");
+            LOG.atWarn()
+                    .addKeyValue("reason", finding)
+                    .log("retrying the restore to the same recovery target with other objects");
         }
     }
 }

@@ -60,8 +60,9 @@ final class BootstrapPolicy {
                 .filter(id -> !initialMembers.describes(id))
                 .findFirst();
         if (foreign.isPresent()) {
-            return waitFor("members of the cluster " + Long.toHexString(foreign.get())
-                    + " use these addresses; --initial-cluster and --initial-cluster-token describe another cluster");
+            return waitFor("members of cluster " + Long.toHexString(foreign.get())
+                    + " are running at these addresses, but --initial-cluster and --initial-cluster-token"
+                    + " describe a different cluster");
         }
         var silent = new ArrayList<String>();
         for (var initialMember : initialMembers.members()) {
@@ -76,9 +77,8 @@ final class BootstrapPolicy {
                         initialMembers.members().stream().noneMatch(initialMember -> initialMember.id() == call.from()))
                 .forEach(call -> silent.add(String.join(",", call.urls())));
         if (!silent.isEmpty()) {
-            return waitFor(
-                    "a new cluster begins only when all initial members have said that they have no data; waiting for "
-                            + String.join(", ", new TreeSet<>(silent)));
+            return waitFor("a new cluster is bootstrapped only after all initial members have reported that they have"
+                    + " no data; waiting for " + String.join(", ", new TreeSet<>(silent)));
         }
         return switch (facts.progress().backup()) {
             case UNKNOWN -> new RecoveryStep.FindBackup();
@@ -90,14 +90,15 @@ final class BootstrapPolicy {
     private static RecoveryStep restore(InitialCluster initialMembers, RecoveryInput facts) {
         var first = first(initialMembers);
         if (!first.equals(facts.self().name())) {
-            return waitFor("all initial members are empty, and there is a backup; waiting until " + first
-                    + " has restored it, for which that member needs --restore-if-empty and the same --backup-to");
+            return waitFor("all initial members are empty, and a backup exists; waiting for " + first
+                    + " to restore it, which requires --restore-if-empty and the same --backup-to on that member");
         }
         var bootstrap = addresses(facts, peer -> !peer.reports(State.EMPTY));
         return bootstrap.isEmpty()
                 ? new RecoveryStep.Restore(initialMembers)
-                : waitFor("there is a backup to restore, but an empty cluster is being bootstrapped by " + bootstrap
-                        + "; stop that, and start again with an empty directory and --auto-repair");
+                : waitFor("there is a backup to restore, but " + bootstrap
+                        + " is bootstrapping an empty cluster; stop it, and restart it with an empty data directory"
+                        + " and --auto-repair");
     }
 
     private static String first(InitialCluster initialMembers) {
@@ -108,17 +109,17 @@ final class BootstrapPolicy {
     private static RecoveryStep found(InitialCluster initialMembers, RecoveryInput facts) {
         var expecting = addresses(facts, PeerObservation::expectsRestore);
         if (!expecting.isEmpty()) {
-            return waitFor("no empty cluster begins while a member with --restore-if-empty has a backup, or cannot"
-                    + " reach its target; see the log of " + expecting);
+            return waitFor("not bootstrapping an empty cluster while a member with --restore-if-empty has a backup or"
+                    + " cannot reach its backup target; see the log output of " + expecting);
         }
         var announced = facts.clusterIds();
         if (1 < announced.size()) {
             return waitFor(IdentityPolicy.conflict(facts).orElseThrow());
         }
         if (announced.isEmpty() && !first(initialMembers).equals(facts.self().name())) {
-            return waitFor(
-                    "all initial members are empty; waiting until " + first(initialMembers)
-                            + " chooses the cluster ID, for which that member needs the same --initial-cluster, and --initial-cluster-state=new");
+            return waitFor("all initial members are empty; waiting for " + first(initialMembers)
+                    + " to choose the cluster ID, which requires the same --initial-cluster and"
+                    + " --initial-cluster-state=new on that member");
         }
         long term = facts.peers().stream()
                 .map(PeerObservation::report)

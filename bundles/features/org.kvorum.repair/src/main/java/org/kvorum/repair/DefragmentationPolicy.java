@@ -56,12 +56,13 @@ record DefragmentationPolicy(long steadyBytes, long steadySinceNanos, long lastN
         var unused = room.unused() + " of the " + room.size() + " bytes of the database are unused";
         boolean tight = room.alarm() || room.left() < room.quota() / 5;
         if (tight && urgentBytesMin(room) <= room.unused() && URGENT_REST.toNanos() <= nanos - lastNanos) {
-            return Optional.of(unused + (room.alarm() ? ", and NOSPACE is active" : ", and it is near its quota"));
+            return Optional.of(
+                    unused + (room.alarm() ? ", and the NOSPACE alarm is active" : ", and it is near its quota"));
         }
         boolean pays = Math.max(room.size() / 3, Math.min(UNUSED_BYTES_MIN, room.quota() / 16)) <= room.unused()
                 && STEADY.toNanos() <= nanos - steadySinceNanos
                 && REST.toNanos() <= nanos - lastNanos;
-        return pays ? Optional.of(unused + ", and writes do not use them again") : Optional.empty();
+        return pays ? Optional.of(unused + ", and new writes do not reuse them") : Optional.empty();
     }
 
     private static long urgentBytesMin(SpaceUsage room) {

@@ -137,8 +137,8 @@ final class HashCheck implements MaintenanceTask {
         alone = now.isLeader() && now.members().size() == 1;
         if (!(trust instanceof HashCheckState.Differs) && isApart(now)) {
             trust = new HashCheckState.Differs();
-            supervised.differs("after log index " + now.status().appliedIndex() + ", this member is at revision "
-                    + now.status().revision() + ", and the majority is not");
+            supervised.differs("at log index " + now.status().appliedIndex() + ", this member is at revision "
+                    + now.status().revision() + ", which differs from the majority");
         }
         boolean alarm = !member.maintenance().alarms(AlarmRequest.CORRUPT).isEmpty();
         dueNanos = alarm && !alarmed ? now.nanos() : dueNanos;
@@ -201,13 +201,10 @@ final class HashCheck implements MaintenanceTask {
             if (!(before instanceof HashCheckState.Disputed)) {
                 LOG.atError()
                         .addKeyValue("revision", hashed)
-                        .log(
-                                "this member and another one have different keys; it sends its data to nobody until a majority has confirmed it");
+                        .log("hash mismatch between this member and another one; this member sends no snapshots until a"
+                                + " majority has confirmed its hash");
             } else if (DISPUTE_MAX.toNanos() < context.nanos() - dispute.sinceNanos()) {
-                raise(
-                        0,
-                        "at revision " + dispute.revision()
-                                + ", members have different keys, and no majority says which are right");
+                raise(0, "hash mismatch at revision " + dispute.revision() + ": no hash has a majority");
             }
         }
         if (verdict == Verdict.DISPUTED || verdict == Verdict.UNKNOWN) {
@@ -215,8 +212,8 @@ final class HashCheck implements MaintenanceTask {
         }
         var at = "at revision " + hashed;
         switch (verdict) {
-            case THIS_DIFFERS -> supervised.differs(at + ", the keys of this member differ from those of the majority");
-            case SPLIT -> raise(0, at + ", no majority of the members has the same keys");
+            case THIS_DIFFERS -> supervised.differs(at + ", the hash of this member differs from the majority");
+            case SPLIT -> raise(0, at + ", no majority of the members has the same hash");
             case OTHERS_DIFFER ->
                 then.voters().stream()
                         .filter(voter -> hashes.comparableWith(then.ownId()).contains(voter.id()))
@@ -252,14 +249,14 @@ final class HashCheck implements MaintenanceTask {
 
     /** A member without the flag gets etcd's alarm, if the operator has asked for etcd's checks. */
     private void cannotRepairItself(MemberInfo other, String at) {
-        var finding = at + ", the keys of " + other.name() + " differ from those of the majority";
+        var finding = at + ", the hash of " + other.name() + " differs from the majority";
         if (0 < context.settings().get(Setting.CORRUPT_CHECK_TIME).toNanos()
                 || context.settings().enabled(FeatureGate.COMPACT_HASH_CHECK)) {
             raise(other.id(), finding);
         } else {
             LOG.atError()
                     .addKeyValue("error", finding)
-                    .log("a member without --auto-repair has other data; replace it");
+                    .log("a member without --auto-repair has inconsistent data; replace it");
         }
     }
 
@@ -281,7 +278,7 @@ final class HashCheck implements MaintenanceTask {
                 propose(
                         new AlarmRequest(AlarmRequest.DEACTIVATE, id, AlarmRequest.CORRUPT),
                         "disarm-corrupt-alarm",
-                        "the members have the same keys");
+                        "the hashes of all members match");
             }
         }
     }

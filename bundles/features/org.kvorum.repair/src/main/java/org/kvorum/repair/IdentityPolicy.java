@@ -16,7 +16,7 @@ import org.kvorum.api.member.MemberInfo;
 final class IdentityPolicy {
     private static final String KEEPS = "; nothing was changed. ";
     private static final String DISCARD =
-            "To discard its data and join, stop this member, and move its data directory away";
+            "To discard its data and join, stop this member and move its data directory elsewhere";
 
     private IdentityPolicy() {}
 
@@ -36,11 +36,11 @@ final class IdentityPolicy {
         var names = seen.stream().map(Long::toHexString).collect(Collectors.joining(" and "));
         return Optional.of(
                 own == 0
-                        ? "members of the clusters " + names + " use these addresses" + KEEPS
-                                + "Stop those of the wrong cluster"
-                        : "the data directory belongs to the cluster " + Long.toHexString(own)
-                                + ", but the other members to " + names + KEEPS + "Check the volumes of all members. "
-                                + DISCARD);
+                        ? "members of different clusters (" + names + ") are running at these addresses" + KEEPS
+                                + "Stop the members of the wrong cluster"
+                        : "the data directory belongs to cluster " + Long.toHexString(own)
+                                + ", but the other members belong to " + names + KEEPS
+                                + "Check the volumes of all members. " + DISCARD);
     }
 
     /**
@@ -67,10 +67,9 @@ final class IdentityPolicy {
                     + String.join(",", owner.get().peerUrls()) + KEEPS + "Check the volumes and the peer URLs");
         }
         if (expected != null && !expected.name().isEmpty() && !expected.name().equals(self.name())) {
-            return Optional.of(
-                    "the cluster " + Long.toHexString(source.clusterId()) + " expects member " + expected.name()
-                            + " at this address, but --name is " + self.name() + KEEPS
-                            + "Correct the flags, or replace that member with member remove and member add");
+            return Optional.of("cluster " + Long.toHexString(source.clusterId()) + " expects member " + expected.name()
+                    + " at this address, but --name is " + self.name() + KEEPS
+                    + "Correct the flags, or replace that member with 'member remove' and 'member add'");
         }
         boolean added = expected != null
                 && expected.name().isEmpty()
@@ -78,19 +77,18 @@ final class IdentityPolicy {
                 && !self.flags().hasToken();
         return self.data().clusterId() != 0 || added || describes(facts, source)
                 ? Optional.empty()
-                : Optional.of("--initial-cluster and --initial-cluster-token do not describe the cluster "
-                        + Long.toHexString(source.clusterId()) + ", which uses these addresses" + KEEPS
-                        + "To join it, use its token, and name its current members in --initial-cluster");
+                : Optional.of("--initial-cluster and --initial-cluster-token do not match cluster "
+                        + Long.toHexString(source.clusterId()) + ", which is running at these addresses" + KEEPS
+                        + "To join it, use its token, and list its current members in --initial-cluster");
     }
 
     /** Returns why a member that a forced recovery has removed must keep its data: that may have been a mistake. */
     static Optional<String> forcedOut(RecoveryInput facts, PeerObservation source) {
         long dataId = facts.self().data().memberId();
         return facts.views(source.clusterId()).anyMatch(view -> view.forcedOut().contains(dataId))
-                ? Optional.of(
-                        "--force-new-cluster has begun a new history without this member, which may have writes that the cluster lacks"
-                                + KEEPS + "If that was a mistake, stop the forced member, and restart this one. "
-                                + DISCARD)
+                ? Optional.of("the cluster was recreated with --force-new-cluster without this member, which may have"
+                        + " writes that the cluster lacks" + KEEPS
+                        + "If that was a mistake, stop the forced member, and restart this one. " + DISCARD)
                 : Optional.empty();
     }
 

@@ -35,8 +35,8 @@ final class Journal {
         this.environment = environment;
         this.directory = settings.ownDirectory();
         this.file = directory.resolve("repairs");
-        this.actions =
-                metrics.counter("kvorum_repair_actions_total", "The number of actions of --auto-repair.", "action");
+        this.actions = metrics.counter(
+                "kvorum_repair_actions_total", "Total number of actions taken by --auto-repair.", "action");
     }
 
     /** Reads the history of the data directory, which may be another one now. Blocks. */
@@ -49,7 +49,7 @@ final class Journal {
                         .toList();
             }
         } catch (IOException | DateTimeException e) {
-            warn("cannot read the history of repairs; beginning a new one", e);
+            warn("failed to read the event log; starting a new one", e);
         }
     }
 
@@ -86,7 +86,7 @@ final class Journal {
             environment.disk().createDirectories(directory);
             SmallFiles.replace(environment.disk(), file, text.toString());
         } catch (IOException e) {
-            warn("cannot save the history of repairs", e);
+            warn("failed to save the event log", e);
         }
     }
 

@@ -44,7 +44,7 @@ final class MembersFile {
                 LOG.atWarn()
                         .addKeyValue("path", path)
                         .addKeyValue("error", lastError)
-                        .log("cannot read --members-file; until that is mended, it adds and removes no member");
+                        .log("cannot read --members-file; no members are added or removed until it is fixed");
             }
             return List.of();
         }

@@ -26,7 +26,7 @@ final class PeerQueries {
                     each,
                     question.apply(each)
                             .exceptionally(failure -> {
-                                LOG.atDebug().addKeyValue("reason", failure).log("no answer from peer");
+                                LOG.atDebug().addKeyValue("reason", failure).log("no response from peer");
                                 return Optional.empty();
                             })
                             .toCompletableFuture());

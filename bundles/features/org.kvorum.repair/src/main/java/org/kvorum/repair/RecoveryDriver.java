@@ -84,9 +84,9 @@ final class RecoveryDriver {
                                 ? null
                                 : new Corruption(
                                         Corruption.Part.LOG,
-                                        "the WAL and the store are missing, but "
+                                        "the WAL and the database are missing, but "
                                                 + context.state().path()
-                                                + " shows that this directory belongs to the cluster "
+                                                + " shows that this directory belongs to cluster "
                                                 + Long.toHexString(state.clusterId())));
         this.cause = corruption == null ? "the data directory is empty" : corruption.finding();
         this.salt = state.salt() != 0
@@ -149,7 +149,7 @@ final class RecoveryDriver {
         if (attempts.isBackingOff(context.nanos())) {
             return new RecoveryStep.Wait(
                     State.BLOCKED,
-                    "a step of the repair keeps failing, and is retried after "
+                    "a repair step keeps failing, and is retried in "
                             + attempts.backoff().toSeconds() + " s: " + attempts.error());
         }
         return member.hasReceivedStore() ? new RecoveryStep.Install() : RecoveryPolicy.decide(facts);
@@ -192,7 +192,7 @@ final class RecoveryDriver {
         } else if (step instanceof RecoveryStep.Refuse refuse) {
             recovered.completeExceptionally(new StartException(refuse.reason()));
         } else if (step instanceof RecoveryStep.Convince) {
-            tell(State.BOOTSTRAP, "all initial members have said that they have no data");
+            tell(State.BOOTSTRAP, "all initial members have reported that they have no data");
         } else if (step instanceof RecoveryStep.FindBackup) {
             selfRestore.find().ifPresent(reason -> waitFor(State.EMPTY, reason));
         } else if (step instanceof RecoveryStep.Restore restore) {
@@ -201,7 +201,7 @@ final class RecoveryDriver {
                     .restore(restore.initialMembers(), () -> recovered.complete(new RecoveryOutcome.Restart()))
                     .ifPresent(reason -> waitFor(State.EMPTY, reason));
         } else if (step instanceof RecoveryStep.Claim) {
-            tell(State.REPAIRING, "beginning the repair");
+            tell(State.REPAIRING, "starting the repair");
         } else if (step instanceof RecoveryStep.Compare compare) {
             tell(State.REPAIRING, "comparing the hashes of the other members");
             hashes.compare(compare.majority());
@@ -229,7 +229,7 @@ final class RecoveryDriver {
                         attempts = attempts.succeeded();
                     } else {
                         attempts = attempts.failed(Futures.unwrap(failure).toString(), context.nanos());
-                        remind(State.REPAIRING, "a step has failed, and is retried: " + attempts.error());
+                        remind(State.REPAIRING, "a repair step failed and will be retried: " + attempts.error());
                     }
                     return true;
                 },
@@ -238,11 +238,11 @@ final class RecoveryDriver {
 
     private CompletionStage<?> change(RecoveryStep.Change step, BiConsumer<String, String> journal) throws IOException {
         if (step instanceof RecoveryStep.Fetch fetch) {
-            tell(State.REPAIRING, "getting the database of " + RecoveryPolicy.names(Stream.of(fetch.source())));
+            tell(State.REPAIRING, "downloading a snapshot from " + RecoveryPolicy.names(Stream.of(fetch.source())));
             return member.fetchStore(fetch.source());
         }
         if (step instanceof RecoveryStep.Install) {
-            return rebuilt("the database of another member", member.installStore());
+            return rebuilt("a snapshot of another member", member.installStore());
         }
         if (step instanceof RecoveryStep.Replay) {
             return rebuilt("the log", member.setAside(Corruption.Part.STORE, false));
@@ -250,14 +250,16 @@ final class RecoveryDriver {
         if (member.corruption().isPresent()) {
             // Without a cluster ID, nothing shows that the cluster has what these files have.
             boolean doubtful = member.clusterId() == 0 && context.state().get().clusterId() == 0;
-            record("set-aside", "moved the data of this member to " + member.setAside(Corruption.Part.LOG, doubtful));
+            record(
+                    "set-aside",
+                    "quarantined the data of this member in " + member.setAside(Corruption.Part.LOG, doubtful));
         }
         if (step instanceof RecoveryStep.Leave leave) {
             long clusterId = leave.majority().clusterId();
             context.state().update(state -> state.replacing(clusterId, leave.mark()));
             journal.accept(
                     "remove-old-id",
-                    "removing member " + Long.toHexString(leave.old().id()) + ", which has forgotten its votes");
+                    "removing member " + Long.toHexString(leave.old().id()) + ", which has lost its Raft state");
             return member.proposePendingReplacement(
                     through(leave.majority()), clusterId, leave.old().id());
         }
@@ -283,14 +285,16 @@ final class RecoveryDriver {
 
     private CompletionStage<?> rebuilt(String source, Path quarantine) {
         context.state().note(state -> state.rebuilt(context.now()));
-        record("rebuild-store", "rebuilding the store from " + source + "; the old one is in " + quarantine);
+        record(
+                "rebuild-store",
+                "rebuilding the database from " + source + "; the old one is quarantined in " + quarantine);
         recovered.complete(new RecoveryOutcome.Restart());
         return recovered;
     }
 
     private void record(String action, String what) {
         tell(State.REPAIRING, what);
-        context.journal().record(action, what + "; the cause: " + cause);
+        context.journal().record(action, what + "; cause: " + cause);
     }
 
     private void waitFor(State state, String reason) {
@@ -318,7 +322,7 @@ final class RecoveryDriver {
             (state == State.HELD_BACK || state == State.BLOCKED ? LOG.atError() : LOG.atWarn())
                     .addKeyValue("reason", reason)
                     .addKeyValue("cause", cause)
-                    .log("this member waits before it starts");
+                    .log("startup of this member is delayed");
         }
     }
 }

@@ -91,9 +91,10 @@ final class RecoveryPolicy {
                 && initialMembers.members().size() == 1
                 && facts.calls().isEmpty()) {
             return new RecoveryStep.Refuse(corruption.finding()
-                    + "; no other member is known that could repair this one: start the others, or restore a backup");
+                    + "; no other member is known from which to repair this one: start the other members, or"
+                    + " restore a backup");
         }
-        return waitFor(facts, "no other member runs; waiting for a healthy majority");
+        return waitFor(facts, "no other member is running; waiting for a healthy quorum");
     }
 
     private RecoveryStep decide() {
@@ -109,9 +110,10 @@ final class RecoveryPolicy {
         boolean isOwnId = self.data().memberId() == listed.id();
         if (isOwnId && isRemoved()) {
             return source.current()
-                    ? blocked("one member says that this member was removed, and others still list it; there may be two"
-                            + " clusters with one ID, as after --force-new-cluster. Stop the members of the wrong one")
-                    : waitFor(facts, "waiting for a quorum that confirms the removal of this member");
+                    ? blocked(
+                            "one member reports that this member was removed, but others still list it; there may be"
+                                    + " two clusters with one ID, as after --force-new-cluster. Stop the members of the wrong one")
+                    : waitFor(facts, "waiting for a quorum to confirm the removal of this member");
         }
         if (isOwnId && self.data().keepsId() && state.vainRebuilds() < VAIN_REBUILDS_MAX) {
             // Only the leader can keep the entries that follow its database until this member asks for them.
@@ -191,7 +193,7 @@ final class RecoveryPolicy {
                     ? new RecoveryStep.Start(new RecoveryOutcome.Removed())
                     : withoutMajority()
                             .orElseGet(() -> blocked("the cluster has no member at " + String.join(",", self.urls())
-                                    + "; if it should have one, run member add, or name it in --members-file"));
+                                    + "; to add one, run 'member add' or list it in --members-file"));
         }
         var urls = pendingReplacement.map(MemberInfo::peerUrls).orElse(self.urls());
         return IdentityPolicy.objection(facts, source, pendingReplacement.orElse(null))
@@ -227,15 +229,16 @@ final class RecoveryPolicy {
         }
         var missing =
                 otherVoters().stream().filter(member -> !majority.healthy().contains(member));
-        return waiting("a repair needs " + majority.quorum() + " healthy voters beside this one, and the cluster has "
-                + majority.healthy().size() + "; not healthy, or without a leader: " + names(missing));
+        return waiting("a repair requires a quorum of " + majority.quorum()
+                + " healthy voters besides this member, but the cluster has "
+                + majority.healthy().size() + "; unhealthy or without a leader: " + names(missing));
     }
 
     private Optional<RecoveryStep> notCalled(MemberInfo listed) {
         return majority.quorum() <= callers(listed, majority.healthy())
                 ? Optional.empty()
-                : waiting("the other members do not call this process as member " + Long.toHexString(listed.id())
-                        + "; if that lasts, the member runs elsewhere, or they cannot reach this process at "
+                : waiting("peers are not connecting to this process as member " + Long.toHexString(listed.id())
+                        + "; if this persists, the member is running elsewhere, or peers cannot reach this process at "
                         + String.join(",", listed.peerUrls()));
     }
 
@@ -244,7 +247,7 @@ final class RecoveryPolicy {
                 ? Optional.of(new RecoveryStep.Wait(
                         State.HELD_BACK,
                         "this member was repaired " + streak.repairs()
-                                + " times in a row, so the next repair waits until "
+                                + " times in a row, so the next repair is delayed until "
                                 + streak.last().plus(streak.pause()) + "; check its disk"))
                 : Optional.empty();
     }
@@ -263,9 +266,9 @@ final class RecoveryPolicy {
                 .orElse(0);
         return wantsTurn() || needed <= self.data().freeBytes()
                 ? Optional.empty()
-                : Optional.of(blocked("a repair needs " + needed
-                        + " bytes of free space for the database of another member, but the disk has "
-                        + self.data().freeBytes() + "; free some space, or enlarge the volume"));
+                : Optional.of(blocked(
+                        "a repair needs " + needed + " bytes of free space for a snapshot of another member, but only "
+                                + self.data().freeBytes() + " are available; free some space, or enlarge the volume"));
     }
 
     /** Of two members that claim the turn at once, the one with the higher address gives way. */
@@ -285,7 +288,7 @@ final class RecoveryPolicy {
     }
 
     private Optional<RecoveryStep> waitingFor(String url) {
-        return waiting("one member is repaired at a time; waiting for " + url);
+        return waiting("only one member is repaired at a time; waiting for " + url);
     }
 
     private Stream<MemberInfo> pendingReplacements() {
@@ -317,8 +320,8 @@ final class RecoveryPolicy {
     /** A new member gets a copy of the data. A copy of wrong data would outvote the right one. */
     private Optional<RecoveryStep> withoutAgreement() {
         if (facts.progress().agreeing() != null && agreeing().count() < majority.quorum()) {
-            return waiting(
-                    "no majority of the members has the same hash of its keys: " + names(majority.healthy().stream()));
+            return waiting("hash mismatch: no majority of the members has the same hash: "
+                    + names(majority.healthy().stream()));
         }
         if (!wantsTurn()) {
             return Optional.of(new RecoveryStep.Claim());

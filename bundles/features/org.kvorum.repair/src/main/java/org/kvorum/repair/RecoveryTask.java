@@ -75,7 +75,7 @@ final class RecoveryTask implements MaintenanceTask {
                                 LOG.atWarn()
                                         .addKeyValue(
                                                 "error", Futures.unwrap(failure).getMessage())
-                                        .log("could not promote this learner; trying again");
+                                        .log("failed to promote this learner; retrying");
                             }
                         },
                         supervised.loop());
@@ -83,6 +83,6 @@ final class RecoveryTask implements MaintenanceTask {
 
     private void promoted() {
         var id = Long.toHexString(supervised.member().memberId());
-        context.journal().record("promote", "member " + id + " has caught up as a learner, and votes now");
+        context.journal().record("promote", "learner " + id + " has caught up and was promoted to a voting member");
     }
 }

@@ -45,12 +45,12 @@ final class RepairStateFile {
             var content = SmallFiles.read(disk, path());
             var text = content.lines().findFirst().orElse("");
             if (!content.equals(withChecksum(text))) {
-                throw new IOException("wrong checksum");
+                throw new IOException("checksum mismatch");
             }
             state = RepairState.parse(text);
         } catch (IOException | IllegalArgumentException | DateTimeException e) {
             state = RepairState.NONE;
-            warn("cannot read the state of the repair; ignoring it", e);
+            warn("failed to read the repair state; ignoring it", e);
         }
     }
 
@@ -73,7 +73,7 @@ final class RepairStateFile {
             update(change);
         } catch (IOException e) {
             state = change.apply(state);
-            warn("cannot save the state of the repair", e);
+            warn("failed to save the repair state", e);
         }
     }
 

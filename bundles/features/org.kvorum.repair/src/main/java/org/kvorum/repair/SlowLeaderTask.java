@@ -63,13 +63,13 @@ final class SlowLeaderTask implements MaintenanceTask {
                 .moveLeader(successor, Caller.process())
                 .whenComplete((done, failure) -> {
                     if (failure != null) {
-                        LOG.atWarn().addKeyValue("error", failure.toString()).log("failed to hand over the leadership");
+                        LOG.atWarn().addKeyValue("error", failure.toString()).log("failed to transfer leadership");
                     }
                     supervised.loop().schedule(failure == null ? Duration.ZERO : RETRY, () -> paused = false);
                 });
         // Only now, because the journal may be on the slow disk.
-        var reason = "handing the leadership to the faster member " + Long.toHexString(successor) + ", because "
-                + pace.step() + " has been slow for " + pace.slowFor().toMillis() + " ms; the latest entries took "
+        var reason = "transferring leadership to the faster member " + Long.toHexString(successor) + ", because "
+                + pace.step() + " has been slow for " + pace.slowFor().toMillis() + " ms; the latest latency is "
                 + pace.delay().toMillis() + " ms";
         context.journal().record("hand-over", reason);
     }

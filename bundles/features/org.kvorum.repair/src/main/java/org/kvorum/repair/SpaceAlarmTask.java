@@ -42,7 +42,8 @@ final class SpaceAlarmTask implements MaintenanceTask {
         if (!clearing && now.status().leader() != 0) {
             SpaceAlarmPolicy.toClear(now).stream()
                     .findFirst()
-                    .ifPresent(id -> clear(id, SpaceAlarmPolicy.isRemoved(id, now) ? "was removed" : "has room again"));
+                    .ifPresent(id ->
+                            clear(id, SpaceAlarmPolicy.isRemoved(id, now) ? "was removed" : "has free space again"));
         }
     }
 
@@ -65,7 +66,7 @@ final class SpaceAlarmTask implements MaintenanceTask {
             policy = policy.withoutAlarm(context.nanos());
             hasRoom = false;
         }
-        var reason = "cleared the alarm NOSPACE, because member " + Long.toHexString(id) + " " + why;
+        var reason = "cleared the NOSPACE alarm, because member " + Long.toHexString(id) + " " + why;
         context.journal().record("clear-nospace", reason);
     }
 }

@@ -68,7 +68,7 @@ final class Supervisor {
         this.states = context.metrics()
                 .gauge(
                         "kvorum_repair_member_state",
-                        "1 for the state that a member reports, as this member has last heard it.",
+                        "Repair state of each member, as last reported to this member: 1 for the current state.",
                         "member",
                         "state");
     }
@@ -86,7 +86,7 @@ final class Supervisor {
                 return;
             }
         } catch (IOException e) {
-            LOG.atWarn().addKeyValue("error", e.toString()).log("cannot list the quarantined data");
+            LOG.atWarn().addKeyValue("error", e.toString()).log("failed to list the quarantined data");
         }
         supervised.loop().schedule(QUARANTINE_INTERVAL, this::listQuarantine);
     }

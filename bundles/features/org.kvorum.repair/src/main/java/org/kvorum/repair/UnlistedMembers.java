@@ -75,14 +75,15 @@ final class UnlistedMembers implements MaintenanceTask {
                                 context.journal()
                                         .record(
                                                 "remove-unlisted",
-                                                "removed " + name + ", which has stopped and is not in --members-file");
+                                                "removed " + name
+                                                        + ", which has stopped and is not listed in --members-file");
                             } else {
                                 silentSince.remove(gone.id());
                                 LOG.atWarn()
                                         .addKeyValue("member", name)
                                         .addKeyValue(
                                                 "error", Futures.unwrap(failure).getMessage())
-                                        .log("could not remove a member that is not in --members-file");
+                                        .log("failed to remove a member that is not listed in --members-file");
                             }
                         },
                         loop);

@@ -28,24 +28,24 @@ final class BootstrapPolicyTest {
     @CsvSource(delimiter = '|', textBlock = """
                     FOUND   | self      | expecting | expecting | Restore
                     FOUND   | self      | blank     | blank     | Restore
-                    FOUND   | expecting | self      | expecting | waiting until m1 has restored it
-                    FOUND   | blank     | self      | expecting | waiting until m1 has restored it
+                    FOUND   | expecting | self      | expecting | waiting for m1 to restore it
+                    FOUND   | blank     | self      | expecting | waiting for m1 to restore it
                     FOUND   | self      | expecting | silent    | waiting for m3
                     FOUND   | self      | expecting | data      | left to the repair
                     FOUND   | self      | expecting | corrupt   | left to the repair
-                    FOUND   | self      | bootstrap  | blank     | is being bootstrapped by http://m2;
-                    FOUND   | self      | blank     | etcd      | is being bootstrapped by http://m3;
+                    FOUND   | self      | bootstrap  | blank     | but http://m2 is bootstrapping
+                    FOUND   | self      | blank     | etcd      | but http://m3 is bootstrapping
                     UNKNOWN | self      | blank     | blank     | FindBackup
                     UNKNOWN | self      | blank     | silent    | waiting for m3
                     UNKNOWN | self      | data      | data      | left to the repair
                     NONE    | self      | blank     | blank     | Convince[term=1, clusterId=79]
-                    NONE    | blank     | self      | blank     | waiting until m1 chooses the cluster ID
+                    NONE    | blank     | self      | blank     | waiting for m1 to choose the cluster ID
                     NONE    | announces | self      | blank     | Convince[term=1, clusterId=99]
                     NONE    | self      | announces | blank     | Convince[term=1, clusterId=99]
                     NONE    | self      | blank     | etcd      | Convince[term=1, clusterId=77]
-                    NONE    | self      | announces | etcd      | members of the clusters 4d and 63
-                    NONE    | self      | blank     | expecting | see the log of http://m3
-                    NONE    | expecting | self      | blank     | see the log of http://m1
+                    NONE    | self      | announces | etcd      | members of different clusters (4d and 63)
+                    NONE    | self      | blank     | expecting | see the log output of http://m3
+                    NONE    | expecting | self      | blank     | see the log output of http://m1
                     """)
     void decides(RecoveryInput.Backup backup, String first, String second, String third, String expected) {
         var kinds = List.of(first, second, third);

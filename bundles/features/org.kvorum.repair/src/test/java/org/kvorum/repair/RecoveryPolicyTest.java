@@ -80,17 +80,17 @@ final class RecoveryPolicyTest {
     @Test
     void nothingHappensWithoutAHealthyMajority() {
         peers.put(2, () -> new PeerObservation(urls(2), report(2, State.CORRUPT), list(), true));
-        assertWaits(
-                "needs 2 healthy voters beside this one, and the cluster has 1; not healthy, or without a leader: m2");
+        assertWaits("a quorum of 2 healthy voters besides this member, but the cluster has 1; unhealthy or"
+                + " without a leader: m2");
         peers.put(2, () -> new PeerObservation(urls(2), null, list(), false));
         corruption = STORE;
-        assertWaits("needs 2 healthy voters");
+        assertWaits("a quorum of 2 healthy voters");
     }
 
     @Test
     void processThatIsNotCalledRemovesNobody() {
         callers = List.of(1);
-        assertWaits("the member runs elsewhere");
+        assertWaits("the member is running elsewhere");
     }
 
     @Test
@@ -237,16 +237,16 @@ final class RecoveryPolicyTest {
         name = "m3";
         var alone = new InitialCluster(OTHER_CLUSTER, List.of(voter(3)));
         flags = new Flags(alone, TOKEN, false, false, true);
-        assertBlocked("do not describe the cluster 4d");
+        assertBlocked("do not match cluster 4d");
 
         var otherToken =
                 new InitialCluster(OTHER_CLUSTER, List.of(new MemberInfo(11, "m1", urls(1), List.of(), false)));
         flags = new Flags(otherToken, TOKEN + 1, false, true, true);
-        assertBlocked("do not describe the cluster 4d");
+        assertBlocked("do not match cluster 4d");
 
         members.remove(2);
         pendingReplacements.add(voter(3));
-        assertBlocked("do not describe the cluster 4d");
+        assertBlocked("do not match cluster 4d");
     }
 
     @Test
@@ -263,7 +263,7 @@ final class RecoveryPolicyTest {
     void dataOfAnotherClusterOrMemberIsKept() {
         corruption = STORE;
         dataCluster = CLUSTER + 1;
-        assertBlocked("belongs to the cluster 4e, but the other members to 4d");
+        assertBlocked("belongs to cluster 4e, but the other members belong to 4d");
 
         dataCluster = CLUSTER;
         dataMember = 1;
@@ -277,7 +277,7 @@ final class RecoveryPolicyTest {
     @Test
     void emptyMemberDoesNotChooseBetweenTwoClusters() {
         peers.put(4, () -> new PeerObservation(urls(4), null, new PeerClient.MemberList(CLUSTER + 1, members), true));
-        assertBlocked("members of the clusters 4d and 4e");
+        assertBlocked("members of different clusters (4d and 4e)");
 
         corruption = STORE;
         assertThat(decide()).as("its data has chosen").isInstanceOf(RecoveryStep.Fetch.class);
@@ -298,7 +298,7 @@ final class RecoveryPolicyTest {
         assertThat(decide()).isInstanceOf(RecoveryStep.Add.class);
 
         forcedOut.add(33L);
-        assertBlocked("--force-new-cluster has begun a new history");
+        assertBlocked("was recreated with --force-new-cluster");
     }
 
     @Test

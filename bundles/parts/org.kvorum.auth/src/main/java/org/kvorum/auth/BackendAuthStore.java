@@ -173,7 +173,9 @@ final class BackendAuthStore implements AuthStore {
         if (user == null || !passwords.matches(user, password)) {
             // Only for users that exist: that check is slow, so an anonymous client cannot flood the log.
             if (user != null) {
-                LOG.atWarn().addKeyValue("user-name", username).log("refused a login with an invalid user or password");
+                LOG.atWarn()
+                        .addKeyValue("user-name", username)
+                        .log("rejected a login with an invalid user name or password");
             }
             return ErrorCode.AUTH_FAILED;
         }

@@ -30,7 +30,8 @@ final class BackupUrl {
     static void refusePrivateKeys(String recipients) {
         Validation.require(
                 !recipients.toUpperCase(Locale.ROOT).contains("AGE-SECRET-KEY"),
-                "--backup-recipients takes public keys (age1...), but has a private one; age-keygen -y prints its public key");
+                "--backup-recipients requires public keys (age1...), but contains a private key;"
+                        + " 'age-keygen -y' prints its public key");
     }
 
     static void check(String url) {

@@ -50,7 +50,7 @@ final class Derivation {
         for (var timeout : List.of(RAFT_READ_TIMEOUT, RAFT_WRITE_TIMEOUT)) {
             if (settings.get(timeout).compareTo(timeout.byDefault()) < 0) {
                 notices.add(Notice.info(
-                        "raised to its least value",
+                        "flag value is below the minimum; using the minimum",
                         Map.of("flag", timeout.flag(), "value", FlagSyntax.defaultOf(timeout))));
                 set(timeout, timeout.byDefault());
             }

@@ -23,7 +23,7 @@ public final class HelpText {
                     Show all flags.
 
                   etcd --config-file
-                    Path of a file with settings. All other flags and environment variables are then ignored.
+                    Path to a configuration file. All other flags and environment variables are then ignored.
                 """;
     }
 

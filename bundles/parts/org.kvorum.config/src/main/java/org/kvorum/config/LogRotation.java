@@ -30,7 +30,7 @@ final class LogRotation {
             var name = String.valueOf(entry.getKey()).toLowerCase(Locale.ROOT);
             var value = entry.getValue();
             if (value != null && NUMBERS.contains(name) && !(value instanceof Integer)) {
-                throw wrong(name + " must be a whole number");
+                throw wrong(name + " must be an integer");
             }
             if (value != null && SWITCHES.contains(name) && !(value instanceof Boolean)) {
                 throw wrong(name + " must be true or false");
@@ -45,7 +45,7 @@ final class LogRotation {
             var value = new Load(settings).loadFromString(json);
             return value == null ? "" : value;
         } catch (YamlEngineException e) {
-            throw wrong("it is no JSON");
+            throw wrong("it is not valid JSON");
         }
     }
 

@@ -159,7 +159,7 @@ public final class MemberDefinitions {
      */
     public CommandLineAction.Run check(Map<String, String> given) {
         if (given.getOrDefault(Setting.NAME.flag(), "").isEmpty()) {
-            throw new IllegalArgumentException("a member of a framework needs a name");
+            throw new IllegalArgumentException("a member in an OSGi framework requires a name");
         }
         return reader.read(given);
     }
@@ -178,7 +178,7 @@ public final class MemberDefinitions {
         Entry entry;
         synchronized (this) {
             if (members.containsKey(name)) {
-                throw new IllegalArgumentException("there is a member named " + name + " in this framework already");
+                throw new IllegalArgumentException("a member named " + name + " already exists in this framework");
             }
             run = check(given);
             entry = added(name, run.settings());

@@ -106,10 +106,10 @@ final class Validation {
                 !settings.get(Setting.DISCOVERY_FALLBACK).equals("proxy"),
                 "v2 proxy is deprecated: --discovery-fallback must be \"exit\"");
         if (settings.get(Setting.RESTORE_IF_EMPTY)) {
-            require(!settings.get(Setting.BACKUP_TO).isEmpty(), "--restore-if-empty needs --backup-to");
+            require(!settings.get(Setting.BACKUP_TO).isEmpty(), "--restore-if-empty requires --backup-to");
             require(
                     settings.get(Setting.AUTO_REPAIR),
-                    "--restore-if-empty needs --auto-repair, which makes sure that no other member has data");
+                    "--restore-if-empty requires --auto-repair, which ensures that no other member has data");
         }
     }
 
@@ -147,7 +147,7 @@ final class Validation {
                 "unknown logger option \"" + settings.get(Setting.LOGGER) + "\"");
         oneOf(Setting.LOG_FORMAT, "unknown log format ", List.of("json", "console"));
         var outputs = settings.get(Setting.LOG_OUTPUTS);
-        require(!outputs.isEmpty(), "--log-outputs must not be empty: leave it out, or name stderr, stdout or files");
+        require(!outputs.isEmpty(), "--log-outputs must not be empty: omit it, or specify stderr, stdout or files");
         require(
                 outputs.size() < 2 || !outputs.contains("default"),
                 "multi logoutput for \"default\" is not supported yet");
@@ -157,8 +157,8 @@ final class Validation {
         retention(settings.get(Setting.AUTO_COMPACTION_RETENTION));
         require(
                 !settings.get(Setting.MEMORY_MLOCK),
-                "--memory-mlock is not possible, because a Java virtual machine cannot lock its memory; forbid swapping for the"
-                        + " process instead, for example with MemorySwapMax=0 in its systemd unit");
+                "--memory-mlock is not supported, because the JVM cannot lock its memory; disable swap for"
+                        + " the process instead, for example with MemorySwapMax=0 in its systemd unit");
     }
 
     private void oneOf(Setting<String> setting, String message, List<String> words) {
@@ -209,7 +209,7 @@ final class Validation {
                 .map(Setting::toString)
                 .toList();
         if (!gone.isEmpty()) {
-            notices.add(Notice.warn("these flags are no longer supported, and ignored", Map.of("flags", gone)));
+            notices.add(Notice.warn("ignoring flags that are no longer supported", Map.of("flags", gone)));
         }
         return notices;
     }

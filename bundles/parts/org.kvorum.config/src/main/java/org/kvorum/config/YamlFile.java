@@ -39,7 +39,7 @@ final class YamlFile {
             return given;
         }
         if (!(root instanceof Map<?, ?> keys)) {
-            throw new IllegalArgumentException("the file must hold keys with values");
+            throw new IllegalArgumentException("the file must contain a YAML mapping");
         }
         for (var setting : Setting.all()) {
             var value = setting.yamlPath().isEmpty() ? null : find(keys, setting.yamlPath());
@@ -81,8 +81,8 @@ final class YamlFile {
     private static String checked(Setting<?> setting, Object value) {
         try {
             return switch (setting.type()) {
-                case DURATION -> FlagSyntax.signed(whole(value, "a whole number of nanoseconds"));
-                case INT, UINT, UINT32 -> FlagSyntax.normalize(setting, whole(value, "a whole number"));
+                case DURATION -> FlagSyntax.signed(whole(value, "an integer number of nanoseconds"));
+                case INT, UINT, UINT32 -> FlagSyntax.normalize(setting, whole(value, "an integer"));
                 case BOOL -> {
                     if (!(value instanceof Boolean)) {
                         throw new IllegalArgumentException("it must be true or false, without quotes");
@@ -111,7 +111,7 @@ final class YamlFile {
 
     private static String text(Object value) {
         if (!(value instanceof String text)) {
-            throw new IllegalArgumentException("it must be a text: put it in quotes");
+            throw new IllegalArgumentException("it must be a string: put it in quotes");
         }
         return text;
     }

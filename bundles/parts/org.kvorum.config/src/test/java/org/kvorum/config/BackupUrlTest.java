@@ -31,7 +31,7 @@ final class BackupUrlTest {
         assertThat(reader.read(List.of("--backup-recipients", "age1a,AGE-SECRET-KEY-1HUNTER2"), Map.of()))
                 .isInstanceOf(CommandLineAction.Refusal.class)
                 .asString()
-                .contains("takes public keys")
+                .contains("requires public keys")
                 .doesNotContain("HUNTER2");
     }
 

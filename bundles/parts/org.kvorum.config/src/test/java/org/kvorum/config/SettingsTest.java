@@ -73,13 +73,13 @@ class SettingsTest {
                 "--auto-compaction-retention=x|error parsing CompactionRetention: invalid value \"x\"",
                 "--compact-hash-check-time=0s|--compact-hash-check-time must be >0 (set to 0s)",
                 "--logger=x|unknown logger option \"x\"",
-                "--log-outputs=|--log-outputs must not be empty: leave it out, or name stderr, stdout or files",
+                "--log-outputs=|--log-outputs must not be empty: omit it, or specify stderr, stdout or files",
                 "--cipher-suites=TLS_A|unexpected TLS cipher suite \"TLS_A\"",
                 "--enable-log-rotation|--enable-log-rotation requires one file in --log-outputs",
                 "--tls-min-version=TLS1.0|unexpected TLS version \"TLS1.0\"",
                 "--feature-gates=LeaseCheckpointPersist=true|enabling feature gate LeaseCheckpointPersist requires enabling feature gate LeaseCheckpoint",
                 "--discovery-token=x|both --discovery-endpoints and --discovery-token must be set",
-                "--restore-if-empty|--restore-if-empty needs --backup-to",
+                "--restore-if-empty|--restore-if-empty requires --backup-to",
                 "x|\"x\" is not a valid flag"
             })
     void contradictionsAreRefused(String arg, String reason) {
@@ -89,7 +89,7 @@ class SettingsTest {
     @Test
     void restoreAtTheStartNeedsTheRepair() {
         assertThat(refusal(read(Map.of(), "--restore-if-empty", "--backup-to=file:///backup")))
-                .startsWith("--restore-if-empty needs --auto-repair");
+                .startsWith("--restore-if-empty requires --auto-repair");
     }
 
     @ParameterizedTest
@@ -133,7 +133,7 @@ class SettingsTest {
         assertThat(warnings(outcome))
                 .containsExactly(
                         "--max-snapshots is deprecated in 3.6 and will be decommissioned in 3.8{}",
-                        "these flags are no longer supported, and ignored{flags=[--v]}");
+                        "ignoring flags that are no longer supported{flags=[--v]}");
     }
 
     @Test

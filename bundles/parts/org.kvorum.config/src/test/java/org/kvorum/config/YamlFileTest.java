@@ -28,8 +28,8 @@ class YamlFileTest {
         assertThat(yaml("grpc-keepalive-interval: 5000000000").get(Setting.GRPC_KEEPALIVE_INTERVAL))
                 .isEqualTo(Duration.ofSeconds(5));
         assertThat(refusal(yamlOutcome("grpc-keepalive-interval: 5s")))
-                .isEqualTo(
-                        "invalid value 5s for grpc-keepalive-interval: it must be a whole number of nanoseconds, without quotes and unit");
+                .isEqualTo("invalid value 5s for grpc-keepalive-interval: it must be an integer number of"
+                        + " nanoseconds, without quotes and unit");
     }
 
     @Test
@@ -74,7 +74,7 @@ class YamlFileTest {
                 .doesNotContain("\n");
         assertThat(refusal(yamlOutcome("name: a\n\tdata-dir: b")))
                 .startsWith("error converting YAML to JSON: line 2: found character '\\t(TAB)'");
-        assertThat(refusal(yamlOutcome("- a"))).isEqualTo("the file must hold keys with values");
+        assertThat(refusal(yamlOutcome("- a"))).isEqualTo("the file must contain a YAML mapping");
         assertThat(refusal(yamlOutcome("initial-cluster-state: old")))
                 .isEqualTo("invalid value old for initial-cluster-state: invalid value");
         assertThat(refusal(read(Map.of("ETCD_CONFIG_FILE", "nowhere")))).startsWith("open nowhere: ");

@@ -85,7 +85,7 @@ final class ExportTask {
 
     private void ended(Throwable cause) {
         if (!(cause instanceof Ended)) {
-            LOG.atError().addKeyValue("exporter", name).setCause(cause).log("a metrics export has failed and ends");
+            LOG.atError().addKeyValue("exporter", name).setCause(cause).log("a metrics export failed and was stopped");
         }
     }
 
@@ -94,7 +94,7 @@ final class ExportTask {
         private static final long serialVersionUID = 1;
 
         Ended() {
-            super("the export is over", null, false, false);
+            super("the export is closed", null, false, false);
         }
     }
 }

@@ -53,7 +53,7 @@ final class Family<S extends Series> {
     @SuppressWarnings("unchecked") // the kind was just compared
     <T extends Series> Family<T> as(Class<T> wanted) {
         if (wanted != kind) {
-            throw new IllegalArgumentException(name + " is a " + type + " of another kind");
+            throw new IllegalArgumentException(name + " is already registered as a different kind of " + type);
         }
         return (Family<T>) this;
     }
@@ -89,8 +89,8 @@ final class Family<S extends Series> {
 
     private void show(S series, String[] labelValues) {
         if (labelValues.length != labelNames.length) {
-            throw new IllegalArgumentException(
-                    name + " has the labels " + new TreeSet<>(List.of(labelNames)) + ", not as many as given");
+            throw new IllegalArgumentException(name + " has the labels " + new TreeSet<>(List.of(labelNames))
+                    + ", which does not match the number of values given");
         }
         var labels = new TreeMap<String, String>();
         for (int i = 0; i < labelNames.length; i++) {

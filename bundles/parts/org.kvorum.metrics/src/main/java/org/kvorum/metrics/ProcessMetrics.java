@@ -85,7 +85,7 @@ final class ProcessMetrics {
                 () -> ManagementFactory.getClassLoadingMXBean().getLoadedClassCount());
         counter(
                 "jvm_threads_allocated_bytes_total",
-                "Bytes of heap that the running threads have allocated, including those that were collected again.",
+                "Total bytes of heap allocated by live threads, including garbage-collected memory.",
                 ProcessMetrics::allocatedBytes);
         showAsGo(memory);
         for (var collector : ManagementFactory.getGarbageCollectorMXBeans()) {
@@ -105,26 +105,26 @@ final class ProcessMetrics {
     /** Shows what dashboards for etcd expect from Go, where a Java virtual machine has the same. */
     private void showAsGo(MemoryMXBean memory) {
         var threads = ManagementFactory.getThreadMXBean();
-        gauge("go_goroutines", "Threads of the JVM, which has no goroutines.", threads::getThreadCount);
-        gauge("go_threads", "Threads of the JVM.", threads::getThreadCount);
+        gauge("go_goroutines", "Number of JVM threads; the JVM has no goroutines.", threads::getThreadCount);
+        gauge("go_threads", "Number of JVM threads.", threads::getThreadCount);
         gauge(
                 "go_sched_gomaxprocs_threads",
-                "Processors that the JVM uses.",
+                "Number of processors available to the JVM.",
                 Runtime.getRuntime()::availableProcessors);
         for (var name :
                 List.of("go_memstats_alloc_bytes", "go_memstats_heap_alloc_bytes", "go_memstats_heap_inuse_bytes")) {
-            gauge(name, "Used heap of the JVM, with garbage.", () -> memory.getHeapMemoryUsage()
+            gauge(name, "Bytes of JVM heap in use, including garbage.", () -> memory.getHeapMemoryUsage()
                     .getUsed());
         }
         counter(
                 "go_memstats_alloc_bytes_total",
-                "Bytes of heap that the running threads of the JVM have allocated.",
+                "Total bytes of heap allocated by live JVM threads.",
                 ProcessMetrics::allocatedBytes);
-        gauge("go_memstats_heap_sys_bytes", "Heap that the JVM has from the system.", () -> memory.getHeapMemoryUsage()
+        gauge("go_memstats_heap_sys_bytes", "Bytes of heap committed by the JVM.", () -> memory.getHeapMemoryUsage()
                 .getCommitted());
         gauge(
                 "go_memstats_sys_bytes",
-                "Heap and other memory that the JVM has from the system.",
+                "Bytes of heap and non-heap memory committed by the JVM.",
                 () -> memory.getHeapMemoryUsage().getCommitted()
                         + memory.getNonHeapMemoryUsage().getCommitted());
     }

@@ -149,7 +149,7 @@ final class IndexHints {
     private static void warn(Exception cause) {
         LOG.atWarn()
                 .addKeyValue("error", cause.getMessage())
-                .log("cannot save the hint of the index, so the next start is slower; check the disk");
+                .log("failed to save the index hint file, so the next startup is slower; check the disk");
     }
 
     /** The progress of a hint. */

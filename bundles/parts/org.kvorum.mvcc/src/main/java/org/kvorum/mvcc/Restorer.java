@@ -128,7 +128,7 @@ final class Restorer {
                 requireRoom();
             });
             if (!checksum.equals(OptionalInt.of(hint.checksum()))) {
-                return unusable("the file that belongs to the store is missing, or hints are turned off");
+                return unusable("the hint file is missing, or hint files are disabled");
             }
         } catch (IOException | WireFormatException | StorageException e) {
             return unusable(String.valueOf(e.getMessage()));
@@ -138,7 +138,7 @@ final class Restorer {
     }
 
     private static @Nullable Restored unusable(String reason) {
-        LOG.atInfo().addKeyValue("reason", reason).log("the hint of the index cannot be used; reading all keys");
+        LOG.atInfo().addKeyValue("reason", reason).log("the index hint file cannot be used; reading all keys");
         return null;
     }
 
@@ -191,7 +191,7 @@ final class Restorer {
                 }
             }
         } catch (WireFormatException e) {
-            throw new CorruptStoreException("a record of the keys cannot be decoded: " + e.getMessage(), e);
+            throw new CorruptStoreException("a key-value record cannot be decoded: " + e.getMessage(), e);
         }
         addAll(batch);
     }
@@ -219,10 +219,9 @@ final class Restorer {
 
     private void requireRoom() {
         if (bytesMax < tree.bytes() + (long) ATTACHED_BYTES * attached.size()) {
-            throw new StorageException("the index of the keys does not fit into the heap: it needs more than the "
-                    + bytesMax / MIB + " MiB that are left for it, with revisions up to " + newest
-                    + " read; restart the member, and if that fails, with a larger heap, such as"
-                    + " KVORUM_JAVA_OPTS=-Xmx4g");
+            throw new StorageException("the key index does not fit into the heap: it exceeded the available "
+                    + bytesMax / MIB + " MiB after loading revisions up to " + newest
+                    + "; restart the member, and if that fails, use a larger heap, such as KVORUM_JAVA_OPTS=-Xmx4g");
         }
     }
 

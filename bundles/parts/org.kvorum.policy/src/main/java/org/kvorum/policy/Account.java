@@ -98,7 +98,7 @@ final class Account implements RequestPolicy.WatchCount {
     synchronized void beginLargeRead() {
         long max = limit.largeReads();
         if (max > 0 && largeReads >= max) {
-            throw reached(max + " large reads at a time", "try again when one has ended");
+            throw reached(max + " concurrent large reads", "try again when one has finished");
         }
         largeReads++;
     }
@@ -168,6 +168,6 @@ final class Account implements RequestPolicy.WatchCount {
 
     private RequestException reached(String most, String remedy) {
         counts.refusal();
-        return new RequestException(ErrorCode.LIMIT_REACHED, owner + " may have " + most + ": " + remedy);
+        return new RequestException(ErrorCode.LIMIT_REACHED, owner + " is limited to " + most + ": " + remedy);
     }
 }

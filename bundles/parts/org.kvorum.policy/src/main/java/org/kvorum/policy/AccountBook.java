@@ -71,13 +71,13 @@ final class AccountBook<K> {
         this.kept = kept;
         this.names = names;
         this.allRefusals = allRefusals;
-        this.requests =
-                metrics.counter("kvorum_" + kind + "_requests_total", "The number of calls, by " + kind + ".", kind);
+        this.requests = metrics.counter(
+                "kvorum_" + kind + "_requests_total", "Total number of requests, by " + kind + ".", kind);
         this.bytes = metrics.counter(
-                "kvorum_" + kind + "_bytes_total", "The size of requests and responses, by " + kind + ".", kind);
+                "kvorum_" + kind + "_bytes_total", "Total bytes of requests and responses, by " + kind + ".", kind);
         this.refusals = metrics.counter(
                 "kvorum_" + kind + "_refusals_total",
-                "The number of calls that exceeded a limit of the " + kind + ".",
+                "Total number of requests that exceeded a limit of the " + kind + ".",
                 kind);
     }
 

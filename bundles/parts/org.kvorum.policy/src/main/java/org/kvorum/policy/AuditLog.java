@@ -89,10 +89,11 @@ final class AuditLog implements AutoCloseable {
         this.clock = environment.clock();
         this.ticker = environment.ticker();
         this.dropped = metrics.counter(
-                        "kvorum_audit_dropped_total", "The number of lines that the audit log had no room for.")
+                        "kvorum_audit_dropped_total",
+                        "Total number of audit log lines that were dropped because the buffer was full.")
                 .with();
-        this.writer =
-                environment.newEventLoop("kvorum-audit", failure -> LOG.error("the audit log has ended", failure));
+        this.writer = environment.newEventLoop(
+                "kvorum-audit", failure -> LOG.error("the audit log writer has stopped", failure));
         writer.schedule(FLOOD_INTERVAL, this::endInterval);
     }
 
@@ -329,7 +330,7 @@ final class AuditLog implements AutoCloseable {
             dropped.increment();
             if (!broken) {
                 broken = true;
-                LOG.atError().addKeyValue("error", e.toString()).log("the audit log cannot be written");
+                LOG.atError().addKeyValue("error", e.toString()).log("failed to write the audit log");
             }
         }
     }
@@ -343,7 +344,7 @@ final class AuditLog implements AutoCloseable {
         try {
             file.close();
         } catch (IOException e) {
-            LOG.atWarn().addKeyValue("error", e.toString()).log("the audit log cannot be closed");
+            LOG.atWarn().addKeyValue("error", e.toString()).log("failed to close the audit log");
         }
     }
 }

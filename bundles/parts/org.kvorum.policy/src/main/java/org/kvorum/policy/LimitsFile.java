@@ -85,7 +85,7 @@ final class LimitsFile {
         if (now != null) {
             if (loop == null) {
                 loop = environment.newEventLoop(
-                        "kvorum-limits", failure -> LOG.error("the limits are no longer read", failure));
+                        "kvorum-limits", failure -> LOG.error("the limits file is no longer reloaded", failure));
             }
             nextCheck = loop.schedule(CHECK, this::apply);
         }

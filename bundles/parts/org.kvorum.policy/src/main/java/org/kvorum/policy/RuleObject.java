@@ -22,7 +22,7 @@ final class RuleObject {
         this.json = json;
         for (var name : json.keySet()) {
             if (!names.contains(name)) {
-                throw new IllegalArgumentException("unknown name \"" + name + "\"; known are "
+                throw new IllegalArgumentException("unknown name \"" + name + "\"; expected one of "
                         + names.stream().sorted().toList());
             }
         }
@@ -59,14 +59,14 @@ final class RuleObject {
     }
 
     private static String text(String what, JsonElement value) {
-        require(value instanceof JsonPrimitive plain && plain.isString(), what, "a text in quotation marks", value);
+        require(value instanceof JsonPrimitive plain && plain.isString(), what, "a string in quotation marks", value);
         return value.getAsString();
     }
 
     private static void require(boolean valid, String what, String expected, JsonElement value) {
         if (!valid) {
             throw new IllegalArgumentException(what + " must be " + expected + ", but is "
-                    + (value.isJsonNull() ? "empty; is there a comma too many?" : value));
+                    + (value.isJsonNull() ? "empty; is there a trailing comma?" : value));
         }
     }
 
@@ -113,7 +113,7 @@ final class RuleObject {
         require(
                 value.toString().matches("[1-9][0-9]{0,17}"),
                 quoted(name),
-                "a whole number above 0, without a unit",
+                "a positive integer, without a unit",
                 value);
         return value.getAsLong();
     }

@@ -78,7 +78,7 @@ final class UsageAccounts {
         this.lessor = lessor;
         this.store = store;
         this.ticker = ticker;
-        var refusals = metrics.counter("kvorum_limit_refusals_total", "The number of calls that exceeded a limit.")
+        var refusals = metrics.counter("kvorum_limit_refusals_total", "Total number of requests that exceeded a limit.")
                 .with();
         var named = showsNames ? metrics : Metrics.none();
         this.users = new AccountBook<>(AccountBook.USER, UnaryOperator.identity(), name -> name, named, refusals);

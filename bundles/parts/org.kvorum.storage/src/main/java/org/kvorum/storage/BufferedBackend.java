@@ -303,7 +303,7 @@ public final class BufferedBackend implements Backend {
                 new MigrationHost());
         buffers.whileUsable(() -> {
             if (migration != null) {
-                throw new IllegalStateException("a migration is running");
+                throw new IllegalStateException("a migration is in progress");
             }
             migration = begun;
         });
@@ -451,7 +451,7 @@ public final class BufferedBackend implements Backend {
     /** Stops the backend after a failed write: the buffered data cannot be made durable any more. */
     private StorageException fail(Throwable cause, String origin) {
         // Never advise to skip entries here: they are not the cause of a disk error, and the members would differ.
-        var advice = "; check the free space and the state of the disk, then start the member again";
+        var advice = "; check the disk and its free space, then restart the member";
         var failure = cause instanceof CorruptStoreException finding
                 ? finding
                 : new StorageException(

@@ -69,7 +69,7 @@ final class NettyListener implements PeerListener {
     private void watchCertificate() {
         metrics.gauge(
                 "kvorum_tls_certificate_expiry_seconds",
-                "The time until the certificate of the endpoint expires.",
+                "Time until the endpoint's TLS certificate expires.",
                 List.of("endpoint", "peer"),
                 () -> security.remainingSeconds().orElseThrow());
         checkCertificate();

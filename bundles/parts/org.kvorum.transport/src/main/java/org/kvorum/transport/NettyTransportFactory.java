@@ -63,7 +63,7 @@ public final class NettyTransportFactory implements TransportFactory {
     public PeerClient openClient(Environment environment) throws IOException {
         var security = security(environment);
         var names = environment.newEventLoop(
-                "kvorum-peer-names", broken -> LOG.error("cannot resolve names any more", broken));
+                "kvorum-peer-names", broken -> LOG.error("the DNS resolver has stopped", broken));
         var loop = PeerLoop.start(names, security);
         var requests = new HttpRequests(loop, DIAL_TIMEOUT);
         return new HttpPeerClient(loop, requests, headers -> {}, () -> {

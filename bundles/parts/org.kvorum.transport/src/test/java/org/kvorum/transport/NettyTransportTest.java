@@ -101,7 +101,7 @@ final class NettyTransportTest {
         try (var running = new NettyTransportFactory().listen(List.of("unix://" + file), new SystemEnvironment())) {
             assertThatThrownBy(() ->
                             new NettyTransportFactory().listen(List.of("unix://" + file), new SystemEnvironment()))
-                    .hasMessageContaining("cannot listen at unix://" + file)
+                    .hasMessageContaining("cannot listen on unix://" + file)
                     .hasMessageContaining("already in use");
             assertThat(running).isNotNull();
             assertThat(file).exists();

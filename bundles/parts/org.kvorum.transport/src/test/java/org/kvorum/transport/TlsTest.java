@@ -139,6 +139,6 @@ final class TlsTest {
                 .isInstanceOf(IOException.class)
                 .hasMessage("open absent.key: no such file or directory");
         assertThatThrownBy(() -> Node.secured(0xa, directory, Map.of()))
-                .hasMessage("it needs a certificate: set --peer-cert-file and --peer-key-file, or --peer-auto-tls");
+                .hasMessage("it requires a certificate: set --peer-cert-file and --peer-key-file, or --peer-auto-tls");
     }
 }

@@ -269,8 +269,8 @@ final class FileWal implements Wal {
 
     private void check() throws WalException {
         if (closed || failed) {
-            throw new WalException("the log in " + options.walDirectory() + " is "
-                    + (closed ? "closed" : "not usable after an error: start the member again"));
+            throw new WalException("the WAL in " + options.walDirectory() + " is "
+                    + (closed ? "closed" : "not usable after an error: restart the member"));
         }
     }
 }

@@ -64,7 +64,7 @@ public final class FileWalFactory implements WalFactory {
             throws IOException {
         var directory = options.walDirectory();
         if (exists(disk, options)) {
-            throw new WalException("there is a log in " + directory + " already");
+            throw new WalException("a WAL already exists in " + directory);
         }
         // Rename the file at the end, not the directory, which may be a link or a mount point, or contain other files.
         disk.createDirectories(directory);
@@ -172,11 +172,11 @@ public final class FileWalFactory implements WalFactory {
                 .toList();
         if (records.isEmpty()) {
             throw new CorruptWalException(
-                    "the log in " + directory + " has no snapshot record for index " + start.index());
+                    "the WAL in " + directory + " has no snapshot record for index " + start.index());
         }
         if (records.stream().anyMatch(record -> record.term() != start.term())) {
-            throw new CorruptWalException("the log in " + directory + " has the snapshot at index " + start.index()
-                    + " with another term than " + start.term());
+            throw new CorruptWalException("the WAL in " + directory + " has a snapshot record at index " + start.index()
+                    + " whose term is not " + start.term());
         }
     }
 
@@ -187,7 +187,7 @@ public final class FileWalFactory implements WalFactory {
                 .addKeyValue("file", path)
                 .addKeyValue("offset", offset)
                 .addKeyValue("copy", copy)
-                .log("the last write to the log is incomplete; removing it");
+                .log("the last WAL write is incomplete (torn write); removing it");
         disk.delete(copy);
         try (var from = disk.openForReading(path);
                 var to = disk.openForWriting(copy)) {

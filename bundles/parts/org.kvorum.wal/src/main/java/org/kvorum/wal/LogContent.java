@@ -89,7 +89,7 @@ final class LogContent {
 
     private void metadata(Bytes data) throws IOException {
         if (metadata != null && !metadata.equals(data)) {
-            throw reader.corrupt("its metadata differ from those of the log");
+            throw reader.corrupt("its metadata differs from the rest of the WAL");
         }
         metadata = data;
     }
@@ -123,7 +123,7 @@ final class LogContent {
         var next = RaftCodec.decodeHardState(data);
         checkTerm(next.term());
         if (next.term() < hardState.term()) {
-            throw reader.corrupt("the term goes back from " + hardState.term() + " to " + next.term());
+            throw reader.corrupt("the term decreases from " + hardState.term() + " to " + next.term());
         }
         hardState = next;
     }

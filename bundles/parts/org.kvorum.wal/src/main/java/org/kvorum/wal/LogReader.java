@@ -199,7 +199,7 @@ final class LogReader implements Closeable {
 
     /** Returns the exception for a record that is complete but invalid. */
     WalException corrupt(String what) {
-        return new CorruptWalException("log file " + path() + " is corrupt at offset " + recordStart + ": " + what);
+        return new CorruptWalException("WAL file " + path() + " is corrupt at offset " + recordStart + ": " + what);
     }
 
     @Override
@@ -228,7 +228,7 @@ final class LogReader implements Closeable {
         windowStart = 0;
         windowLength = 0;
         if (!readRecord(next) || header.type != RecordType.CRC) {
-            throw corrupt("a log file must begin with a checksum record");
+            throw corrupt("a WAL file must begin with a checksum record");
         }
     }
 
@@ -239,7 +239,7 @@ final class LogReader implements Closeable {
             return false;
         }
         if (rest < Frame.LENGTH_BYTES) {
-            return endTorn("the file ends within a length");
+            return endTorn("the file ends within a length field");
         }
         int place = fill(in, offset, Frame.LENGTH_BYTES);
         long lengthField = (long) LITTLE_ENDIAN.get(window, place);
@@ -248,7 +248,7 @@ final class LogReader implements Closeable {
             return false;
         }
         if (!Frame.isValid(lengthField)) {
-            throw corrupt("impossible length " + Long.toHexString(lengthField));
+            throw corrupt("invalid record length " + Long.toHexString(lengthField));
         }
         long recordBytes = Frame.recordBytes(lengthField);
         long frameBytes = Frame.LENGTH_BYTES + recordBytes + (-recordBytes & (Frame.LENGTH_BYTES - 1));
@@ -260,12 +260,12 @@ final class LogReader implements Closeable {
         if (!whole) {
             return (verdict != RecordHeader.Verdict.WRONG || headerMayBeLost(in))
                     ? endTorn("the file ends within a record")
-                    : fail("the length of the record contradicts its content");
+                    : fail("the length of the record does not match its content");
         }
         if (verdict != RecordHeader.Verdict.SOUND) {
             return headerMayBeLost(in)
-                    ? endTorn("the head of the record was not written")
-                    : fail("the length of the record contradicts its content");
+                    ? endTorn("the header of the record was not written")
+                    : fail("the length of the record does not match its content");
         }
         if (!checkCrc()) {
             return lostSectorWithin(in, frameBytes)

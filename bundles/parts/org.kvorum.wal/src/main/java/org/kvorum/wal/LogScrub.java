@@ -76,7 +76,7 @@ final class LogScrub implements ScrubPass {
         try (var reader = new LogReader(disk, options.walDirectory(), List.of(name))) {
             return read(name, reader, bytesMax);
         } catch (NoSuchFileException e) {
-            found(name, new CorruptWalException("log file " + path(name) + " is missing"));
+            found(name, new CorruptWalException("WAL file " + path(name) + " is missing"));
         } catch (CorruptWalException e) {
             found(name, e);
         }
@@ -92,7 +92,7 @@ final class LogScrub implements ScrubPass {
         var before = previous;
         previous = null;
         if (before != null && before.sequence() + 1 == name.sequence() && reader.crc() != crc) {
-            var finding = "log file " + path(before) + " does not end with the checksum with which " + name + " begins";
+            var finding = "WAL file " + path(before) + " does not end with the checksum with which " + name + " begins";
             found(before, new CorruptWalException(finding));
         }
         var content = new LogContent(reader, WalSnapshot.START);

@@ -153,7 +153,7 @@ final class Segment implements Closeable {
     }
 
     private WalException failed(String what, IOException cause) {
-        var failure = new WalException("log file " + path + " cannot be " + what + " at offset " + position + ": "
+        var failure = new WalException("WAL file " + path + " cannot be " + what + " at offset " + position + ": "
                 + cause + "; acknowledged writes are safe: check the disk (is it full?), then restart the member");
         failure.initCause(cause);
         return failure;

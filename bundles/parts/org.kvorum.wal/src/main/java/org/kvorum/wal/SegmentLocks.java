@@ -33,7 +33,7 @@ final class SegmentLocks {
             locks.addLast(new Lock(name, disk.lock(file)));
             publish();
         } catch (DiskLockedException e) {
-            var failure = new WalException("log file " + file
+            var failure = new WalException("WAL file " + file
                     + " is locked by another process: only one member may use " + directory + ", stop the other one");
             failure.initCause(e);
             throw failure;

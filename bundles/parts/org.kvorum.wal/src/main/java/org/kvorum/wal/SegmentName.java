@@ -41,7 +41,7 @@ record SegmentName(long sequence, long index) {
         }
         if (first < 0) {
             throw new CorruptWalException(
-                    "no log file in " + directory + " reaches back to index " + index + "; files were removed");
+                    "no WAL file in " + directory + " contains index " + index + "; files were removed");
         }
         return withoutGaps(directory, names.subList(first, names.size()));
     }
@@ -50,7 +50,7 @@ record SegmentName(long sequence, long index) {
     static List<SegmentName> listAll(Disk disk, Path directory) throws IOException {
         var names = list(disk, directory);
         if (names.isEmpty()) {
-            throw new WalException("there is no log in " + directory);
+            throw new WalException("there is no WAL in " + directory);
         }
         return withoutGaps(directory, names);
     }
@@ -58,7 +58,7 @@ record SegmentName(long sequence, long index) {
     private static List<SegmentName> withoutGaps(Path directory, List<SegmentName> names) throws WalException {
         for (int i = 1; i < names.size(); i++) {
             if (names.get(i).sequence != names.get(i - 1).sequence + 1) {
-                throw new CorruptWalException("a log file is missing in " + directory + " between " + names.get(i - 1)
+                throw new CorruptWalException("a WAL file is missing in " + directory + " between " + names.get(i - 1)
                         + " and " + names.get(i));
             }
         }

@@ -135,7 +135,7 @@ final class FileWalTest {
         recovery.wal().close();
         assertThatThrownBy(() -> log.open(new WalSnapshot(8, 2, LogFixture.VOTERS)))
                 .isInstanceOf(WalException.class)
-                .hasMessageContaining("another term");
+                .hasMessageContaining("whose term is not");
         assertThatThrownBy(() -> log.open(new WalSnapshot(9, 1, LogFixture.VOTERS)))
                 .isInstanceOf(WalException.class)
                 .hasMessageContaining("no snapshot record");
@@ -230,7 +230,7 @@ final class FileWalTest {
         log.disk.delete(LogFixture.WAL.resolve(log.segments().get(1)));
         assertThatThrownBy(log::open)
                 .isInstanceOf(WalException.class)
-                .hasMessageContaining("a log file is missing")
+                .hasMessageContaining("a WAL file is missing")
                 .hasMessageContaining("restore");
         assertThatThrownBy(() -> LogFixture.validSnapshots(log.disk, log.options))
                 .isInstanceOf(WalException.class);
@@ -276,12 +276,12 @@ final class FileWalTest {
         } catch (IOException e) {
             assertThat(e)
                     .isInstanceOf(WalException.class)
-                    .hasMessageContaining("log file /data/member/wal/")
+                    .hasMessageContaining("WAL file /data/member/wal/")
                     .hasMessageContaining("offset")
                     .hasMessageContaining("is it full?");
         }
         assertThat(acknowledged).isGreaterThan(20);
-        assertThatThrownBy(wal::sync).isInstanceOf(WalException.class).hasMessageContaining("start the member again");
+        assertThatThrownBy(wal::sync).isInstanceOf(WalException.class).hasMessageContaining("restart the member");
         wal.close();
         log.disk.setCapacity(1 << 20);
         var recovery = log.open();

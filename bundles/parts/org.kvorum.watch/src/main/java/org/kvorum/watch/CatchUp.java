@@ -92,7 +92,7 @@ final class CatchUp {
             // A compaction ran meanwhile; the next pass handles it.
             return;
         }
-        assert history.lastRevision() >= from : "history does not go on";
+        assert history.lastRevision() >= from : "the history has a gap";
         adaptTo(history.events());
         long last = history.lastRevision();
         sweep = last + 1;

@@ -239,7 +239,7 @@ final class LoopWatchHub implements WatchHub {
     private int fillGap(long until) {
         try {
             var history = store.history(processed + 1, until, GAP_EVENTS_MAX);
-            assert history.lastRevision() > processed : "history does not go on";
+            assert history.lastRevision() > processed : "the history has a gap";
             int changes = 0;
             for (int from = 0; from < history.events().size(); changes++) {
                 int to = endOfRevision(history.events(), from);

@@ -56,7 +56,7 @@ final class RecentChanges {
      * {@code eventsMax}.
      */
     List<KvEvent> eventsFrom(long revision, int eventsMax) {
-        assert first <= revision : "not here any more";
+        assert first <= revision : "no longer cached";
         var events = new ArrayList<KvEvent>();
         for (long each = revision; each < end && events.size() < eventsMax; each++) {
             events.addAll(get(each).events());

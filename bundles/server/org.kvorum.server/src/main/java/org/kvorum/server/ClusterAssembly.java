@@ -166,9 +166,9 @@ final class ClusterAssembly {
         if (kept.compareTo(highest) < 0) {
             LOG.atInfo()
                     .addKeyValue("cluster-version", kept.brief())
-                    .log(
-                            "keeping the cluster version of the etcd that has used this data directory, so that it can start on it again; to raise the version, start all members with --max-cluster-version="
-                                    + highest.brief());
+                    .log("keeping the cluster version of the etcd release that last used this data directory, so"
+                            + " that a rollback remains possible; to raise the version, start all members with"
+                            + " --max-cluster-version=" + highest.brief());
         }
         return kept;
     }

@@ -47,7 +47,7 @@ final class FilesProbe implements Watchdog.Probe {
 
     private void lost(Corruption.Part part, Path path) {
         runtime.watchdog()
-                .corrupt(new StartException(
-                        part, path + " was deleted or moved", "put it back, or replace this member"));
+                .corrupt(
+                        new StartException(part, path + " was deleted or moved", "restore it, or replace this member"));
     }
 }

@@ -417,9 +417,9 @@ final class MemberAssembly {
         var watchdog = runtime.watchdog();
         var options = runtime.options();
         loops.watchBy(watchdog);
-        watchdog.watchDisk("the disk of the log", loops.log(), raft.logWriter::probe);
+        watchdog.watchDisk("the WAL disk", loops.log(), raft.logWriter::probe);
         if (options.fsync()) {
-            watchdog.watchDisk("the disk of the database", loops.commit(), new FilesProbe(runtime, wals, data.files()));
+            watchdog.watchDisk("the database disk", loops.commit(), new FilesProbe(runtime, wals, data.files()));
         }
         watchdog.start(new Watchdog.Consensus(
                 () -> raft.consensus.view().commit(),
@@ -458,7 +458,7 @@ final class MemberAssembly {
                         state.machine.backend(),
                         loops.commit(),
                         revisionClock::close)
-                .forEach(part -> close(part, "failed to stop a part of the member"));
+                .forEach(part -> close(part, "failed to stop a component of the member"));
         close(data.wal(), "failed to close the write-ahead log");
         close(data.lock(), "failed to unlock the data directory");
         runtime.lifecycle().failPending();

@@ -67,7 +67,7 @@ final class MemberMetrics {
                 () -> backend.sizeInUseBytes());
         metrics.gauge(
                 "kvorum_storage_disk_bytes",
-                "Bytes the storage engine takes on disk.",
+                "Disk space used by the storage engine, in bytes.",
                 NO_LABELS,
                 () -> backend.diskBytes());
         metrics.gauge("etcd_debugging_mvcc_keys_total", "Total number of keys.", NO_LABELS, () -> member.keys()

@@ -57,7 +57,7 @@ final class RaftAssembly {
         proposals = new Proposals<>(ticker, loops.raft(), options.requestTimeout(), leadership::timeoutReason, metrics);
         runtime.lifecycle().onFailure(() -> proposals.end(ErrorCode.STOPPED));
         slowDisk = new SlowDisk(LoggerFactory.getLogger(SlowDisk.class), ticker, options.heartbeat(), metrics);
-        applying = new LatencyMeter("the applier", ticker);
+        applying = new LatencyMeter("the apply loop", ticker);
         logWriter = new LogWriter(
                 loops.log(),
                 loops.background(),

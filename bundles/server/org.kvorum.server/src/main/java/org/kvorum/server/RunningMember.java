@@ -100,8 +100,8 @@ public final class RunningMember implements KvorumMember, AutoCloseable {
             LOG.atWarn()
                     .addKeyValue("max-request-bytes", options.get(Setting.MAX_REQUEST_BYTES))
                     .addKeyValue("limit", requestBytesMax)
-                    .log(
-                            "requests are limited to a twelfth of the heap and to 256 MiB, which is less than --max-request-bytes");
+                    .log("the request size is limited to 1/12 of the heap and to 256 MiB, which is less than"
+                            + " --max-request-bytes");
         }
 
         if (options.enabled(FeatureGate.INITIAL_CORRUPT_CHECK)) {

@@ -78,6 +78,6 @@ public final class StandaloneMemberFactory implements MemberFactory {
                 : String.join(", ", parts.stream().map(nameOf).sorted().toList());
         throw new PartMissingException(
                 "no " + kind + " named \"" + name + "\" is on the class path or module path (found: " + found
-                        + "); add the jar that brings it, or set --" + setting.flag() + " to one that is there");
+                        + "); add the jar that provides it, or set --" + setting.flag() + " to one that is available");
     }
 }

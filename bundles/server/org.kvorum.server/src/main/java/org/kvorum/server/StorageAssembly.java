@@ -117,7 +117,7 @@ final class StorageAssembly {
             try {
                 files.received().deleteUpTo(index);
             } catch (IOException e) {
-                LOG.atWarn().setCause(e).log("failed to delete a received database");
+                LOG.atWarn().setCause(e).log("failed to delete a received snapshot");
             }
         }
 

@@ -346,7 +346,7 @@ class MemberTest {
             settings.put("listen-peer-urls", "http://127.0.0.1:" + taken.getLocalPort());
             assertThatThrownBy(() -> start("memory"))
                     .isInstanceOf(StartException.class)
-                    .hasMessageStartingWith("cannot listen at --listen-peer-urls")
+                    .hasMessageStartingWith("cannot listen on --listen-peer-urls")
                     .hasMessageEndingWith(taken.getLocalPort() + ": Address already in use");
         }
         settings.put("listen-peer-urls", "http://127.0.0.1:0");

@@ -79,7 +79,8 @@ class OlderVersionsTest {
         etcd().version("3.5.0").listed().write();
         Files.delete(directory.resolve("a/member/snap/0000000000000001-0000000000000001.snap"));
 
-        assertThatThrownBy(() -> cluster.restart("a")).hasMessageContaining("only that file has the true members");
+        assertThatThrownBy(() -> cluster.restart("a"))
+                .hasMessageContaining("only that file contains the authoritative membership");
     }
 
     @ParameterizedTest

@@ -40,7 +40,7 @@ import org.kvorum.wal.FileWalFactory;
 
 /** A member starts with all its data or not at all, and a refused start changes no file. */
 class RefusedStartTest {
-    private static final String INCOMPLETE = "does not hold all of the history";
+    private static final String INCOMPLETE = "does not contain all entries";
 
     @TempDir
     private Path directory;
@@ -106,7 +106,7 @@ class RefusedStartTest {
     void databaseOfAnotherHistoryIsRefused() throws Exception {
         restored().entry(EntryType.NORMAL, Bytes.EMPTY).term(5).write();
 
-        refused("do not belong together");
+        refused("so they are inconsistent");
     }
 
     @Test

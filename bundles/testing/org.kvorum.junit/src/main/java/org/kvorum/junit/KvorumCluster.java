@@ -106,7 +106,7 @@ public final class KvorumCluster implements AutoCloseable {
             }
             LockSupport.parkNanos(POLL_NANOS);
         }
-        throw new AssertionError("no leader: do a majority of the members run? " + runningNames());
+        throw new AssertionError("no leader: is a quorum of members running? " + runningNames());
     }
 
     /** Returns the running members except the leader, after waiting for a leader. */

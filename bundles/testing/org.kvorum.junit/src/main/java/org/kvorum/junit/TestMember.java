@@ -52,7 +52,7 @@ public final class TestMember {
     /** Returns the server. The member must be running. */
     public KvorumServer server() {
         if (server == null) {
-            throw new IllegalStateException("member " + name() + " does not run");
+            throw new IllegalStateException("member " + name() + " is not running");
         }
         return server;
     }

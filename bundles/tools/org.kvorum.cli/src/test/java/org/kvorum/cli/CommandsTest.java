@@ -47,7 +47,7 @@ class CommandsTest {
         assertThat(run("put", "key")).isEqualTo(128);
         assertThat(run("lease", "grant", "x")).isEqualTo(128);
         assertThat(errors()).contains("""
-                        Error: SECONDS is a whole number, not "x"
+                        Error: SECONDS must be an integer, not "x"
                         Usage: kvorumctl lease grant [FLAGS] SECONDS
                         Run 'kvorumctl lease grant --help' for flags and examples.
                         """);
@@ -88,7 +88,7 @@ class CommandsTest {
     @Test
     void unknownOutputFormatIsRefused() {
         assertThat(run("get", "key", "-w", "nonsense")).isEqualTo(4);
-        assertThat(errors()).isEqualTo("Error: -w takes simple, json, table, fields or protobuf, not \"nonsense\"\n");
+        assertThat(errors()).isEqualTo("Error: -w must be simple, json, table, fields or protobuf, not \"nonsense\"\n");
     }
 
     @Test

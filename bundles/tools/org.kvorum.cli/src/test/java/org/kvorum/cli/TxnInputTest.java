@@ -88,7 +88,8 @@ final class TxnInputTest {
             })
     void comparisonIsReadAsStrictlyAsInGo(String line) {
         assertThat(served.input(line + "\n\n\n\n").run("txn")).isEqualTo(3);
-        assertThat(served.errors()).startsWith("Error: invalid condition: " + line + " (write it like value(");
+        assertThat(served.errors())
+                .startsWith("Error: invalid condition: " + line + " (expected a condition such as value(");
     }
 
     private PutRequest put() {

@@ -45,14 +45,14 @@ record FlagConnector(CommandHost host, StandardStreams streams) implements Conne
         String password = host.askPassword("Password: ")
                 .orElseThrow(() -> new CommandFailure(
                         CommandFailure.ERROR,
-                        "no terminal to ask for the password: use --password, or --user NAME:PASSWORD"));
+                        "no terminal to prompt for the password: use --password, or --user NAME:PASSWORD"));
         return new Credentials(user, password, "");
     }
 
     private static ConnectionOptions options(Values flags) {
         var files = new TlsFiles(file(flags, "cert"), file(flags, "key"), file(flags, "cacert"), "");
         if (flags.text("cert").isEmpty() != flags.text("key").isEmpty()) {
-            throw CommandFailure.badArguments("--cert and --key need each other");
+            throw CommandFailure.badArguments("--cert and --key must be used together");
         }
         String serverName = flags.is("insecure-discovery") ? "" : flags.text("discovery-srv");
         boolean acceptsAll = flags.is("insecure-skip-tls-verify");
@@ -108,7 +108,7 @@ record FlagConnector(CommandHost host, StandardStreams streams) implements Conne
 
     private void ignored(String url) {
         try {
-            streams.errors().write(("ignored " + url + ", which is without TLS\n").getBytes(StandardCharsets.UTF_8));
+            streams.errors().write(("ignored " + url + ", which does not use TLS\n").getBytes(StandardCharsets.UTF_8));
         } catch (IOException failure) {
             throw new CommandFailure(CommandFailure.IO, "cannot write: " + failure.getMessage());
         }

@@ -55,7 +55,7 @@ final class FlagConnectorTest {
             var all = new ArrayList<>(List.of(flags));
             all.addAll(List.of("--dial-timeout=1m", "--command-timeout=" + millis + "ms"));
             String result = get(endpoint, all.toArray(String[]::new));
-            if (!result.contains("no answer so far")) {
+            if (!result.contains("no response yet")) {
                 return result;
             }
         }
@@ -96,7 +96,7 @@ final class FlagConnectorTest {
             assertThat(failure("https://" + endpoint))
                     .contains("unknown authority")
                     .endsWith("(see --cacert)");
-            assertThat(failure(endpoint, all[0])).endsWith("certificate of the client (see --cert and --key)");
+            assertThat(failure(endpoint, all[0])).endsWith("client certificate (see --cert and --key)");
             assertThat(failure(endpoint.replace("127.0.0.1", "localhost"), all))
                     .contains("x509: ", "localhost")
                     .endsWith("(see --endpoints)");

@@ -50,7 +50,7 @@ public final class KvorumConfig {
         for (var member : members) {
             if (!names.add(member.name())) {
                 throw new KvorumServerException(
-                        "several members have the name \"" + member.name() + "\"; give each a name of its own");
+                        "several members have the name \"" + member.name() + "\"; give each a unique name");
             }
         }
         var wanted = members.stream()

@@ -189,7 +189,7 @@ public final class KvorumServer implements AutoCloseable {
         } catch (TimeoutException e) {
             close();
             throw new KvorumServerException(
-                    "not ready within " + config.startTimeout() + ": are a majority of the members of "
+                    "not ready within " + config.startTimeout() + ": is a quorum of the members in "
                             + settings.get(Setting.INITIAL_CLUSTER) + " running and connected?",
                     e);
         } catch (ExecutionException e) {
@@ -275,7 +275,7 @@ public final class KvorumServer implements AutoCloseable {
 
     private <T> T running(@Nullable T part) {
         if (part == null) {
-            throw new IllegalStateException("server " + name() + " is not ready, or no longer");
+            throw new IllegalStateException("server " + name() + " is not ready yet, or has stopped");
         }
         return part;
     }
@@ -285,7 +285,7 @@ public final class KvorumServer implements AutoCloseable {
             loop.execute(this::restart);
             return;
         }
-        LOG.atError().addKeyValue("name", name()).setCause(cause).log("member is broken and stops");
+        LOG.atError().addKeyValue("name", name()).setCause(cause).log("stopping the member after a fatal error");
         ready.completeExceptionally(KvorumServerException.of(cause));
         new Thread(() -> config.onFailure().accept(cause), "kvorum-failure").start();
     }

@@ -22,7 +22,7 @@ public final class KvorumServerException extends RuntimeException {
         }
         if (cause instanceof LinkageError) {
             return new KvorumServerException(
-                    "a library is missing, or has another version than Kvorum needs: " + cause, cause);
+                    "a library is missing, or its version is not the one that Kvorum requires: " + cause, cause);
         }
         var message = cause.getMessage();
         return new KvorumServerException(message == null ? cause.toString() : message, cause);

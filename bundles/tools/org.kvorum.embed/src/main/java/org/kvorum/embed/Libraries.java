@@ -28,7 +28,7 @@ final class Libraries {
                 <type>pom</type>
                 <scope>import</scope>
               </dependency>
-            If your POM or its parent names the version of one of these libraries itself, raise it in your POM.
+            If your POM or its parent sets the version of one of these libraries, raise it in your POM.
             `mvn dependency:tree -Dverbose` shows where a version comes from.""";
 
     /** Found once, because the libraries of a class loader stay the same. */

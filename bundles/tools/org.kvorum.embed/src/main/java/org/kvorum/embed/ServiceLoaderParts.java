@@ -60,7 +60,7 @@ final class ServiceLoaderParts implements PartSource {
     private static <T> T one(List<T> parts, Class<T> port) {
         if (parts.isEmpty()) {
             var advice = port == BackupFactory.class
-                    ? "--backup-to needs the dependency org.kvorum.backup"
+                    ? "--backup-to requires the dependency org.kvorum.backup"
                     : "do not exclude any dependency of org.kvorum.embed";
             throw new PartMissingException(
                     "nothing on the class path or module path implements " + port.getName() + "; " + advice);

@@ -234,7 +234,7 @@ final class OneDoorTest {
                         "",
                         "{\"name\":\"" + Gateway.encoded("/full/e") + "\",\"lease\":1}",
                         token("root")))
-                .contains("RESOURCE_EXHAUSTED", "prefix \"/full/\" may have 1 bytes");
+                .contains("RESOURCE_EXHAUSTED", "prefix \"/full/\" is limited to 1 bytes");
     }
 
     @Test

@@ -58,13 +58,13 @@ class RefusalTest {
         var members = List.of(KvorumConfig.in(directory.resolve("a")), KvorumConfig.in(directory.resolve("b")));
         assertThatThrownBy(() -> KvorumConfig.together(members))
                 .isInstanceOf(KvorumServerException.class)
-                .hasMessage("several members have the name \"default\"; give each a name of its own");
+                .hasMessage("several members have the name \"default\"; give each a unique name");
     }
 
     @Test
     void missingClass() {
         assertThat(KvorumServerException.of(new NoClassDefFoundError("io/netty/channel/IoHandlerFactory")))
-                .hasMessage("a library is missing, or has another version than Kvorum needs:"
+                .hasMessage("a library is missing, or its version is not the one that Kvorum requires:"
                         + " java.lang.NoClassDefFoundError: io/netty/channel/IoHandlerFactory");
     }
 
@@ -72,16 +72,16 @@ class RefusalTest {
     void missingEngine() {
         refused(
                 KvorumConfig.in(directory).engine("lightning"),
-                "no storage engine named \"lightning\" is on the class path or module path (found: bbolt, memory, xodus); add the jar"
-                        + " that brings it, or set --storage-engine to one that is there");
+                "no storage engine named \"lightning\" is on the class path or module path (found: bbolt,"
+                        + " memory, xodus); add the jar that provides it, or set --storage-engine to one that is available");
     }
 
     @Test
     void missingDiscoveryMode() {
         refused(
                 KvorumConfig.in(directory).flag("discovery-mode", "oracle"),
-                "no discovery mode named \"oracle\" is on the class path or module path (found: static); add the jar that"
-                        + " brings it, or set --discovery-mode to one that is there");
+                "no discovery mode named \"oracle\" is on the class path or module path (found: static);"
+                        + " add the jar that provides it, or set --discovery-mode to one that is available");
     }
 
     @Test
@@ -91,7 +91,7 @@ class RefusalTest {
             refused(
                     KvorumConfig.in(directory),
                     "data directory " + directory + " is in use by another process (" + directory
-                            + "/member/kvorum/lock is locked); stop it, or give this member a --data-dir of its own");
+                            + "/member/kvorum/lock is locked); stop it, or give this member its own --data-dir");
         }
         startsAfterwards(KvorumConfig.in(directory));
     }
@@ -112,7 +112,7 @@ class RefusalTest {
     void peerPortInUse() throws Exception {
         try (var taken = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
             var url = "http://127.0.0.1:" + taken.getLocalPort();
-            refused(KvorumConfig.in(directory).peerUrls(url), "cannot listen at " + url, "Address already in use");
+            refused(KvorumConfig.in(directory).peerUrls(url), "cannot listen on " + url, "Address already in use");
         }
         startsAfterwards(KvorumConfig.in(directory));
     }
@@ -134,7 +134,7 @@ class RefusalTest {
                         .flag("initial-advertise-peer-urls", "http://127.0.0.1:2")
                         .initialCluster("a=http://127.0.0.1:2,b=http://127.0.0.1:1")
                         .startTimeout(Duration.ofMillis(400)),
-                "not ready within PT0.4S: are a majority of the members of"
+                "not ready within PT0.4S: is a quorum of the members in"
                         + " a=http://127.0.0.1:2,b=http://127.0.0.1:1 running and connected?");
     }
 

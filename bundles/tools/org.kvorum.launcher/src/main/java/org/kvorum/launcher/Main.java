@@ -168,8 +168,8 @@ public final class Main {
                     "heap-mib",
                     heapBytesMax >> 20,
                     "hint",
-                    "docs/operate/operations.md names options for less than 256 MiB");
-            log(new Notice(Notice.Level.WARN, "the kernel may end this process for lack of memory", fields));
+                    "docs/operate/operations.md lists JVM options for less than 256 MiB");
+            log(new Notice(Notice.Level.WARN, "the kernel's OOM killer may terminate this process", fields));
         }
     }
 

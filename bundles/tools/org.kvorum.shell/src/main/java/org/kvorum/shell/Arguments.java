@@ -42,7 +42,7 @@ final class Arguments {
             }
             if (words.get(i).equals(name)) {
                 if (i + 1 == words.size()) {
-                    throw new ShellException(name + " needs a value");
+                    throw new ShellException(name + " requires a value");
                 }
                 words.remove(i);
                 return Optional.of(words.remove(i));
@@ -65,7 +65,7 @@ final class Arguments {
         try {
             return Long.parseLong(text);
         } catch (NumberFormatException e) {
-            throw new ShellException(name + " takes a whole number, not \"" + text + "\"");
+            throw new ShellException(name + " must be an integer, not \"" + text + "\"");
         }
     }
 

@@ -23,7 +23,7 @@ final class BlockingCalls {
             var cause = e.getCause() == null ? e : e.getCause();
             throw new ShellException(cause.getMessage() == null ? cause.toString() : cause.getMessage());
         } catch (TimeoutException e) {
-            throw new ShellException("the member has not answered within " + seconds + " s");
+            throw new ShellException("the member did not respond within " + seconds + " s");
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new ShellException("interrupted");

@@ -81,7 +81,7 @@ final class BundleCommands implements Converter {
                 return ShellHelp.of(name);
             }
             var result = subcommand.run(words);
-            LOG.atInfo().addKeyValue("result", result).log("a command of the shell has changed bundles");
+            LOG.atInfo().addKeyValue("result", result).log("a shell command changed bundles");
             return result;
         };
         session.put(name, command);
@@ -116,7 +116,7 @@ final class BundleCommands implements Converter {
     private static void requireUnneeded(Bundle bundle) {
         if (NEEDED.contains(String.valueOf(bundle.getSymbolicName()))) {
             throw new ShellException(
-                    "the shell needs " + bundle.getSymbolicName() + ", so nobody could start it again");
+                    "the shell depends on " + bundle.getSymbolicName() + ", so it could not be started again");
         }
     }
 
@@ -151,7 +151,9 @@ final class BundleCommands implements Converter {
             var manifest = jar.getManifest();
             var header = manifest == null ? null : manifest.getMainAttributes().getValue(Constants.BUNDLE_SYMBOLICNAME);
             if (header == null) {
-                throw new ShellException(url + " is not a bundle: a jar that begins with a manifest with a name");
+                throw new ShellException(
+                        url
+                                + " is not a bundle: expected a jar whose first entry is a manifest with a Bundle-SymbolicName");
             }
             var name = header.split(";", 2)[0].strip();
             if (wanted != null && !wanted.equals(name)) {
@@ -210,7 +212,7 @@ final class BundleCommands implements Converter {
             return "resolved";
         }
         bundles.removeIf(bundle -> bundle.getState() != Bundle.INSTALLED);
-        throw new ShellException("cannot resolve " + names(bundles) + "; 'start BUNDLE' says what is missing");
+        throw new ShellException("cannot resolve " + names(bundles) + "; 'start BUNDLE' shows what is missing");
     }
 
     private FrameworkWiring wiring() {
@@ -227,10 +229,10 @@ final class BundleCommands implements Converter {
 
     private Bundle named(String word) {
         var bundle = find(word)
-                .orElseThrow(() -> new ShellException(
-                        "no single bundle has the number or the name \"" + word + "\"; 'lb -s' lists them"));
+                .orElseThrow(() ->
+                        new ShellException("no unique bundle has the ID or name \"" + word + "\"; 'lb -s' lists them"));
         if (bundle.getBundleId() == 0) {
-            throw new ShellException("the bundle 0 is the framework itself; stop or restart the process instead");
+            throw new ShellException("bundle 0 is the OSGi framework itself; stop or restart the process instead");
         }
         return bundle;
     }

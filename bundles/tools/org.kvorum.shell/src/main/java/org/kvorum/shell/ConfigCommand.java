@@ -106,8 +106,7 @@ final class ConfigCommand {
 
     private static void requireLive(String flag) {
         if (!setting(flag).isLive()) {
-            throw new ShellException(
-                    flag + " cannot change while the member runs: set the flag and restart the member");
+            throw new ShellException(flag + " cannot be changed at runtime: set the flag and restart the member");
         }
     }
 

@@ -32,7 +32,7 @@ final class ErrorFormatter {
                         .append(message);
             }
         }
-        return ERROR + (text.isEmpty() ? "the command has failed without a reason (" + failure + ")" : plain(text));
+        return ERROR + (text.isEmpty() ? "the command failed without an error message (" + failure + ")" : plain(text));
     }
 
     /** Returns a text of the error stream. */

@@ -130,19 +130,20 @@ public final class KvorumCommands {
     }
 
     /** Runs {@code check perf} and {@code datascale}. */
-    @Descriptor("check perf | datascale [--load s|m|l|xl]: measures speed or memory under load, for a minute or more")
+    @Descriptor("check perf | datascale [--load s|m|l|xl]: measures performance or memory usage under"
+            + " load, for a minute or more")
     public void check(CommandSession session, String[] words) {
         member(session, "check", words);
     }
 
     /** Runs {@code compaction}. */
-    @Descriptor("compact REVISION: forgets the history before a revision")
+    @Descriptor("compact REVISION: compacts the history before a revision")
     public void compact(CommandSession session, String[] words) {
         kvorumctl(session, List.of("compaction"), typed("compact", words));
     }
 
     /** Runs {@code compaction}. */
-    @Descriptor("compaction REVISION: forgets the history before a revision")
+    @Descriptor("compaction REVISION: compacts the history before a revision")
     public void compaction(CommandSession session, String[] words) {
         member(session, "compaction", words);
     }
@@ -154,7 +155,7 @@ public final class KvorumCommands {
     }
 
     /** Runs {@code defrag}. */
-    @Descriptor("defrag: makes the files of the storage smaller")
+    @Descriptor("defrag: defragments the database")
     public void defrag(CommandSession session, String[] words) {
         member(session, "defrag", words);
     }
@@ -182,7 +183,7 @@ public final class KvorumCommands {
     }
 
     /** Runs {@code doctor}. */
-    @Descriptor("doctor [--hashes] [--recover]: says what is wrong with the cluster, and what to do")
+    @Descriptor("doctor [--hashes] [--recover]: diagnoses the cluster and recommends actions")
     public void doctor(CommandSession session, String[] words) {
         member(session, "doctor", words);
     }
@@ -194,7 +195,7 @@ public final class KvorumCommands {
     }
 
     /** Runs {@code elect}. */
-    @Descriptor("elect ELECTION PROPOSAL | elect ELECTION --listen: takes part in an election, or follows it")
+    @Descriptor("elect ELECTION PROPOSAL | elect ELECTION --listen: campaigns in an election, or observes it")
     public void elect(CommandSession session, String[] words) {
         member(session, "elect", words);
     }
@@ -237,13 +238,13 @@ public final class KvorumCommands {
     }
 
     /** Runs {@code move-leader}, which has another name here since Gogo's names have no dashes. */
-    @Descriptor("movel ID: makes another member the leader; kvorumctl calls it move-leader")
+    @Descriptor("movel ID: transfers leadership to another member; kvorumctl calls it move-leader")
     public void movel(CommandSession session, String[] words) {
         kvorumctl(session, List.of("move-leader"), typed("movel", words));
     }
 
     /** Shows the engines, discovery modes and plugins. */
-    @Descriptor("platform: shows engines, discovery modes and plugins, and what is wrong with them")
+    @Descriptor("platform: shows storage engines, discovery modes, plugins and their problems")
     public void platform(CommandSession session, String[] words) {
         own(session, "platform", words, given -> {
             var name = name(session, given);
@@ -275,7 +276,7 @@ public final class KvorumCommands {
     }
 
     /** Runs {@code snapshot save}. */
-    @Descriptor("snapshot save FILE: saves the data to a file on the member's machine")
+    @Descriptor("snapshot save FILE: saves a snapshot to a file on the member's host")
     public void snapshot(CommandSession session, String[] words) {
         member(session, "snapshot", words);
     }
@@ -318,7 +319,7 @@ public final class KvorumCommands {
     }
 
     /** Runs {@code undo}. */
-    @Descriptor("undo --prefix KEY --to TIME | --to-revision REVISION: brings keys back; more: undo --help")
+    @Descriptor("undo --prefix KEY --to TIME | --to-revision REVISION: reverts keys; more: undo --help")
     public void undo(CommandSession session, String[] words) {
         member(session, "undo", words);
     }
@@ -362,7 +363,7 @@ public final class KvorumCommands {
                 : TypedLine.argumentsOf(command, process.job().command().toString());
         if (typed.isEmpty() && Arrays.asList(evaluated).contains(null)) {
             throw new ShellException(
-                    "an argument is null, or a variable without a value; for the text itself, use single quotes");
+                    "an argument is null or an undefined variable; for a literal string, use single quotes");
         }
         return typed.orElseGet(() -> List.of(evaluated));
     }

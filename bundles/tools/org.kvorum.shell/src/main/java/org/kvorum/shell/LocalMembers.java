@@ -62,7 +62,7 @@ public final class LocalMembers {
     MemberSettings settingsOf(String name) {
         return settings.get(name)
                 .orElseThrow(
-                        () -> new ShellException("no member " + name + " in this framework; there are: " + names()));
+                        () -> new ShellException("no member " + name + " in this framework; available: " + names()));
     }
 
     /** Returns the running members by name. */
@@ -83,7 +83,7 @@ public final class LocalMembers {
             throw new ShellException(
                     settings.names().contains(name)
                             ? "member " + name + " is not ready; 'platform' shows what it waits for"
-                            : "no member " + name + " in this framework; there are: " + names());
+                            : "no member " + name + " in this framework; available: " + names());
         }
         if (channel == null) {
             throw new ShellException("member " + name + " serves no clients: the bundle org.kvorum.rpc is not active");
@@ -101,7 +101,7 @@ public final class LocalMembers {
             throw new ShellException("there is no member in this framework");
         }
         throw new ShellException(
-                "choose a member with --member NAME, or for the session with kvorum.member=NAME; there are: "
+                "choose a member with --member NAME, or for the session with kvorum.member=NAME; available: "
                         + names());
     }
 

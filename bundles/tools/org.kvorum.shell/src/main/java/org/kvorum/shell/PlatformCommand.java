@@ -111,7 +111,7 @@ final class PlatformCommand {
                     kind,
                     chosen,
                     "missing",
-                    "no active bundle brings it: start one, or add its jar to a plugin directory");
+                    "no active bundle provides it: start one, or add its jar to a plugin directory");
         }
     }
 

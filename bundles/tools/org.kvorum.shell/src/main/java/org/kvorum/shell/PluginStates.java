@@ -62,7 +62,8 @@ public final class PluginStates implements InstalledPlugins {
                     : new Plugin(name, id, State.FAILED, problem);
         }
         if (!problem.isEmpty()) {
-            return new Plugin(name, id, State.OUTDATED, title(bundle) + " runs; the new jar was refused: " + problem);
+            return new Plugin(
+                    name, id, State.OUTDATED, title(bundle) + " is running; the new jar was rejected: " + problem);
         }
         var problems = problems(bundle);
         return new Plugin(name, id, problems.isEmpty() ? State.ACTIVE : State.FAILED, title(bundle) + problems);

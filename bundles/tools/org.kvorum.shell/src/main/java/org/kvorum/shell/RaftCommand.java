@@ -42,7 +42,7 @@ final class RaftCommand {
                 .add("last index", status.lastIndex())
                 .add("voters", ids(status.confState().voters()))
                 .add("learners", ids(status.confState().learners()))
-                .add("leadership goes to", status.transferee() == 0 ? "-" : hex(status.transferee()));
+                .add("leader transferee", status.transferee() == 0 ? "-" : hex(status.transferee()));
     }
 
     private static Rows progress(KvorumMember member) {

@@ -82,13 +82,13 @@ public final class RemoteShell {
                 LOG.atInfo()
                         .addKeyValue("address", socket.getLocalSocketAddress())
                         .addKeyValue("token-file", path)
-                        .log("shell listens");
+                        .log("remote shell is listening");
                 threads.execute(() -> accept(socket, token));
             } catch (IOException | IllegalArgumentException e) {
                 LOG.atWarn()
                         .addKeyValue("shell-listen", address)
                         .addKeyValue("error", e.getMessage())
-                        .log("shell disabled");
+                        .log("remote shell is disabled");
             }
         }
         this.listener = opened;
@@ -103,11 +103,11 @@ public final class RemoteShell {
         try {
             parsed = HostPort.parse(address);
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("--shell-listen takes HOST:PORT, not \"" + address + "\"", e);
+            throw new IllegalArgumentException("--shell-listen must be HOST:PORT, not \"" + address + "\"", e);
         }
         var host = InetAddress.getByName(parsed.host());
         if (!host.isLoopbackAddress()) {
-            throw new IllegalArgumentException("--shell-listen takes a loopback address, not " + parsed.host());
+            throw new IllegalArgumentException("--shell-listen must be a loopback address, not " + parsed.host());
         }
         var socket = new ServerSocket();
         try {
@@ -126,7 +126,7 @@ public final class RemoteShell {
                 take(socket.accept(), token);
             } catch (IOException e) {
                 // the socket was closed by close(), or the client has disconnected early
-                LOG.atDebug().setCause(e).log("shell cannot accept a connection");
+                LOG.atDebug().setCause(e).log("remote shell failed to accept a connection");
                 if (!socket.isClosed()) {
                     LockSupport.parkNanos(PAUSE_NANOS);
                 }

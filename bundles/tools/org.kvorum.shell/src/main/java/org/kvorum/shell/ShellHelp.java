@@ -21,77 +21,77 @@ final class ShellHelp {
               put KEY VALUE                     Write a key
               get KEY [--prefix]                Read a key, or several
               del KEY [--prefix]                Delete a key, or several
-              txn                               Run several operations at once, depending on conditions
+              txn                               Run a conditional transaction
               watch KEY [--prefix]              Print changes until interrupted
               history KEY                       Show how a key has changed
               diff REV1 [REV2] [--prefix KEY]   Show how the keys differ between two revisions
-              undo --prefix KEY --to TIME       Bring keys back to an earlier moment
-              lease grant|revoke|list|...       Let keys expire
+              undo --prefix KEY --to TIME       Revert keys to an earlier point in time
+              lease grant|revoke|list|...       Manage leases
               lock LOCK                         Hold a lock until interrupted
-              elect ELECTION PROPOSAL           Take part in an election
+              elect ELECTION PROPOSAL           Campaign in a leader election
 
             Cluster
-              doctor [--hashes] [--recover]     Say what is wrong, and what to do
+              doctor [--hashes] [--recover]     Diagnose the cluster and recommend actions
               status [--cluster]                Show leader, revision and size
               member list|add|remove|...        Show and change the members
               endpoint health|status|hashkv     Check this member, or all with --cluster
-              move-leader ID                    Make another member the leader (also: movel)
-              raft state|progress|log           Show the consensus, the peers of the leader, the log
+              move-leader ID                    Transfer leadership to another member (also: movel)
+              raft state|progress|log           Show the Raft state, follower progress, or log
               top [-d SECONDS] [-n TIMES]       Show the load by method, user and prefix
-              downgrade validate|enable|cancel  Prepare the cluster for an older version
+              downgrade validate|enable|cancel  Downgrade the cluster to an older version
 
             Data
-              snapshot save FILE                Save a backup on the member's machine
-              compact REVISION                  Forget the history before a revision (also: compaction)
-              defrag                            Give free space back
-              alarm list|disarm                 Show and end alarms
-              check perf|datascale              Measure speed or memory under load
+              snapshot save FILE                Save a snapshot on the member's host
+              compact REVISION                  Compact the history before a revision (also: compaction)
+              defrag                            Defragment the database
+              alarm list|disarm                 Show and clear alarms
+              check perf|datascale              Measure performance or memory usage under load
 
             Access
               user add|list|grant-role|...      Manage users
               role add|list|get|...             Manage roles and their permissions
-              auth status|enable|disable        Turn authentication on and off
+              auth status|enable|disable        Enable and disable authentication
 
             Extensions
-              platform                          Show engines, discovery modes and plugins, and what is wrong
+              platform                          Show storage engines, discovery modes, plugins and problems
               storage status|list|switch        Show the storage engine, or move the data to another one
               discovery list                    Show the discovery modes
               config list|get|set|reset|...     Show and change settings
 
             Bundles
               lb [-s] [WORD]                    List the bundles; -s shows their symbolic names
-              headers BUNDLE                    Show the manifest; BUNDLE is a number or a symbolic name
-              inspect cap|req NAMESPACE BUNDLE  Show what a bundle offers or needs, such as service
-              install JAR                       Add a bundle, until the process ends
+              headers BUNDLE                    Show the manifest; BUNDLE is an ID or a symbolic name
+              inspect cap|req NAMESPACE BUNDLE  Show a bundle's capabilities or requirements, such as service
+              install JAR                       Add a bundle, until the process exits
               start BUNDLE                      Start a bundle
               stop BUNDLE                       Stop a bundle
               update BUNDLE [JAR]               Load a bundle again, or from another jar
-              uninstall BUNDLE                  Remove a bundle, until the process ends
+              uninstall BUNDLE                  Remove a bundle, until the process exits
               refresh [BUNDLE]                  Restart the bundles that use an updated one
               resolve [BUNDLE]                  Wire bundles without starting them
               scr:list                          List the components
               scr:info NAME                     Show a component, and the services that it waits for
 
             Shell
-              help [COMMAND|TOPIC]              Explain a command, or list those of a topic
-              grep [-i] [-v] [-c] TEXT          Filter a pipe; -i in any case, -v without the text, -c counts
-              cat FILE                          Print a file of the member's machine
-              echo WORD...                      Print words
+              help [COMMAND|TOPIC]              Show help for a command or a topic
+              grep [-i] [-v] [-c] TEXT          Filter a pipe; -i ignores case, -v inverts, -c counts
+              cat FILE                          Print a file on the member's host
+              echo WORD...                      Print the arguments
               exit                              End the session; at the terminal, this stops the member
             """;
 
     private static final String RULES = """
 
-            Words are taken as typed; put quotes around one with blanks. Write blanks around | > < and ;
+            Arguments are taken literally; quote those that contain spaces. Put spaces around | > < and ;
             --json prints JSON. --member NAME chooses among several members of this process.""";
 
     /** The parts of Kvorum's commands that kvorumctl does not have. */
     private static final String DETAILS = """
               config list [WORD]                Show the settings whose names contain the word
               config get FLAG                   Show one setting
-              config set FLAG VALUE             Change a live setting, also for later starts
-              config reset FLAG                 Return to the value of the start
-              config describe [WORD]            Explain flags, and show which are live
+              config set FLAG VALUE             Change a setting at runtime; persists across restarts
+              config reset FLAG                 Reset a setting to its startup value
+              config describe [WORD]            Describe flags, and show which can change at runtime
               config members                    List the members of this process
               raft state                        Show role, term, commit index and voters
               raft progress                     On the leader: show the log position of each member
@@ -188,6 +188,6 @@ final class ShellHelp {
         var usage = of(command);
         return "wrong arguments for " + command
                 + (usage.isEmpty() ? "; 'help " + command + "' explains it" : ". Usage:\n" + usage)
-                + (usage.contains("BUNDLE") ? "\n'lb -s' lists the numbers and names of the bundles." : "");
+                + (usage.contains("BUNDLE") ? "\n'lb -s' lists the IDs and names of the bundles." : "");
     }
 }

@@ -102,7 +102,7 @@ final class ShellSession implements AutoCloseable {
             }
         } catch (InterruptedException e) {
             if (!interrupted) {
-                print("This session ends, because the bundle of the shell stops or restarts.");
+                print("This session is closing, because the shell bundle is stopping or restarting.");
                 Thread.currentThread().interrupt();
             }
         } catch (Exception | LinkageError e) { // a command may throw anything; the user reads it

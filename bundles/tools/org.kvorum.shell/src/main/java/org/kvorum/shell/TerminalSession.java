@@ -71,12 +71,12 @@ final class TerminalSession {
             }
         } catch (IOException | IOError | IllegalStateException e) {
             if (!closed) {
-                LOG.atError().setCause(e).log("the shell at the terminal has failed; the member continues without it");
+                LOG.atError().setCause(e).log("the terminal shell failed; the member continues without it");
             }
             return;
         }
         if (!closed) {
-            LOG.info("the shell at the terminal has ended; shutting down");
+            LOG.info("the terminal shell exited; shutting down");
             end.run();
         }
     }

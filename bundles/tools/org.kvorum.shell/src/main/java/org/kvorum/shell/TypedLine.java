@@ -133,8 +133,8 @@ final class TypedLine {
             throw new ShellException("the closing quote " + quote + " is missing");
         }
         if (!isEnd(++at)) {
-            throw new ShellException("a blank must follow the closing quote " + quote
-                    + "; to keep quotes in a word, put the other kind of quotes around all of it");
+            throw new ShellException("a space must follow the closing quote " + quote
+                    + "; to keep quotes in an argument, enclose all of it in the other kind of quotes");
         }
         return word.toString();
     }

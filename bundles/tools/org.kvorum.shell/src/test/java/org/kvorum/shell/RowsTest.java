@@ -45,8 +45,8 @@ final class RowsTest {
 
         assertThatThrownBy(words::end).hasMessage("unexpected argument now");
         assertThatThrownBy(() -> new Arguments(List.of("--count", "x")).number("--count", 1))
-                .hasMessage("--count takes a whole number, not \"x\"");
-        assertThatThrownBy(() -> new Arguments(List.of("--member"))).hasMessage("--member needs a value");
+                .hasMessage("--count must be an integer, not \"x\"");
+        assertThatThrownBy(() -> new Arguments(List.of("--member"))).hasMessage("--member requires a value");
     }
 
     @Test

@@ -29,7 +29,7 @@ final class TypedLineTest {
     @Test
     void wrongQuotesAreRefused() {
         assertThatThrownBy(() -> read("put k 'a")).hasMessage("the closing quote ' is missing");
-        assertThatThrownBy(() -> read("put k \"a\":1")).hasMessageStartingWith("a blank must follow the closing quote");
+        assertThatThrownBy(() -> read("put k \"a\":1")).hasMessageStartingWith("a space must follow the closing quote");
     }
 
     @Test

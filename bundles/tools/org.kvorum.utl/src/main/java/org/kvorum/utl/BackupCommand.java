@@ -20,16 +20,16 @@ final class BackupCommand {
         return Subcommand.family(
                 Manual.of("backup", "", "Inspect and verify a continuous backup"),
                 Subcommand.of(
-                        Manual.of("list", "[TARGET]", "Show which moments can be restored")
-                                .details("Reads only the names of the objects, so it needs no key.")
+                        Manual.of("list", "[TARGET]", "Show the timelines, snapshots and recovery windows")
+                                .details("Reads only object names, so no decryption key is required.")
                                 .examples("kvorumutl backup list --from s3://bucket/prefix"),
                         Tools.subcommand(BackupCommand::list),
                         BackupFlags.FROM),
                 Subcommand.of(
-                        Manual.of("verify", "[TARGET]", "Prove a backup by a restore in a scratch directory")
+                        Manual.of("verify", "[TARGET]", "Verify a backup by a test restore in a temporary directory")
                                 .details("""
-                                        Restores the newest backup, and compares its hash and its revisions with those that the
-                                        member has recorded. Only reads the backup.
+                                        Restores the latest state, and compares its hash and revisions with those that the
+                                        member recorded. Does not modify the backup.
                                         """)
                                 .examples("kvorumutl backup verify --from s3://bucket/prefix --scratch-dir /var/tmp"),
                         Tools.subcommand(BackupCommand::verify),
@@ -39,12 +39,12 @@ final class BackupCommand {
                         Flag.text(
                                         "scratch-dir",
                                         "",
-                                        "directory with room for the database (default: the temporary one)")
+                                        "directory with free space for the database (default: the temporary directory)")
                                 .taking("DIRECTORY")),
                 Subcommand.of(
-                        Manual.of("exclude", "[TARGET] SNAPSHOT", "Mark a snapshot so that no restore uses it")
+                        Manual.of("exclude", "[TARGET] SNAPSHOT", "Exclude a snapshot from all restores")
                                 .details(
-                                        "SNAPSHOT is a name from 'backup list'. This adds one object, and deletes none.")
+                                        "SNAPSHOT is a name from 'backup list'. This adds a marker object and deletes nothing.")
                                 .examples("kvorumutl backup exclude --from s3://bucket/prefix SNAPSHOT"),
                         Tools.subcommand(BackupCommand::exclude),
                         BackupFlags.FROM));
@@ -83,13 +83,13 @@ final class BackupCommand {
         @Override
         public void simple(SimplePrinter simple) {
             var hash = verification.hash().isPresent()
-                    ? "has the recorded hash "
+                    ? "matches the recorded hash "
                             + Integer.toUnsignedString(verification.hash().getAsInt())
-                    : "is whole, but the member has recorded no hash for it";
-            simple.line("The snapshot of " + verification.snapshot().at().text() + " " + hash + ".")
+                    : "is intact, but the member recorded no hash for it";
+            simple.line("The snapshot at " + verification.snapshot().at().text() + " " + hash + ".")
                     .line("Applied " + verification.entries() + " log entries, up to "
                             + verification.end().text() + ".")
-                    .line("The backup in timeline " + verification.timeline() + " is verified.");
+                    .line("Backup verified: the test restore of timeline " + verification.timeline() + " succeeded.");
         }
 
         @Override

@@ -8,11 +8,13 @@ import org.kvorum.cli.flags.Flag;
 
 /** The flags of the commands that read a continuous backup. */
 final class BackupFlags {
-    static final Flag FROM = Flag.text("from", "", "the backup, as in --backup-to of its members")
+    static final Flag FROM = Flag.text("from", "", "backup target URL, as in the members' --backup-to")
             .taking("TARGET");
-    static final Flag TIMELINE = Flag.text("timeline", "", "a timeline of 'backup list' (needed if histories overlap)")
+    static final Flag TIMELINE = Flag.text(
+                    "timeline", "", "timeline from 'backup list' (required if timelines overlap)")
             .taking("ID");
-    static final Flag IDENTITY_FILE = Flag.text("identity-file", "", "private keys of age, for an encrypted backup")
+    static final Flag IDENTITY_FILE = Flag.text(
+                    "identity-file", "", "file with age private keys, for an encrypted backup")
             .taking("FILE");
 
     private BackupFlags() {}

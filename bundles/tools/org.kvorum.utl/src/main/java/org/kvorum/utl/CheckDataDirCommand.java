@@ -20,9 +20,9 @@ final class CheckDataDirCommand {
 
     static Subcommand command() {
         return Subcommand.of(
-                Manual.of("check", "", "Verify the files of a stopped member, and say what is corrupt")
+                Manual.of("check", "", "Check the data directory of a stopped member for corruption")
                         .details("""
-                                Reads the whole log and the whole store, and checks that they belong together. Repairs
+                                Reads the entire WAL and database, and checks that they are consistent. Repairs
                                 nothing. The exit code is 1 if the member cannot run on this data.
                                 """)
                         .examples("kvorumutl check --data-dir m1"),

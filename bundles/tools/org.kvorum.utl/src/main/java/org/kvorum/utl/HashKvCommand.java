@@ -19,7 +19,7 @@ final class HashKvCommand {
 
     static Subcommand command() {
         return Subcommand.of(
-                Manual.of("hashkv", "FILE", "Show the hash of the keys and their history")
+                Manual.of("hashkv", "FILE", "Show the hash of the keys and their MVCC history")
                         .details("""
                                 FILE is a snapshot, a database, or a stopped member's data directory. The hash is that of
                                 'kvorumctl endpoint hashkv' at the same revision.

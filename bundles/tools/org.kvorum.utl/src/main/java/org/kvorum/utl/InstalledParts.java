@@ -48,7 +48,8 @@ final class InstalledParts implements PartSource {
     public <T> T part(Class<T> port) {
         return parts(port).stream()
                 .findFirst()
-                .orElseThrow(() -> new PartMissingException("nothing on the class path implements " + port.getName()));
+                .orElseThrow(() ->
+                        new PartMissingException("no implementation of " + port.getName() + " is on the class path"));
     }
 
     @Override

@@ -16,7 +16,7 @@ import org.kvorum.text.Url;
 final class MemberFlags {
     static final Flag DATA_DIR =
             Flag.text("data-dir", "", "data directory of the stopped member").taking("DIRECTORY");
-    static final Flag WAL_DIR = Flag.text("wal-dir", "", "directory of its log, if that is not in the data directory")
+    static final Flag WAL_DIR = Flag.text("wal-dir", "", "its WAL directory, if that is outside the data directory")
             .taking("DIRECTORY");
 
     private static final String PEER_URL = "http://localhost:2380";
@@ -28,17 +28,24 @@ final class MemberFlags {
         return Stream.concat(
                         Stream.of(others),
                         Stream.of(
-                                Flag.text("data-dir", "", "data directory to make (default NAME.etcd)")
+                                Flag.text("data-dir", "", "data directory to create (default NAME.etcd)")
                                         .taking("DIRECTORY"),
                                 WAL_DIR,
                                 Flag.text("name", "default", "name of the member")
                                         .taking("NAME"),
                                 Flag.text("initial-cluster", "default=" + PEER_URL, "all members")
                                         .taking("LIST"),
-                                Flag.text("initial-cluster-token", "etcd-cluster", "makes the ids differ"),
-                                Flag.text("initial-advertise-peer-urls", PEER_URL, "its URLs for peers")
+                                Flag.text(
+                                        "initial-cluster-token",
+                                        "etcd-cluster",
+                                        "token that makes the cluster and member IDs unique"),
+                                Flag.text("initial-advertise-peer-urls", PEER_URL, "peer URLs of the member")
                                         .taking("LIST"),
-                                Flag.of("initial-memory-map-size", Kind.COUNT, "0", "accepted, without effect")))
+                                Flag.of(
+                                        "initial-memory-map-size",
+                                        Kind.COUNT,
+                                        "0",
+                                        "accepted for compatibility; has no effect")))
                 .toArray(Flag[]::new);
     }
 

@@ -18,13 +18,14 @@ final class MigrateCommand {
 
     static Subcommand command() {
         return Subcommand.of(
-                Manual.of("migrate", "", "Set the storage version of a stopped member, for another release of etcd")
-                        .details("It does not change the version of the cluster: 'kvorumctl downgrade' does.")
+                Manual.of("migrate", "", "Migrate the storage version of a stopped member to another etcd release")
+                        .details("This does not change the cluster version; use 'kvorumctl downgrade' for that.")
                         .examples("kvorumutl migrate --data-dir m1 --target-version 3.6"),
                 Tools.subcommand(MigrateCommand::run),
                 MemberFlags.DATA_DIR,
                 MemberFlags.WAL_DIR,
-                Flag.text("target-version", "", "version of etcd, at least 3.5").taking("X.Y"),
+                Flag.text("target-version", "", "target etcd version, at least 3.5")
+                        .taking("X.Y"),
                 Flag.flag("force", "set a version that this release does not know; not recommended"));
     }
 

@@ -13,7 +13,7 @@ final class OfflineDefragCommand {
 
     static Subcommand command() {
         return Subcommand.of(
-                Manual.of("defrag", "", "Make the files of a stopped member smaller")
+                Manual.of("defrag", "", "Defragment the database of a stopped member")
                         .details("Works in place, with any storage engine. For a running member: 'kvorumctl defrag'.")
                         .examples("kvorumutl defrag --data-dir m1"),
                 Tools.subcommand(OfflineDefragCommand::run),

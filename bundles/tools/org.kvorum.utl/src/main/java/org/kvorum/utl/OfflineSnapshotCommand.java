@@ -22,9 +22,9 @@ final class OfflineSnapshotCommand {
 
     static Subcommand command() {
         return Subcommand.family(
-                Manual.of("snapshot", "", "Inspect and restore the file of 'kvorumctl snapshot save'"),
+                Manual.of("snapshot", "", "Inspect and restore a snapshot from 'kvorumctl snapshot save'"),
                 Subcommand.of(
-                        Manual.of("restore", "FILE", "Make the data directory of a new member from a snapshot")
+                        Manual.of("restore", "FILE", "Restore a snapshot to the data directory of a new member")
                                 .details("""
                                         Restore the same FILE for each member of the new cluster, with the same --initial-cluster.
                                         Kvorum and etcd can start on the result. FILE may also be a stopped member's data directory.
@@ -35,11 +35,15 @@ final class OfflineSnapshotCommand {
                                         """),
                         Tools.subcommand(OfflineSnapshotCommand::restore),
                         MemberFlags.withNewMember(
-                                Flag.flag("skip-hash-check", "accept a file without a digest, such as member/snap/db"),
-                                Flag.of("bump-revision", Kind.COUNT, "0", "how much to add to the revision"),
-                                Flag.flag("mark-compacted", "mark the past as compacted; with --bump-revision"))),
+                                Flag.flag(
+                                        "skip-hash-check",
+                                        "skip the integrity hash check, as required for member/snap/db"),
+                                Flag.of("bump-revision", Kind.COUNT, "0", "amount to add to the revision"),
+                                Flag.flag(
+                                        "mark-compacted",
+                                        "mark all earlier revisions as compacted; requires --bump-revision"))),
                 Subcommand.of(
-                        Manual.of("status", "FILE", "Check a snapshot and show its figures")
+                        Manual.of("status", "FILE", "Verify a snapshot and show its status")
                                 .details("""
                                         Shows the hash, the revision, the number of keys, the size and the storage version. FILE may
                                         also be a stopped member's data directory.

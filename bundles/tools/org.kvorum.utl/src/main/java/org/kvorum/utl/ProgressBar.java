@@ -30,7 +30,7 @@ final class ProgressBar implements BackupRepository.Progress, AutoCloseable {
     public void skipped(String corruption) {
         close();
         call.errors()
-                .line("Warning: " + corruption + ". Trying another way to the same moment.")
+                .line("Warning: " + corruption + ". Trying other objects for the same recovery target.")
                 .flush();
     }
 

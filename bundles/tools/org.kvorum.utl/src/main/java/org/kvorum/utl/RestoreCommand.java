@@ -31,16 +31,18 @@ final class RestoreCommand {
 
     static Subcommand command() {
         return Subcommand.of(
-                Manual.of("restore", "[TARGET]", "Make the data directory of a new member from a continuous backup")
+                Manual.of("restore", "[TARGET]", "Restore a continuous backup to a point in time (PITR)")
                         .details("""
-                                Restores exactly the state of one moment, with leases and users. Only reads the backup. TIME is
-                                a time such as 2026-03-01T14:05:00Z (without a zone: local), or how long ago, such as 10m.
+                                Creates the data directory of a new member, with the exact state at the recovery target,
+                                including leases and users. Does not modify the backup. TIME is
+                                a timestamp such as
+                                2026-03-01T14:05:00Z (local time if it has no zone), or a duration before now, such as 10m.
 
-                                Revisions go on far above all that the old cluster had, and the past is marked as compacted, so
-                                that watchers notice. --bump-revision 0 keeps the revision and the history instead.
+                                The revision is bumped far above the old cluster's, and the history is marked as compacted, so
+                                that watchers resync. --bump-revision 0 keeps the revision and the history instead.
 
                                 All members of a cluster need the same state: the command prints the flags for the others.
-                                The new cluster has a cluster ID of its own, so it refuses members of the old one.
+                                The new cluster has a new cluster ID, so it rejects members of the old one.
                                 """)
                         .examples("""
                                 kvorumutl restore --from s3://bucket/prefix --latest --data-dir m1
@@ -49,19 +51,19 @@ final class RestoreCommand {
                 Tools.subcommand(RestoreCommand::run),
                 MemberFlags.withNewMember(
                         BackupFlags.FROM,
-                        Flag.flag("latest", "the last moment that was backed up"),
-                        Flag.text("to", "", "the moment at this time").taking("TIME"),
-                        Flag.number("to-revision", 0, "the moment at which this revision was made"),
-                        Flag.number("to-index", 0, "the moment after this entry of the Raft log"),
+                        Flag.flag("latest", "recover to the latest state in the backup"),
+                        Flag.text("to", "", "recover to this point in time").taking("TIME"),
+                        Flag.number("to-revision", 0, "recover to this revision"),
+                        Flag.number("to-index", 0, "recover to this Raft log index"),
                         BackupFlags.TIMELINE,
                         BackupFlags.IDENTITY_FILE,
-                        Flag.flag("dry-run", "only show what would be restored, and test the key"),
+                        Flag.flag("dry-run", "only show what would be restored, and test the decryption key"),
+                        Flag.of("bump-revision", Kind.COUNT, "0", "amount to add to the revision (default: see above)"),
                         Flag.of(
-                                "bump-revision",
-                                Kind.COUNT,
-                                "0",
-                                "how much to add to the revision (default: see above)"),
-                        Flag.of("mark-compacted", Kind.SWITCH, "true", "cannot be turned off for a raised revision")));
+                                "mark-compacted",
+                                Kind.SWITCH,
+                                "true",
+                                "cannot be disabled if the revision is bumped")));
     }
 
     private static int run(Invocation call, Tools tools) throws IOException {
@@ -71,7 +73,7 @@ final class RestoreCommand {
         var moment = moment(flags, now);
         boolean bumps = !flags.isGiven("bump-revision") || flags.number("bump-revision") != 0;
         if (flags.isGiven("mark-compacted") && flags.is("mark-compacted") != bumps) {
-            throw CommandFailure.badArguments("the past is marked as compacted unless --bump-revision is 0");
+            throw CommandFailure.badArguments("the history is marked as compacted unless --bump-revision is 0");
         }
         var member = MemberFlags.newMember(flags);
         tools.maintenance().requireRestorable(member);
@@ -91,7 +93,7 @@ final class RestoreCommand {
                 reached = database.position();
                 alarms = database.install(member, bump);
             }
-            alarms.forEach(alarm -> call.output().line("Dropped the alarm " + alarm + "."));
+            alarms.forEach(alarm -> call.output().line("Cleared alarm " + alarm + "."));
             conclude(plan, reached, bump, member).forEach(call.output()::line);
         }
         call.output().flush();
@@ -108,7 +110,7 @@ final class RestoreCommand {
                 .count();
         if (given != 1) {
             throw CommandFailure.badArguments(
-                    "name the moment with one of --latest, --to, --to-revision and --to-index");
+                    "specify the recovery target with one of --latest, --to, --to-revision and --to-index");
         }
         if (flags.isGiven("to")) {
             return new RecoveryTarget.Time(time(flags.text("to"), now));
@@ -140,18 +142,18 @@ final class RestoreCommand {
     private static List<String> describe(Plan plan, long bump, Instant now) {
         var age = Duration.between(plan.end().time(), now).truncatedTo(ChronoUnit.SECONDS);
         var lines = new ArrayList<String>();
-        lines.add("Timeline:  " + plan.timeline() + ", of the cluster " + Long.toHexString(plan.clusterId()));
+        lines.add("Timeline:  " + plan.timeline() + ", cluster ID " + Long.toHexString(plan.clusterId()));
         lines.add(
                 "Target:    " + plan.end().text() + " (log index " + plan.end().index() + ")");
-        lines.add("Age:       its last write "
+        lines.add("Age:       the last write "
                 + (age.isNegative() ? "is in the future; check the clocks" : "was " + GoDuration.format(age) + " ago"));
-        lines.add("Snapshot:     " + plan.snapshot().at().text() + ", and " + plan.chunks() + " chunks of the log");
+        lines.add("Snapshot:  " + plan.snapshot().at().text() + ", plus " + plan.chunks() + " log chunks");
 
         lines.add("To read:   " + HumanSize.of(plan.sizeBytes()));
         lines.add("Revisions: "
                 + (bump == 0
-                        ? "unchanged, with their history"
-                        : "raised by " + bump + "; the past is marked as compacted"));
+                        ? "unchanged, history preserved"
+                        : "bumped by " + bump + "; the history is marked as compacted"));
 
         return lines;
     }
@@ -161,7 +163,7 @@ final class RestoreCommand {
         lines.add("Restored " + reached.text() + " (log index " + reached.index() + ") in " + member.dataDirectory()
                 + ".");
         if (bump != 0) {
-            lines.add("The new cluster begins at revision " + (reached.revision() + bump) + ".");
+            lines.add("The new cluster starts at revision " + (reached.revision() + bump) + ".");
         }
         long members = Stream.of(member.get(Setting.INITIAL_CLUSTER).split(",", -1))
                 .map(pair -> pair.split("=", 2)[0])
@@ -171,11 +173,12 @@ final class RestoreCommand {
             lines.add("Next: start the member on this data directory.");
         } else {
 
-            lines.add(
-                    "Next: restore each other member, with its own name, URLs and directory, and exactly this moment:");
+            lines.add("Next: restore each other member, with its own name, URLs and directory, to the same"
+                    + " recovery target:");
             lines.add(
                     "  --timeline " + plan.timeline() + " --to-index " + reached.index() + " --bump-revision " + bump);
-            lines.add("Then start them all. A member with another state gets another cluster ID, and is refused.");
+            lines.add("Then start all members. A member with a different state gets a different cluster ID and"
+                    + " is rejected.");
         }
         return lines;
     }

@@ -42,7 +42,7 @@ final class SnapshotCopy {
             for (long done = 0; done < length; ) {
                 int count = in.readNBytes(buffer, 0, (int) Math.min(buffer.length, length - done));
                 if (count == 0) {
-                    throw new EOFException(snapshot + " has become shorter");
+                    throw new EOFException(snapshot + " was truncated while it was being read");
                 }
                 digest.update(buffer, 0, verified ? count : 0);
                 out.write(buffer, 0, count);

@@ -15,17 +15,17 @@ record TimelinesReply(List<Timeline> timelines) implements Reply {
     @Override
     public void simple(SimplePrinter simple) {
         if (timelines.isEmpty()) {
-            simple.line("The target has no backup.");
+            simple.line("There is no backup at this URL.");
         }
         for (var timeline : timelines) {
             simple.line("Timeline " + timeline.id() + " (" + origin(timeline)
                     + (timeline.parent().isEmpty() ? "" : " from " + timeline.parent()) + "), cluster "
                     + Long.toHexString(timeline.clusterId()) + ", " + HumanSize.of(timeline.sizeBytes()));
             if (timeline.spans().isEmpty()) {
-                simple.line("  no moment can be reached");
+                simple.line("  recovery window: none");
             }
             timeline.spans()
-                    .forEach(span -> simple.line("  reachable: from "
+                    .forEach(span -> simple.line("  recovery window: from "
                             + span.from().text() + " to " + span.to().text()));
             timeline.snapshots().forEach(snapshot -> simple.line("  snapshot: " + text(snapshot))
                     .line("    " + snapshot.name()));
@@ -40,7 +40,7 @@ record TimelinesReply(List<Timeline> timelines) implements Reply {
     private static String text(Timeline.Snapshot snapshot) {
         return snapshot.at().text() + ", " + HumanSize.of(snapshot.sizeBytes())
                 + snapshot.verified().map(time -> ", verified at " + time).orElse("")
-                + (snapshot.usable() ? "" : ", marked \"do not use\"");
+                + (snapshot.usable() ? "" : ", excluded from restores");
     }
 
     /** Has one row for each span. */

@@ -107,7 +107,7 @@ final class Tools {
                 return work.run();
             } catch (DiskLockedException e) {
                 if ((timeout != 0 && timeout <= call.nanoTime() - start) || call.stop(LOCK_PAUSE)) {
-                    throw new IOException("the data is in use, stop its member first: " + e.getMessage(), e);
+                    throw new IOException("the data directory is in use; stop its member first: " + e.getMessage(), e);
                 }
             }
         }

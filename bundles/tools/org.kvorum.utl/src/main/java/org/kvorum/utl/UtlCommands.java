@@ -15,11 +15,11 @@ import org.kvorum.cli.help.Program;
 /** The commands of kvorumutl. */
 final class UtlCommands {
     private static final List<Flag> GLOBAL = List.of(
-            Flag.text("write-out", "simple", "output: simple, json, table or fields")
+            Flag.text("write-out", "simple", "output format: simple, json, table or fields")
                     .taking("FORMAT")
                     .or('w'),
-            Flag.of("timeout", Kind.DURATION, "10s", "longest wait until a member has released its files; 0: no limit"),
-            Flag.text("plugins-dir", "", "directory with more storage engines and backup targets, as for a member")
+            Flag.of("timeout", Kind.DURATION, "10s", "timeout for acquiring the member's file lock; 0: no limit"),
+            Flag.text("plugins-dir", "", "plugin directory with additional storage engines and backup targets")
                     .taking("DIRECTORY"));
 
     private UtlCommands() {}
@@ -56,7 +56,7 @@ final class UtlCommands {
             case "version" ->
                 Subcommand.of(
                         Manual.of("version", "", "Show the version")
-                                .details("It is the version of the compatible etcdutl, since scripts expect that.")
+                                .details("Prints the version of the compatible etcdutl, because scripts expect that.")
                                 .examples("kvorumutl version"),
                         UtlCommands::version);
             default -> throw new IllegalArgumentException(name);

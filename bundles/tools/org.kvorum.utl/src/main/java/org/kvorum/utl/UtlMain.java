@@ -30,7 +30,7 @@ public final class UtlMain {
     static int run(List<String> words, StandardStreams streams) {
         var execution = new Execution(
                 flags -> {
-                    throw new IllegalStateException("kvorumutl connects to no member");
+                    throw new IllegalStateException("kvorumutl does not connect to members");
                 },
                 streams,
                 new SystemHost(),

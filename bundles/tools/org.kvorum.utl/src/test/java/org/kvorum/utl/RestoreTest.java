@@ -60,7 +60,7 @@ class RestoreTest {
             assertThat(Members.put(server, "key", "3")).isGreaterThan(1_000_000_003);
         }
         assertThat(fails(1, "restore", target(), "--latest", "--data-dir", data))
-                .contains("has data already");
+                .contains("is not empty");
     }
 
     @ParameterizedTest
@@ -78,7 +78,7 @@ class RestoreTest {
         var data = directory.resolve("new");
 
         assertThat(succeeds("restore", target(), "--latest", "--data-dir", data))
-                .contains("Dropped the alarm NOSPACE of member 7.");
+                .contains("Cleared alarm NOSPACE of member 7.");
         for (var value : List.of("1", "2")) {
             try (var server = KvorumServer.start(Members.in(data).flag("storage-engine", engine))) {
                 assertThat(Members.get(server, "key")).isEqualTo(value);
@@ -144,13 +144,13 @@ class RestoreTest {
         assertThat(succeeds("backup", "list", "--from", target(), "-w", "table"))
                 .contains("TO REVISION");
         assertThat(succeeds("backup", "verify", target(), "--scratch-dir", scratch))
-                .contains("is verified");
+                .contains("Backup verified");
         var snapshot =
                 Pattern.compile("\"name\":\"([^\"]+)\"").matcher(succeeds("backup", "list", target(), "-w", "json"));
         assertThat(snapshot.find()).isTrue();
         succeeds("backup", "exclude", target(), snapshot.group(1));
 
-        assertThat(succeeds("backup", "list", target())).contains("do not use", "no moment can be reached");
+        assertThat(succeeds("backup", "list", target())).contains("excluded from restores", "recovery window: none");
         fails(1, "restore", target(), "--latest", "--data-dir", directory.resolve("new"));
     }
 
@@ -159,8 +159,8 @@ class RestoreTest {
             delimiter = '|',
             value = {
                 "restore --latest | --from TARGET is missing",
-                "restore t | name the moment",
-                "restore t --latest --to 1m | name the moment",
+                "restore t | specify the recovery target",
+                "restore t --latest --to 1m | specify the recovery target",
                 "restore t --to noon | neither a time",
                 "restore t --to-revision 0 | at least 1",
                 "restore t --to 2999-01-01T00:00:00Z | is in the future",

@@ -72,7 +72,7 @@ class SnapshotTest {
         assertThat(fails(1, "snapshot", "restore", snapshot, "--data-dir", data))
                 .contains("missing hash");
         assertThat(fails(1, "snapshot", "restore", snapshot, "--data-dir", data, "--skip-hash-check"))
-                .contains("is cut off");
+                .contains("is truncated");
         assertThat(data).doesNotExist();
     }
 

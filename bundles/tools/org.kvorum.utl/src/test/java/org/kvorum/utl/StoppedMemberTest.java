@@ -94,7 +94,7 @@ class StoppedMemberTest {
                                 1,
                                 Stream.concat(words.stream(), Stream.of("--timeout=1ms"))
                                         .toArray()))
-                        .contains("the data is in use");
+                        .contains("the data directory is in use");
             }
             Members.put(server, "still", "serving");
         }

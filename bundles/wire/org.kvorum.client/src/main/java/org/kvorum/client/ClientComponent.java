@@ -28,33 +28,36 @@ public final class ClientComponent {
     private final List<ServiceRegistration<?>> registrations;
 
     /** The properties of a configuration. A {@code _} stands for a dot. */
-    @ObjectClassDefinition(name = "Client of Kvorum or etcd")
+    @ObjectClassDefinition(name = "Kvorum or etcd client")
     public @interface Config {
         @AttributeDefinition(description = "The name of this client, as the service property kvorum.client")
         String name() default "default";
 
-        @AttributeDefinition(required = false, description = "The members, such as https://host:2379")
+        @AttributeDefinition(required = false, description = "The endpoints of the cluster, such as https://host:2379")
         String[] endpoints() default {};
 
-        @AttributeDefinition(required = false, description = "The domain whose SRV records name the members")
+        @AttributeDefinition(required = false, description = "The DNS domain whose SRV records list the members")
         String discovery_srv() default "";
 
         @AttributeDefinition(required = false, description = "The suffix of the service names in the SRV records")
         String discovery_srv_name() default "";
 
-        @AttributeDefinition(description = "How often to ask the cluster for its members; 0s for never")
+        @AttributeDefinition(
+                description = "The interval for refreshing the endpoints from the member list; 0s disables it")
         String sync_interval() default "0s";
 
-        @AttributeDefinition(description = "The time for each request; 0s for no limit")
+        @AttributeDefinition(description = "The request timeout; 0s for no limit")
         String timeout() default "10s";
 
-        @AttributeDefinition(required = false, description = "The user who logs in")
+        @AttributeDefinition(required = false, description = "The user name for authentication")
         String user() default "";
 
         @AttributeDefinition(required = false, type = AttributeType.PASSWORD, description = "The password of the user")
         String password() default "";
 
-        @AttributeDefinition(required = false, description = "The PEM file with the trusted authorities")
+        @AttributeDefinition(
+                required = false,
+                description = "The PEM file with the trusted certificate authority (CA) certificates")
         String cacert() default "";
 
         @AttributeDefinition(required = false, description = "The PEM file with the certificate of this client")

@@ -84,7 +84,7 @@ public final class HttpServer implements AutoCloseable {
             var tls = security.open(secure, clock);
             metrics.gauge(
                     "kvorum_tls_certificate_expiry_seconds",
-                    "The time until the certificate of the endpoint expires.",
+                    "Time until the endpoint's TLS certificate expires.",
                     List.of("endpoint", "client"),
                     () -> tls.remaining().toSeconds());
             return tls;

@@ -61,7 +61,7 @@ final class ProtocolSniffer extends ByteToMessageDecoder {
     /** A client may also fail before its first request, for example with an alert of TLS. */
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        UnexpectedErrors.log("a connection of a client is closed after an error", cause);
+        UnexpectedErrors.log("closing a client connection after an error", cause);
         var unused = ctx.close();
     }
 

@@ -42,7 +42,7 @@ public record ServerSecurity(
      */
     ServerTls open(List<ListenUrl> urls, InstantSource clock) throws IOException {
         if (files.isAnonymous() && selfSignedYears == 0) {
-            throw new IOException("TLS needs a certificate: set --cert-file and --key-file, or --auto-tls");
+            throw new IOException("TLS requires a certificate: set --cert-file and --key-file, or --auto-tls");
         }
         var own = files.isAnonymous()
                 ? SelfSigned.in(selfSigned, urls.stream().map(ListenUrl::host).toList(), selfSignedYears, clock)

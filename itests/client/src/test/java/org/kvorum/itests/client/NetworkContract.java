@@ -63,7 +63,7 @@ abstract class NetworkContract extends ClientContract {
                 var error = failure(unlucky.keyValue().put("k", "v"));
                 assertThat(error.code()).isEqualTo(ErrorCode.UNREACHABLE);
                 assertThat(error.isIndeterminate()).isFalse();
-                if (!error.getMessage().contains("no answer so far")) {
+                if (!error.getMessage().contains("no response yet")) {
                     return error.getMessage();
                 }
             }
@@ -197,7 +197,7 @@ abstract class NetworkContract extends ClientContract {
             far.keyValue().put(p + "k", "v").join();
             far.watch().watch(WatchRequest.prefix(p), heard).created().join();
             restored.loseData();
-            assertThat(heard.next()).contains("gone back from revision 2 to 1");
+            assertThat(heard.next()).contains("decreased from 2 to 1");
         }
     }
 
@@ -321,7 +321,7 @@ abstract class NetworkContract extends ClientContract {
         assertThat(problem(patient("127.0.0.1:1"))).contains("dial tcp 127.0.0.1:1: connect: connection refused");
         assertThat(problem(patient(server.url().replace("http", "https"))))
                 .containsAnyOf("must begin with http://", "check the scheme");
-        assertThatThrownBy(() -> KvorumClient.connect("localhost")).hasMessageContaining("write HOST:PORT");
+        assertThatThrownBy(() -> KvorumClient.connect("localhost")).hasMessageContaining("expected HOST:PORT");
         assertThatThrownBy(() ->
                         patient("localhost:1").trustedCa(Path.of("missing.pem")).connect())
                 .hasMessageContaining("missing.pem");
@@ -350,7 +350,7 @@ abstract class NetworkContract extends ClientContract {
             assertThat(problem(patient(secure.url().replace("https", "http")))).contains("must begin with https://");
             assertThat(problem(patient(secure.url()))).contains("unknown authority");
             assertThat(problem(trusting.get().serverName("wrong"))).contains("valid for 127.0.0.1, not wrong");
-            assertThat(problem(trusting.get())).contains("certificate of the client");
+            assertThat(problem(trusting.get())).contains("client certificate");
 
             try (var rotated = trusting.get()
                     .certificate(stranger.certificateFile(), stranger.keyFile())

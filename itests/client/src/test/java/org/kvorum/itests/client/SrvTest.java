@@ -19,7 +19,7 @@ final class SrvTest {
             assertThat(names.clientEndpoints("example.org", "blue", true, ignored -> {}))
                     .containsExactly(new NameServer.ClientEndpoint("http://localhost:2379", 0, 0));
             assertThatThrownBy(() -> names.clientEndpoints("example.org", "blue", false, ignored -> {}))
-                    .hasMessageContaining("http://localhost:2379 is without TLS");
+                    .hasMessageContaining("http://localhost:2379 does not use TLS");
             assertThatThrownBy(() -> names.clientEndpoints("example.org", "", true, ignored -> {}))
                     .hasMessage("no endpoints in the SRV records of example.org");
         }

@@ -95,7 +95,7 @@ class StorageEngineExampleTest {
     @Test
     void withoutTheJarTheMemberSaysWhereToPutIt() throws IOException, InterruptedException {
         try (var member = new Member(distribution(), directory, "--storage-engine=journal")) {
-            member.awaitLine("no bundle brings the storage engine");
+            member.awaitLine("no bundle provides the storage engine");
             assertThat(member.log())
                     .anyMatch(line -> line.contains("\"storage-engine\":\"journal\"")
                             && line.contains(distribution().resolve("plugins").toString()));

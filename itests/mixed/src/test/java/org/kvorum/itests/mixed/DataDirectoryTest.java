@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Data directories that the tools of etcd have made, or that an older etcd takes over. */
 @WithEtcd
 class DataDirectoryTest {
-    private static final String UNSEALED = "has written the database last";
+    private static final String UNSEALED = "was last written by etcd";
 
     @TempDir
     Path directory;
@@ -75,7 +75,7 @@ class DataDirectoryTest {
             member.spawn();
             member.awaitEnd();
 
-            assertThat(member.log()).contains("does not hold all of the history");
+            assertThat(member.log()).contains("does not contain all entries");
             assertThat(data.resolve("member/snap/db")).doesNotExist();
         }
     }

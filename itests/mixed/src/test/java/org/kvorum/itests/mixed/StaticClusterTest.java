@@ -78,7 +78,7 @@ class StaticClusterTest {
                 () -> http.send(request, HttpResponse.BodyHandlers.ofString()).body(),
                 body -> body.contains("\"failuresTolerated\":1")
                         && body.contains("\"role\":\"leader\",\"state\":\"connected\""));
-        assertThat(health).contains("it is an etcd").doesNotContain("does not answer");
+        assertThat(health).contains("it runs etcd").doesNotContain("Unreachable");
     }
 
     private static void checkMembersAndVersions(MixedCluster cluster) throws Exception {

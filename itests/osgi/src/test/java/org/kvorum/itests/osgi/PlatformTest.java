@@ -117,7 +117,7 @@ class PlatformTest {
         assertThat(shell.run("put k")).startsWith("Error: VALUE is missing");
         assertThat(shell.run("get k")).isEmpty();
         assertThat(shell.run("echo piped | put k ; get k")).isEqualTo("OK\nk\npiped\n\n");
-        assertThat(shell.run("echo {\"x\":$1} | put k ; get k | grep \"x\":")).startsWith("Error: a blank must follow");
+        assertThat(shell.run("echo {\"x\":$1} | put k ; get k | grep \"x\":")).startsWith("Error: a space must follow");
         assertThat(shell.run("echo {\"x\":$1} | put k ; get k | grep -c {\"x\":$1}"))
                 .isEqualTo("OK\n1\n");
         var file = Files.write(directory.resolve("bytes"), new byte[] {'\r', '\n', -1, 0});
@@ -140,7 +140,7 @@ class PlatformTest {
         assertThat(shell.run("get a d --print-value-only")).isEqualTo("{\"x\":1}\nnull\nx y\n");
         assertThatThrownBy(() -> execute.invoke(session, "kvorum:put d $unset"))
                 .cause()
-                .hasMessageContaining("a variable without a value");
+                .hasMessageContaining("an undefined variable");
         assertThat(execute.invoke(session, "$SCOPE")).isNull();
         assertThat(execute.invoke(session, "help")).asString().contains("felix:lb");
     }
@@ -269,7 +269,7 @@ class PlatformTest {
         shell.run("put b " + big);
         assertThat(shell.run("put c " + big)).contains("etcdserver: mvcc: database space exceeded");
         assertThat(shell.run("config set quota-backend-bytes nonsense")).contains("invalid value");
-        assertThat(shell.run("config set name other")).contains("cannot change while the member runs");
+        assertThat(shell.run("config set name other")).contains("cannot be changed at runtime");
         assertThat(shell.run("config set quota-backend-bytes 2000000000")).contains("2000000000");
         assertThat(shell.run("alarm disarm")).contains("alarm:NOSPACE");
         assertThat(shell.run("put c " + big)).isEqualTo("OK\n");
@@ -283,7 +283,7 @@ class PlatformTest {
         await("config get log-level", "debug");
         assertThat(shell.run("config members")).doesNotContain("\nn ");
         assertThat(framework.log())
-                .anyMatch(line -> line.contains("settings refused") && line.contains("heartbeat-interval"));
+                .anyMatch(line -> line.contains("settings rejected") && line.contains("heartbeat-interval"));
         assertThat(shell.run("put a b")).isEqualTo("OK\n");
     }
 

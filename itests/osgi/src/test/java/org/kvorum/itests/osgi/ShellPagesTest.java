@@ -170,7 +170,7 @@ class ShellPagesTest {
         assertThat(shell().await("platform", shown -> !shown.contains("newer.jar")))
                 .containsPattern("member +default +waiting +for its engine")
                 .containsPattern("engine +journal +missing");
-        assertThat(log()).contains("the bundle of the storage engine has stopped, and so has the member");
+        assertThat(log()).contains("the member stopped because the bundle of its storage engine stopped");
 
         Files.copy(built.resolve("journal.jar"), jar);
         shell().await("get kept", "kept\nyes\n"::equals);

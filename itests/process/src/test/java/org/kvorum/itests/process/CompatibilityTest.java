@@ -158,7 +158,7 @@ class CompatibilityTest {
         }
         assertThat(found).isEqualTo(listed);
         assertThat(member.log())
-                .anyMatch(line -> line.contains("no longer supported, and ignored")
+                .anyMatch(line -> line.contains("ignoring flags that are no longer supported")
                         && row("Flags", "ignored").stream().allMatch(flag -> line.contains("\"--" + flag + "\"")));
     }
 
@@ -167,7 +167,7 @@ class CompatibilityTest {
         if (description.startsWith("Refused")) {
             return "refused";
         }
-        return description.contains("ccepted without effect") ? "accepted without effect, because" : "same effect";
+        return description.contains("ccepted for compatibility; ") ? "accepted without effect, because" : "same effect";
     }
 
     @Test

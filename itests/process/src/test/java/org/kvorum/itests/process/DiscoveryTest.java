@@ -84,7 +84,7 @@ class DiscoveryTest {
         var member = seat("a", List.of("--discovery-mode", "oracle")).process();
         member.spawn();
         member.awaitLine(
-                "waiting for a bundle that brings the discovery mode\",\"discovery-mode\":\"oracle\"", TIMEOUT);
+                "waiting for a bundle that provides the discovery mode\",\"discovery-mode\":\"oracle\"", TIMEOUT);
         assertThat(member.isAlive()).isTrue();
     }
 

@@ -94,9 +94,9 @@ class HostileEnvironmentTest {
             }
         }
         assertThat(member.log())
-                .anyMatch(line -> line.contains("refused a connection") && line.contains("\"from\":\"client\""))
-                .anyMatch(
-                        line -> line.contains("refused a connection") && line.contains("\"from\":\"peer or operator\""))
+                .anyMatch(line -> line.contains("rejected a connection") && line.contains("\"from\":\"client\""))
+                .anyMatch(line ->
+                        line.contains("rejected a connection") && line.contains("\"from\":\"peer or operator\""))
                 .noneMatch(line -> line.contains("Too many open files"));
     }
 
@@ -127,7 +127,7 @@ class HostileEnvironmentTest {
         }
 
         assertThat(statusOf("/console/")).isEqualTo(200);
-        assertThat(member.log()).noneMatch(line -> line.contains("could not"));
+        assertThat(member.log()).noneMatch(line -> line.contains("could not") || line.contains("failed to"));
     }
 
     private int statusOf(String path) throws IOException, InterruptedException {

@@ -88,7 +88,9 @@ class LauncherModesTest {
             assertThat(states.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isEqualTo("STOPPING=1");
             assertThat(member.log())
                     .allMatch(line -> JsonParser.parseString(line).isJsonObject())
-                    .noneMatch(line -> line.contains("\"level\":\"error\"") || line.contains("could not"));
+                    .noneMatch(line -> line.contains("\"level\":\"error\"")
+                            || line.contains("could not")
+                            || line.contains("failed to"));
         } finally {
             group.shutdownGracefully(0, 0, TimeUnit.SECONDS).sync();
         }

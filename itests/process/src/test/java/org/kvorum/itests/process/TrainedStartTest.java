@@ -49,7 +49,7 @@ class TrainedStartTest {
             assertThat(missing(hot, compilations))
                     .as("hot methods that were not compiled")
                     .hasSizeLessThanOrEqualTo(allowed);
-            assertThat(member.log()).noneMatch(line -> line.contains("could not prepare"));
+            assertThat(member.log()).noneMatch(line -> line.contains("failed to preload"));
         }
     }
 

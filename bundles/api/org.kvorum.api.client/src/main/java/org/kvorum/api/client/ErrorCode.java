@@ -40,7 +40,7 @@ public enum ErrorCode {
     PROPOSAL_DROPPED(StatusCode.UNKNOWN, "raft proposal dropped"),
     CORRUPT(StatusCode.DATA_LOSS, "etcdserver: corrupt cluster"),
     /** etcd has no such error. Clients try another member. */
-    MEMBER_CORRUPT(StatusCode.UNAVAILABLE, "etcdserver: the data of this member is corrupt; see its log"),
+    MEMBER_CORRUPT(StatusCode.UNAVAILABLE, "etcdserver: the data of this member is corrupt; see its log output"),
     UNHEALTHY(StatusCode.UNAVAILABLE, "etcdserver: unhealthy cluster"),
     LEARNER_UNSUPPORTED(StatusCode.FAILED_PRECONDITION, "etcdserver: rpc not supported for learner"),
     MEMBER_NOT_FOUND(StatusCode.NOT_FOUND, "etcdserver: member not found"),
@@ -65,7 +65,8 @@ public enum ErrorCode {
     DELETION_TOO_LARGE(StatusCode.RESOURCE_EXHAUSTED, "etcdserver: the deletion needs too much memory"),
     TXN_ANSWER_TOO_LARGE(
             StatusCode.RESOURCE_EXHAUSTED,
-            "etcdserver: the answer of the transaction needs too much memory; its writes, if any, are applied: read less in one transaction"),
+            "etcdserver: the transaction's response needs too much memory; its writes, if any, were"
+                    + " applied: read less in one transaction"),
     UNKNOWN_METHOD(StatusCode.UNKNOWN, "etcdserver: unknown method"),
     AUTH_NOT_ENABLED(StatusCode.FAILED_PRECONDITION, "etcdserver: authentication is not enabled"),
     AUTH_FAILED(StatusCode.INVALID_ARGUMENT, "etcdserver: authentication failed, invalid user ID or password"),

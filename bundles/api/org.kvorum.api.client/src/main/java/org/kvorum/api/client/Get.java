@@ -54,7 +54,8 @@ public record Get(
 
     public Get {
         if (limit < 0 || revision < 0) {
-            throw new IllegalArgumentException("limit " + limit + " and revision " + revision + " must not be below 0");
+            throw new IllegalArgumentException(
+                    "limit " + limit + " and revision " + revision + " must not be negative");
         }
     }
 

@@ -19,10 +19,10 @@ public record WatchRequest(List<KeyRange> keys, long startRevision, boolean puts
     public WatchRequest {
         keys = List.copyOf(keys);
         if (keys.isEmpty()) {
-            throw new IllegalArgumentException("a watch needs keys");
+            throw new IllegalArgumentException("a watch requires a key or a range");
         }
         if (startRevision < 0) {
-            throw new IllegalArgumentException("start revision " + startRevision + " must not be below 0");
+            throw new IllegalArgumentException("start revision " + startRevision + " must not be negative");
         }
     }
 

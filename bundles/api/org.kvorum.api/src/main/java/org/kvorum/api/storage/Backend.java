@@ -137,7 +137,7 @@ public interface Backend extends AutoCloseable {
      * @throws IllegalStateException if a migration is running
      */
     default Migration migrateTo(Store target, boolean targetDurable) {
-        throw new UnsupportedOperationException("this backend cannot change its store");
+        throw new UnsupportedOperationException("this backend does not support switching the storage engine");
     }
 
     /**

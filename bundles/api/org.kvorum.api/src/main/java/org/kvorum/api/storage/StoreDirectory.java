@@ -36,8 +36,8 @@ public final class StoreDirectory {
             }
             var found = Files.readString(marker);
             if (!found.equals(mark)) {
-                throw new StorageException(directory + " holds a store of the engine and format '" + found.strip()
-                        + "', not '" + mark.strip() + "': choose the engine that wrote it, or another directory");
+                throw new StorageException(directory + " contains a store with engine and format '" + found.strip()
+                        + "', not '" + mark.strip() + "': use the engine that wrote it, or another directory");
             }
         } catch (FileAlreadyExistsException e) {
             throw new StorageException(directory + " is not a directory", e);
@@ -50,8 +50,8 @@ public final class StoreDirectory {
         try (var files = Files.newDirectoryStream(directory)) {
             for (var file : files) {
                 if (!file.getFileName().toString().equals(MARKER_IN_MAKING)) {
-                    throw new StorageException(directory + " holds " + file.getFileName() + " but no " + MARKER
-                            + ": it is not the store of an engine, or a corrupt one");
+                    throw new StorageException(directory + " contains " + file.getFileName() + " but no " + MARKER
+                            + ": it is not a storage engine's directory, or it is corrupt");
                 }
             }
         }

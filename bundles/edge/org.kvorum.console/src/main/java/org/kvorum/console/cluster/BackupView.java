@@ -58,7 +58,8 @@ public final class BackupView {
     /** Returns the state of the backup, with its timelines. */
     public CompletableFuture<JsonObject> show() {
         var listing = listing().copy();
-        var late = new Listing(List.of(), "The target has not been listed yet: it is slow, or a restore reads it.", 0);
+        var late = new Listing(
+                List.of(), "The backup target has not been listed yet: it is slow, or a restore is reading it.", 0);
         var timeout = statusSource.loop().schedule(TIMEOUT, () -> listing.complete(late));
         var times = new WriteTimes(member).table();
         var writer = writer();

@@ -48,7 +48,7 @@ record ClusterState(long leader, long term, long compacted, List<AlarmRequest> a
         return new Event(
                 time,
                 Event.LEADER,
-                MemberNames.of(members, leader) + " became the leader, in term " + term + ".",
+                MemberNames.of(members, leader) + " was elected leader in term " + term + ".",
                 false);
     }
 
@@ -63,7 +63,7 @@ record ClusterState(long leader, long term, long compacted, List<AlarmRequest> a
                     + String.join(", ", now.peerUrls()) + ".");
         }
         return before.get().learner() && !now.learner()
-                ? Optional.of("Member " + MemberNames.of(now) + " was promoted, and votes now.")
+                ? Optional.of("Member " + MemberNames.of(now) + " was promoted to a voter.")
                 : Optional.empty();
     }
 
@@ -74,6 +74,6 @@ record ClusterState(long leader, long term, long compacted, List<AlarmRequest> a
                     case AlarmRequest.CORRUPT -> "CORRUPT";
                     default -> Integer.toString(alarm.alarm());
                 };
-        return "The alarm " + kind + (alarm.memberId() == 0 ? "" : " of " + MemberNames.of(members, alarm.memberId()));
+        return "Alarm " + kind + (alarm.memberId() == 0 ? "" : " of " + MemberNames.of(members, alarm.memberId()));
     }
 }

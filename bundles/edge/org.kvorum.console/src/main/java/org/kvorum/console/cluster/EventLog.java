@@ -60,9 +60,8 @@ public final class EventLog {
         }
         hasLooked = true;
         var backup = member.diagnostics().backup();
-        backup.lastSnapshot().ifPresent(made -> noteBackup(made, "The backup got a new snapshot."));
-        backup.lastVerification()
-                .ifPresent(made -> noteBackup(made, "The backup was restored on trial, and found whole."));
+        backup.lastSnapshot().ifPresent(made -> noteBackup(made, "A snapshot was saved to the backup."));
+        backup.lastVerification().ifPresent(made -> noteBackup(made, "Backup verified: a test restore succeeded."));
         loop.schedule(INTERVAL, this::look);
     }
 
@@ -83,7 +82,7 @@ public final class EventLog {
         if (!leaderless && ledTerm != 0 && member.election().isDone()) {
             leaderless = true;
             var name = MemberNames.of(member.cluster().members(), member.memberId());
-            add(List.of(new Event(time, Event.LEADER, name + " lost its leader, and found no new one.", true)));
+            add(List.of(new Event(time, Event.LEADER, name + " lost its leader, and has no new one.", true)));
         }
     }
 

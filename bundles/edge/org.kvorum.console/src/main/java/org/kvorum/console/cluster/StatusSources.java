@@ -59,13 +59,13 @@ record StatusSources(KvorumMember member, List<MemberInfo> members, StatusSource
     public Future<Bytes> call(String endpoint, ApiMethod method, Bytes request) {
         return StatusSource.method(method.path()).isPresent()
                 ? ask(endpoint, method.path()).thenApply(Base64Text::decode)
-                : failed("members do not ask each other for " + method.name());
+                : failed(method.name() + " is not allowed between peers");
     }
 
     @Override
     public HttpGetResponse page(String endpoint, String path) throws IOException {
         if (!path.equals(StatusSource.METRICS)) {
-            throw new IOException("it has not told its status");
+            throw new IOException("it has not reported its status");
         }
         try {
             return HttpGetResponse.of(ask(endpoint, path).join());
@@ -87,11 +87,11 @@ record StatusSources(KvorumMember member, List<MemberInfo> members, StatusSource
         }
         return member.cluster()
                 .ask(asked.get().id(), StatusSource.TOPIC, question, StatusSource.TIMEOUT)
-                .exceptionallyCompose(failure -> failed(
-                        "it was asked at " + String.join(", ", asked.get().peerUrls())))
+                .exceptionallyCompose(failure ->
+                        failed("no response at " + String.join(", ", asked.get().peerUrls())))
                 .thenCompose(answer -> answer.map(CompletableFuture::completedFuture)
                         .orElseGet(() -> CompletableFuture.failedFuture(
-                                new Doctor.NotAskedException("it is an etcd, or its console has not started"))));
+                                new Doctor.NotAskedException("it runs etcd, or its console has not started"))));
     }
 
     private static <T> CompletableFuture<T> failed(String reason) {

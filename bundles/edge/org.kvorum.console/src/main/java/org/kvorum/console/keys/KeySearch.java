@@ -45,7 +45,7 @@ public final class KeySearch implements Predicate<Bytes> {
         var text = query.bytes("text");
         if (TEXT_BYTES_MAX < text.length()) {
             throw new ConsoleException(
-                    ConsoleException.BAD_REQUEST, "Search for at most " + TEXT_BYTES_MAX + " bytes.");
+                    ConsoleException.BAD_REQUEST, "The search text is limited to " + TEXT_BYTES_MAX + " bytes.");
         }
         var keys = VisibleKeys.of(member, query, query.bytes("prefix"));
         var rest = keys.from(query.bytes("after"));

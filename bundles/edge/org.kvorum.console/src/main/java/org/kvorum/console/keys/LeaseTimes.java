@@ -37,7 +37,7 @@ final class LeaseTimes {
         var question = member.leases().leaseTimeToLive(lease.id(), false, Caller.process());
         questions.add(question.handle((answer, failure) -> {
             if (failure != null) {
-                LOG.atDebug().setCause(failure).log("the leader has not told the remaining time of a lease");
+                LOG.atDebug().setCause(failure).log("the leader did not return the remaining TTL of a lease");
             } else {
                 // The leader may know already that it has ended.
                 shown.addProperty("remaining", Math.max(0, answer.remainingSeconds()));

@@ -86,7 +86,7 @@ public final class UndoAction implements AutoCloseable {
         var prefix = query.bytes("prefix");
         if (prefix.isEmpty()) {
             throw new ConsoleException(
-                    ConsoleException.BAD_REQUEST, "Give a prefix. Only 'kvorumctl undo --all-keys' undoes all keys.");
+                    ConsoleException.BAD_REQUEST, "Enter a prefix. To undo all keys, use 'kvorumctl undo --all-keys'.");
         }
         var token = query.text("plan");
         Function<BlockingRpc, JsonObject> step;
@@ -111,7 +111,8 @@ public final class UndoAction implements AutoCloseable {
         boolean byTime = !query.text("time").isEmpty();
         long number = query.number(byTime ? "time" : "revision");
         if (number < 1 || (byTime && !query.text("revision").isEmpty())) {
-            throw new ConsoleException(ConsoleException.BAD_REQUEST, "Give either a time, or a revision of 1 or more.");
+            throw new ConsoleException(
+                    ConsoleException.BAD_REQUEST, "Enter either a time, or a revision of at least 1.");
         }
         return byTime ? new RecoveryTarget.Time(Instant.ofEpochMilli(number)) : new RecoveryTarget.Revision(number);
     }
@@ -165,7 +166,7 @@ public final class UndoAction implements AutoCloseable {
     private JsonObject write(BlockingRpc calls, Bytes prefix, String token) {
         return plans.take(token, prefix)
                 .map(undo -> report(undo.write(calls)))
-                .orElseGet(() -> refused("The preview is too old, or was carried out already. Make a new one."));
+                .orElseGet(() -> refused("The preview has expired, or was already applied. Create a new one."));
     }
 
     private static String sentences(KvorumException error) {
@@ -173,7 +174,7 @@ public final class UndoAction implements AutoCloseable {
             return "This revision does not exist yet.";
         }
         if (error.status() == StatusCode.CANCELED) {
-            return "The console stops. Use that of another member.";
+            return "The console is shutting down. Use the console of another member.";
         }
         return error.getMessage().equals(error.code().text())
                 ? String.valueOf(
@@ -190,7 +191,7 @@ public final class UndoAction implements AutoCloseable {
     private static JsonObject report(UndoPreview.Report report) {
         var answer = report.stopped()
                 .map(error ->
-                        refused("The undo has stopped, and a new preview shows what is left. " + sentences(error)))
+                        refused("The undo was interrupted; a new preview shows what is left. " + sentences(error)))
                 .orElseGet(JsonObject::new);
         answer.addProperty("revision", report.revision());
         answer.addProperty("source", report.fromBackup() ? "backup" : "history");

@@ -107,8 +107,8 @@ final class UndoPreview {
             add(step);
             if (heapBytesMax < heapBytes) {
                 throw new AdminException(
-                        "this undo is too large for the memory of the member. Choose a longer prefix, or run"
-                                + " 'kvorumctl undo --prefix PREFIX --to-revision " + revision + "'");
+                        "this undo is too large for the member's memory. Choose a longer prefix, or run 'kvorumctl"
+                                + " undo --prefix PREFIX --to-revision " + revision + "'");
             }
         });
         fromBackup = plan.fromBackup().getAsBoolean();
@@ -124,7 +124,7 @@ final class UndoPreview {
     }
 
     private void add(UndoStep step) {
-        var change = change(step, step.writes() ? "" : "its lease is gone");
+        var change = change(step, step.writes() ? "" : "its lease no longer exists");
         boolean kept = planned.add(change);
         if (step.writes()) {
             writes.add(step.difference());
@@ -174,8 +174,8 @@ final class UndoPreview {
         left.addAll(skipped);
         left.addAll(done);
         var back = writer.revisionBefore().stream()
-                .mapToObj(before ->
-                        "To take this back, undo to revision " + before + "; later changes of others go back too.");
+                .mapToObj(before -> "To revert this, undo to revision " + before
+                        + "; that also reverts later changes by other clients.");
         return report(left, back.toList(), stopped);
     }
 

@@ -37,7 +37,7 @@ public record WriteTimes(KvorumMember member) {
             return CompletableFuture.completedFuture(RevisionTimes.NONE);
         }
         return member.keys().revisionTimes(Caller.process()).exceptionally(failure -> {
-            LOG.atDebug().setCause(failure).log("the member has not told the times of its revisions");
+            LOG.atDebug().setCause(failure).log("the member did not return its revision timestamps");
             return RevisionTimes.NONE;
         });
     }
@@ -47,7 +47,7 @@ public record WriteTimes(KvorumMember member) {
                 ? List.<Long>of()
                 : Stream.of(text.split(",", -1)).map(Long::valueOf).toList();
         if (REVISIONS_MAX < revisions.size() || revisions.stream().anyMatch(revision -> revision < 1)) {
-            throw new IllegalArgumentException("not up to " + REVISIONS_MAX + " revisions");
+            throw new IllegalArgumentException("expected at most " + REVISIONS_MAX + " revisions");
         }
         return revisions;
     }

@@ -59,18 +59,18 @@ public final class ConsoleException extends RuntimeException {
 
     private static String sentences(RequestException refused) {
         return switch (refused.error()) {
-            case USER_EMPTY, USER_NOT_FOUND -> "Authentication is on. Log in.";
-            case AUTH_OLD_REVISION, INVALID_AUTH_TOKEN -> "The login is no longer valid. Log in again.";
-            case PERMISSION_DENIED -> "You have no permission for this. Log in as a user who has it.";
-            case NO_LEADER -> "The cluster has no leader. Try again when a majority of the members runs.";
-            case NOT_LEADER, LEADER_CHANGED -> "The leader has changed meanwhile. Try again.";
+            case USER_EMPTY, USER_NOT_FOUND -> "Authentication is enabled. Log in.";
+            case AUTH_OLD_REVISION, INVALID_AUTH_TOKEN -> "The session has expired. Log in again.";
+            case PERMISSION_DENIED -> "Permission denied. Log in as a user who has this permission.";
+            case NO_LEADER -> "The cluster has no leader. Try again when a quorum of members is running.";
+            case NOT_LEADER, LEADER_CHANGED -> "The leader changed during the request. Try again.";
             case TIMEOUT, TIMEOUT_LEADER_FAILURE, TIMEOUT_CONNECTION_LOST, TIMEOUT_WAIT_APPLIED ->
-                "The cluster has not answered in time. Check whether the request took effect before you repeat it.";
-            case STOPPED -> "The member stops. Use the console of another member.";
+                "The request timed out. Check whether it took effect before you retry it.";
+            case STOPPED -> "The member is shutting down. Use the console of another member.";
             case MEMBER_NOT_FOUND -> "The cluster has no such member.";
-            case BAD_LEADER_TRANSFEREE -> "This member cannot lead. Choose a member that votes.";
+            case BAD_LEADER_TRANSFEREE -> "A learner cannot be the leader. Choose a voting member.";
             case LEADER_TRANSFER_TIMEOUT ->
-                "The member has not become the leader in time. Check that it runs and is not behind.";
+                "The leadership transfer timed out. Check that the member is running and is not lagging.";
             default -> sentence(String.valueOf(refused.getMessage()).replaceFirst("^(etcdserver: )?(mvcc: )?", ""));
         };
     }

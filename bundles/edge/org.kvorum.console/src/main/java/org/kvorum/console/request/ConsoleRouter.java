@@ -71,7 +71,8 @@ public final class ConsoleRouter {
 
     private static ConsoleException unknown() {
         return new ConsoleException(
-                ConsoleException.NOT_FOUND, "The member does not know this request. It may have another version.");
+                ConsoleException.NOT_FOUND,
+                "The member does not support this request. It may run a different version.");
     }
 
     /** Returns the response in JSON, and ends the call. */

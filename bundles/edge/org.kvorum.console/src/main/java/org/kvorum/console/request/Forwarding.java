@@ -47,18 +47,18 @@ public record Forwarding(KvorumMember member) {
         if (failure == null) {
             return new ConsoleException(
                     ConsoleException.CONFLICT,
-                    name + " is an etcd, or its console has not started. Use kvorumctl for it.");
+                    name + " runs etcd, or its console has not started. Use kvorumctl for it.");
         }
         var error = Futures.unwrap(failure) instanceof RequestException refused ? refused.error() : ErrorCode.OTHER;
         return switch (error) {
             case UNREACHABLE ->
                 new ConsoleException(
                         ConsoleException.UNAVAILABLE,
-                        name + " does not answer, so nothing was done. Check that it runs.");
+                        name + " is unreachable, so nothing was done. Check that it is running.");
             case TIMEOUT ->
                 new ConsoleException(
                         ConsoleException.UNAVAILABLE,
-                        name + " has got the request, but has not answered. Its log tells the outcome.");
+                        name + " received the request, but did not respond. Check its log output for the result.");
             default -> ConsoleException.of(failure);
         };
     }

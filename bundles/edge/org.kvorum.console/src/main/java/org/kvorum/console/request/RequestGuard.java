@@ -29,7 +29,7 @@ public final class RequestGuard {
     public static @Nullable WebResponse refusal(WebRequest request, MemberSettings settings, List<MemberInfo> members) {
         // A page of another site can send a POST, but it cannot add a header to it.
         if (!request.method().equals("GET") && request.header(OWN_HEADER).isEmpty()) {
-            return WebResponse.text(403, "The request lacks the header " + OWN_HEADER + ".\n");
+            return WebResponse.text(403, "The request is missing the header " + OWN_HEADER + ".\n");
         }
         if (settings.get(Setting.CONSOLE_WEB)) {
             return null;
@@ -38,11 +38,11 @@ public final class RequestGuard {
                 PROXY_HEADERS.stream().anyMatch(name -> request.header(name).isPresent());
         if (proxied || !request.isLocal()) {
             return WebResponse.text(403, """
-                    The console is only for browsers on the machine of the member.
+                    The console accepts only connections from the member's own host.
 
                     Either forward the port, for example with
                       ssh -L 2379:localhost:2379 HOST
-                    or start the member with --console-web, which allows all machines.
+                    or start the member with --console-web, which allows remote access.
                     """);
         }
         var host = hostOf(request.header("Host").orElse("localhost"));
@@ -57,7 +57,7 @@ public final class RequestGuard {
         return known
                 ? null
                 : WebResponse.text(
-                        421, "\"" + host + "\" is not a name of this member; use localhost, or --console-web\n");
+                        421, "\"" + host + "\" is not a host name of this member; use localhost, or --console-web\n");
     }
 
     private static String hostOf(String header) {

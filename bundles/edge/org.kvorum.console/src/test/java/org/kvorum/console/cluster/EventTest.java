@@ -32,14 +32,14 @@ final class EventTest {
         assertThat(now.since(before, 7))
                 .extracting(Event::text)
                 .containsExactly(
-                        "b became the leader, in term 3.",
+                        "b was elected leader in term 3.",
                         "The history was compacted up to revision 50.",
-                        "The alarm NOSPACE of a was raised.",
-                        "Member b was promoted, and votes now.",
+                        "Alarm NOSPACE of a was raised.",
+                        "Member b was promoted to a voter.",
                         "A learner was added at http://h4:2380.",
                         "Member c was removed.");
         assertThat(new ClusterState(2, 3, 50, List.of(), now.members()).since(now, 8))
-                .containsExactly(new Event(8, Event.ALARM, "The alarm NOSPACE of a was cleared.", false));
+                .containsExactly(new Event(8, Event.ALARM, "Alarm NOSPACE of a was cleared.", false));
     }
 
     @Test

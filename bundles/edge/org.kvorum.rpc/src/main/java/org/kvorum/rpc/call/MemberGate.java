@@ -104,7 +104,7 @@ public final class MemberGate implements Interceptor, AutoCloseable {
                 "type");
         this.streamFailures = metrics.counter(
                 "etcd_network_server_stream_failures_total",
-                "The number of watch and keep-alive streams that ended with an error of the transport.",
+                "Total number of watch and keep-alive streams that were closed by a transport error.",
                 "Type",
                 "API");
         this.joined = member.joined();

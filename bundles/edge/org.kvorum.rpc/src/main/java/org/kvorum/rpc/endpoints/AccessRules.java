@@ -41,11 +41,11 @@ record AccessRules(List<String> origins, List<String> hosts) {
                 && exchange.session().isEmpty()) {
             exchange.text(421, """
 
-                    The Host header of this request names a host that is not known here.
+                    The Host header of this request contains a host name that is not allowed.
 
-                    Either use TLS, over which every host is let in, or add the host to those that are known:
+                    Either use TLS, which allows every host name, or add the host name to the whitelist:
                       etcd --host-whitelist HOST
-                    Without this check a page could reach the server by DNS rebinding (CVE-2018-5702).
+                    This check prevents DNS rebinding attacks (CVE-2018-5702).
                     """.replace("HOST", JsonString.quote(host)));
             return true;
         }
@@ -68,7 +68,9 @@ record AccessRules(List<String> origins, List<String> hosts) {
                 && exchange.certificateName().isPresent();
         if (refused) {
             exchange.text(
-                    403, "A page of another site may use the certificate of a browser only if --cors names it.\n");
+                    403,
+                    "Cross-origin requests may use the browser's client certificate only if --cors lists their"
+                            + " origin.\n");
         }
         return refused;
     }

@@ -83,7 +83,7 @@ final class Pages {
                 .whenComplete(UnexpectedErrors.logged((page, failure) -> {
                     scrapesInFlight.decrementAndGet();
                     if (failure != null) {
-                        UnexpectedErrors.log("cannot make the page of the metrics", failure);
+                        UnexpectedErrors.log("failed to render /metrics", failure);
                         scrapes.add(1, "500");
                         exchange.text(500, RpcException.of(failure).text() + "\n");
                     } else {
@@ -116,7 +116,7 @@ final class Pages {
     void variables(HttpExchange exchange) {
         var unused = CompletableFuture.supplyAsync(this::fileLimit, loop)
                 .whenComplete(UnexpectedErrors.logged((limit, failure) -> {
-                    UnexpectedErrors.log("cannot make the page of the metrics", failure);
+                    UnexpectedErrors.log("failed to render /metrics", failure);
                     variables(exchange, failure == null ? limit : "0");
                 }));
     }

@@ -90,7 +90,7 @@ final class GatewayUnary extends GatewayCall implements UnaryReply, LargeMessage
         } catch (InvalidProtocolBufferException e) {
             fail(new RpcException(
                     StatusCode.INVALID_ARGUMENT,
-                    "the body is no " + descriptor.getInputType().getName() + " in JSON: " + e.getMessage()));
+                    "the body is not a valid " + descriptor.getInputType().getName() + " in JSON: " + e.getMessage()));
         } catch (RuntimeException e) {
             fail(RpcException.of(e));
         }

@@ -182,7 +182,7 @@ final class JsonRequest {
                 }
             }
         } catch (NumberFormatException | ArithmeticException e) {
-            throw invalid("a value that is no integer");
+            throw invalid("a value that is not an integer");
         }
         throw invalid("a number out of range");
     }

@@ -179,7 +179,7 @@ final class SnapshotStream implements RequestStream {
         var buffer = ByteBuffer.wrap(piece, 0, length);
         while (buffer.hasRemaining()) {
             if (source.read(buffer) < 0) {
-                throw new IllegalStateException("the snapshot of the database ends early");
+                throw new IllegalStateException("the database snapshot is truncated");
             }
         }
         digest.update(piece, 0, length);

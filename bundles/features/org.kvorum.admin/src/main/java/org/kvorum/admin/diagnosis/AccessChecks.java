@@ -22,8 +22,8 @@ final class AccessChecks {
                             roster.members().isEmpty() ? CRITICAL : WARNING,
                             Topic.ACCESS,
                             endpoint,
-                            FindingFormat.because("It does not answer", failure.reason()),
-                            "Check --endpoints, the flags for TLS, and that the member runs.")));
+                            FindingFormat.because("Unreachable", failure.reason()),
+                            "Check --endpoints, the TLS flags, and that the member is running.")));
         }
         var observations = roster.members().isEmpty() ? facts.observations() : roster.observations();
         // Alarms are the same on all members, so one status is enough for them.
@@ -35,25 +35,25 @@ final class AccessChecks {
                         blind ? WARNING : NOTE,
                         Topic.ACCESS,
                         name,
-                        FindingFormat.because("Only its metrics and its health could be read", seen.refusal()),
-                        "Run kvorumctl with --user or --cert. A password needs a majority, and a voter; a certificate"
-                                + " and the shell of that member do not."));
+                        FindingFormat.because("Only its /metrics and /health could be read", seen.refusal()),
+                        "Run kvorumctl with --user or --cert. Password authentication requires a quorum and a"
+                                + " voting member; a client certificate and the member's own shell do not."));
             } else if (seen.members().isEmpty() && roster.members().isEmpty()) {
                 findings.add(new Finding(
                         WARNING,
                         Topic.ACCESS,
                         seen.endpoint(),
-                        "It has not told its member list.",
-                        "Name a voter in --endpoints."));
+                        "It did not return the member list.",
+                        "Specify a voting member in --endpoints."));
             }
             if (seen.measurements().isEmpty()) {
                 findings.add(new Finding(
                         NOTE,
                         Topic.ACCESS,
                         name,
-                        "Its disk, network and certificates were not checked: " + seen.endpoint()
-                                + " serves no /metrics.",
-                        "Watch them on the port that has its metrics."));
+                        "Disk, network and certificates were not checked: " + seen.endpoint()
+                                + " does not serve /metrics.",
+                        "Monitor them on the port that serves its metrics."));
             }
         }
         return findings;

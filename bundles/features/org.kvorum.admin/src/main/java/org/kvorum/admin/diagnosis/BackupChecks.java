@@ -72,7 +72,7 @@ record BackupChecks(List<Told> members, List<String> others) {
                 .map(age -> ", and it was verified " + FindingFormat.time(age) + " ago")
                 .orElse("");
         return age(BackupStatus::lastSnapshot)
-                .map(age -> "The backup to " + members.get(0).status().target() + " works: its last snapshot is "
+                .map(age -> "The backup to " + members.get(0).status().target() + " is healthy: its latest snapshot is "
                         + FindingFormat.time(age) + " old" + verified + ".");
     }
 
@@ -89,9 +89,12 @@ record BackupChecks(List<Told> members, List<String> others) {
                         WARNING,
                         Topic.BACKUP,
                         entry.getValue().size() == 1 ? entry.getValue().get(0) : "",
-                        FindingFormat.because(entry.getValue().size() == 1 ? "It says" : "Members say", entry.getKey()),
-                        "Check the target, the rights to it, and the log of " + String.join(", ", entry.getValue())
-                                + ". 'kvorumutl backup list' shows which moments can be restored."));
+                        FindingFormat.because(
+                                entry.getValue().size() == 1 ? "Backup problem" : "Backup problem on several members",
+                                entry.getKey()),
+                        "Check the backup target, its permissions, and the log output of "
+                                + String.join(", ", entry.getValue())
+                                + ". 'kvorumutl backup list' shows the recovery window."));
     }
 
     /** The lag of a writer without a problem is within its {@code --backup-log-interval}. */
@@ -101,7 +104,7 @@ record BackupChecks(List<Told> members, List<String> others) {
         if (writer.filter(member -> member.status().problems().isEmpty()).isPresent()) {
             return Optional.empty();
         }
-        var subject = writer.isPresent() ? "The backup" : "No member that answers writes the backup, which";
+        var subject = writer.isPresent() ? "The backup" : "No reachable member is writing the backup, which";
         return writer.map(List::of).orElse(members).stream()
                 .map(member -> member.status().lag())
                 .max(Comparator.naturalOrder())
@@ -110,9 +113,9 @@ record BackupChecks(List<Told> members, List<String> others) {
                         WARNING,
                         Topic.BACKUP,
                         "",
-                        subject + " lacks the writes of the last " + FindingFormat.time(lag) + ".",
-                        "Check the target, and the logs of the members. Until the backup has caught up, keep a copy"
-                                + " by 'snapshot save'."));
+                        subject + " is missing the writes of the last " + FindingFormat.time(lag) + ".",
+                        "Check the backup target and the members' log output. Until the backup has caught up, take"
+                                + " snapshots with 'snapshot save'."));
     }
 
     private Optional<Finding> verification() {
@@ -122,7 +125,7 @@ record BackupChecks(List<Told> members, List<String> others) {
                         WARNING,
                         Topic.BACKUP,
                         "",
-                        "A member has last verified the backup " + FindingFormat.time(age) + " ago.",
+                        "The backup was last verified " + FindingFormat.time(age) + " ago.",
                         "Run 'kvorumutl backup verify'. Check --backup-verify-interval and --backup-identity-file."));
     }
 
@@ -137,8 +140,8 @@ record BackupChecks(List<Told> members, List<String> others) {
                 WARNING,
                 Topic.BACKUP,
                 "",
-                "The targets of the backup differ: " + list + ".",
-                "Give all members the same --backup-to, so that each can continue the backup of another."));
+                "The members have different backup targets: " + list + ".",
+                "Set the same --backup-to on all members, so that any of them can take over the backup."));
     }
 
     /** Two writers of one target soon see the same last snapshot, and one of them then stands by. */
@@ -160,9 +163,9 @@ record BackupChecks(List<Told> members, List<String> others) {
                 "",
                 writers.stream().map(Told::name).collect(Collectors.joining(", ")) + " each write the backup to "
                         + writers.get(0).status().target()
-                        + ", and see different snapshots there: the target is not shared.",
-                "Mount the same file system on all hosts, or check the endpoint of the store. A backup on a member's own"
-                        + " disk is lost with that disk."));
+                        + ", but see different snapshots there: the target is not shared storage.",
+                "Mount the same file system on all hosts, or check the endpoint of the object store. A"
+                        + " backup on a member's own disk is lost with that disk."));
     }
 
     private Optional<Finding> missingFlag() {

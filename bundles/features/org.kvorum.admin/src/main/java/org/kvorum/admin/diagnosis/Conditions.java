@@ -78,10 +78,10 @@ record Conditions(ClusterObservations facts, List<Observation> observations) {
             return Optional.of(new Reason(Condition.CORRUPT, found.get().reason()));
         }
         if (ClusterMembers.alarmed(observations, AlarmRequest.CORRUPT).contains(id)) {
-            return Optional.of(new Reason(Condition.CORRUPT, "the alarm CORRUPT names it"));
+            return Optional.of(new Reason(Condition.CORRUPT, "the CORRUPT alarm is active for it"));
         }
         return differsFromMajority(id)
-                ? Optional.of(new Reason(Condition.CORRUPT, "its hash differs from that of the majority"))
+                ? Optional.of(new Reason(Condition.CORRUPT, "its hash differs from the majority"))
                 : Optional.empty();
     }
 
@@ -118,10 +118,10 @@ record Conditions(ClusterObservations facts, List<Observation> observations) {
 
     private String whySilent(MemberInfo member) {
         if (member.clientUrls().isEmpty()) {
-            return member.peerUrls().isEmpty() ? "its address is not known" : "it has never started";
+            return member.peerUrls().isEmpty() ? "its address is unknown" : "it has never started";
         }
         return facts.failureOf(member)
                 .map(ClusterObservations.Failure::reason)
-                .orElse("another server answers at " + member.clientUrls().get(0));
+                .orElse("a different server responds at " + member.clientUrls().get(0));
     }
 }

@@ -93,19 +93,17 @@ public record Diagnosis(
     }
 
     private static String summary(Verdict verdict, ClusterMembers roster, int tolerated) {
-        String voters =
-                " of " + FindingFormat.count(roster.voters().size(), "voter") + ", and needs " + roster.quorum() + ".";
-        String tolerance = " It tolerates "
-                + (tolerated == 0 ? "no failure" : FindingFormat.count(tolerated, "failure"))
-                + " now: it can count on " + Math.max(roster.working(), Math.min(roster.voting(), roster.quorum()))
-                + voters;
+        String voters = " of " + FindingFormat.count(roster.voters().size(), "voter") + " available, quorum is "
+                + roster.quorum() + ").";
+        String tolerance = " Failure tolerance: " + tolerated + " ("
+                + Math.max(roster.working(), Math.min(roster.voting(), roster.quorum())) + voters;
         return switch (verdict) {
             case HEALTHY -> "The cluster is healthy." + tolerance;
-            case DEGRADED -> "The cluster works, but needs attention." + tolerance;
-            case UNAVAILABLE -> "The cluster cannot take writes." + tolerance;
+            case DEGRADED -> "The cluster is available, but needs attention." + tolerance;
+            case UNAVAILABLE -> "The cluster cannot accept writes." + tolerance;
             case MAJORITY_LOST ->
-                "The cluster has lost its majority, and cannot take writes. It has " + roster.answering() + voters;
-            case UNKNOWN -> "The state of the cluster is unknown: no endpoint has told who its members are.";
+                "The cluster has lost quorum and cannot accept writes (" + roster.answering() + voters;
+            case UNKNOWN -> "The state of the cluster is unknown: no endpoint returned the member list.";
         };
     }
 

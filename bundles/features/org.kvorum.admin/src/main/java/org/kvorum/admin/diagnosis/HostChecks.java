@@ -52,9 +52,8 @@ final class HostChecks {
                         WARNING,
                         Topic.DISK,
                         name,
-                        "Its disk is slow: one in a hundred syncs of its log takes more than "
-                                + FindingFormat.time(time) + ".",
-                        "Give it a faster disk, or one that it does not share. Syncs should take less than 10 ms.")));
+                        "Slow disk: p99 WAL fsync latency is above " + FindingFormat.time(time) + ".",
+                        "Use a faster or dedicated disk. WAL fsync latency should be below 10 ms.")));
     }
 
     /** Checks only connections to members that respond: one that is down has its own finding. */
@@ -74,16 +73,18 @@ final class HostChecks {
                     WARNING,
                     Topic.NETWORK,
                     roster.name(seen.id()),
-                    "It has no connection to " + roster.names(missing.stream()) + ".",
-                    "Check the peer URLs, the firewall and the peer certificates. Its log has the error."));
+                    "No peer connection to " + roster.names(missing.stream()) + ".",
+                    "Check the peer URLs, the firewall and the peer certificates. The member's log output"
+                            + " shows the error."));
         }
         if (!slow.isEmpty()) {
             findings.add(new Finding(
                     WARNING,
                     Topic.NETWORK,
                     roster.name(seen.id()),
-                    "Its network is slow: most round trips take more than " + String.join(", ", slow) + ".",
-                    "Check the network. If the distance is meant, raise --heartbeat-interval and --election-timeout."));
+                    "Slow network: median round-trip time is above " + String.join(", ", slow) + ".",
+                    "Check the network. If this latency is expected, raise --heartbeat-interval and"
+                            + " --election-timeout."));
         }
     }
 
@@ -95,9 +96,9 @@ final class HostChecks {
                     name,
                     "The certificate of its " + port + " port "
                             + (left.isNegative()
-                                    ? "ended " + FindingFormat.time(Duration.ofSeconds(-left.toSeconds())) + " ago."
-                                    : "ends in " + FindingFormat.time(left) + "."),
-                    "Replace the files. New connections use them without a restart."));
+                                    ? "expired " + FindingFormat.time(Duration.ofSeconds(-left.toSeconds())) + " ago."
+                                    : "expires in " + FindingFormat.time(left) + "."),
+                    "Replace the certificate files. New connections use them without a restart."));
         }
     }
 
@@ -119,8 +120,8 @@ final class HostChecks {
                     WARNING,
                     Topic.CLOCK,
                     "",
-                    "The clock of " + first.member() + " is at least " + FindingFormat.time(difference)
-                            + " ahead of that of " + last.member() + ".",
+                    "Clock skew: " + first.member() + " is at least " + FindingFormat.time(difference) + " ahead of "
+                            + last.member() + ".",
                     "Synchronize the clocks with NTP: certificates, tokens and logs depend on them."));
         }
     }

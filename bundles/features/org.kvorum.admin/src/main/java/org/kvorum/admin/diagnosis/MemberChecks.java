@@ -31,7 +31,7 @@ final class MemberChecks {
                         WARNING,
                         Topic.DATA,
                         member.name(),
-                        "A repair has quarantined data that may have writes which the cluster lacks: " + directory
+                        "A repair quarantined data that may contain writes that the cluster does not have: " + directory
                                 + ".",
                         "Check that the cluster has the keys that you expect. Then delete that directory."));
     }
@@ -50,8 +50,8 @@ final class MemberChecks {
                 WARNING,
                 Topic.REPAIR,
                 left.name(),
-                "It has left the member list to be replaced, and has not come back as a learner yet.",
-                "Nothing, if it runs: that takes seconds. Otherwise start it.");
+                "It was removed from the member list for replacement, and has not rejoined as a learner yet.",
+                "None if it is running: rejoining takes seconds. Otherwise start it.");
     }
 
     private static Optional<Finding> condition(ClusterObservations facts, ClusterMembers roster, MemberState member) {
@@ -65,15 +65,15 @@ final class MemberChecks {
                                 WARNING,
                                 Topic.NETWORK,
                                 "It has no leader, although other members have one",
-                                "Check the network between its peer URL and those of the others, and its log.")
+                                "Check the network between it and its peers, and its log output.")
                         : Optional.empty();
             case STALLED ->
                 about(
                         member,
                         WARNING,
                         Topic.MEMBER,
-                        "It runs, but does not work",
-                        "Check its disk, its memory and its log. If it stays so, restart it.");
+                        "It is running, but stalled",
+                        "Check its disk, memory and log output. If this persists, restart it.");
             case CORRUPT ->
                 about(
                         member,
@@ -84,32 +84,32 @@ final class MemberChecks {
                                 ? keepRunning(roster, member) + "Bring the other members back first."
                                 : roster.majorityWorks()
                                         ? "Stop it, " + replacement(member)
-                                        : "Stop it, and keep its files. Then look again: without it,"
-                                                + " the majority may be lost.");
+                                        : "Stop it, and keep its files. Then run 'doctor' again: without it, quorum may be lost.");
             case WAITING ->
                 about(
                         member,
                         WARNING,
                         Topic.REPAIR,
-                        "It needs a repair, and waits until that is safe",
+                        "It needs a repair, and is waiting until that is safe",
                         roster.majorityWorks() && !isNeeded(roster, member)
-                                ? "Nothing: it repairs itself. If it goes on waiting, its log says for what."
+                                ? "None: it repairs itself. If it keeps waiting, its log output gives the reason."
                                 : keepRunning(roster, member)
-                                        + "Bring the other members back: a repair needs a healthy majority of them.");
+                                        + "Bring the other members back: a repair requires a healthy quorum of them.");
             case REPAIRING ->
                 about(
                         member,
                         WARNING,
                         Topic.REPAIR,
                         "It is being repaired",
-                        "Nothing. Do not stop another member until it has finished.");
+                        "None. Do not stop another member until the repair has finished.");
             case HELD_BACK ->
                 about(
                         member,
                         CRITICAL,
                         Topic.REPAIR,
-                        "It has needed too many repairs, so the next one is held back",
-                        "Its disk is probably bad: replace that, and start the member with an empty data directory.");
+                        "It was repaired too often, so the next repair is delayed",
+                        "Its disk is probably failing: replace the disk, and start the member with an empty data"
+                                + " directory.");
             case BLOCKED ->
                 about(
                         member,
@@ -117,16 +117,16 @@ final class MemberChecks {
                         Topic.REPAIR,
                         "It cannot repair itself",
                         keepRunning(roster, member)
-                                + "Remove that cause; see \"When a member needs an operator\" in docs/operate/self-repair.md.");
+                                + "Fix the cause; see \"When a member needs an operator\" in docs/operate/self-repair.md.");
             case DOWN ->
                 about(
                         member,
                         WARNING,
                         Topic.MEMBER,
-                        "It does not answer",
+                        "Unreachable",
                         roster.majorityWorks()
-                                ? "Start it, or read its log. " + afterLoss(roster, member)
-                                : "Start it, or read its log.");
+                                ? "Start it, or check its log output. " + afterLoss(roster, member)
+                                : "Start it, or check its log output.");
         };
     }
 
@@ -138,20 +138,20 @@ final class MemberChecks {
                         member,
                         Finding.Severity.NOTE,
                         Topic.ACCESS,
-                        "Other members reach it, but it cannot be examined from here",
-                        "Run 'kvorumctl doctor', which asks its client port.")
+                        "Its peers can reach it, but it cannot be examined from here",
+                        "Run 'kvorumctl doctor', which queries its client port.")
                 : about(
                         member,
                         WARNING,
                         Topic.ACCESS,
-                        "Other members reach it, but it does not answer here",
-                        "Check its --advertise-client-urls, or name an address that works in --endpoints.");
+                        "Its peers can reach it, but it is unreachable from here",
+                        "Check its --advertise-client-urls, or specify a reachable address in --endpoints.");
     }
 
     private static String afterLoss(ClusterMembers roster, MemberState member) {
         return roster.repairs().stream().anyMatch(Inspection.Repairs::enabled)
-                ? "If its data is gone, start it all the same: with --auto-repair, it repairs itself."
-                : "If its data is gone, " + replacement(member);
+                ? "If its data is lost, start it anyway: with --auto-repair, it repairs itself."
+                : "If its data is lost, " + replacement(member);
     }
 
     private static String replacement(MemberState member) {
@@ -178,8 +178,8 @@ final class MemberChecks {
                         WARNING,
                         Topic.LAG,
                         roster.name(seen.id()),
-                        "It is more than a second behind: it has applied the log up to index " + applied + " of "
+                        "Replication lag of more than a second: applied index " + applied + ", commit index "
                                 + committed + ".",
-                        "After a start, it catches up. Otherwise check its disk, its CPU and its network."));
+                        "This is normal after a restart. Otherwise check its disk, CPU and network."));
     }
 }

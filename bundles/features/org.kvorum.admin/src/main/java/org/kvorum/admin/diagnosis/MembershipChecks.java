@@ -55,16 +55,16 @@ final class MembershipChecks {
                                     CRITICAL,
                                     Topic.MEMBERSHIP,
                                     stranger.endpoint(),
-                                    "It belongs to another cluster, " + Long.toHexString(cluster)
-                                            + ", and serves other data.",
+                                    "It belongs to a different cluster, " + Long.toHexString(cluster)
+                                            + ", and serves different data.",
                                     "Correct the endpoints of your clients. If it should be a"
                                             + " member, stop it, and add it with an empty data directory.")
                             : new Finding(
                                     CRITICAL,
                                     Topic.MEMBERSHIP,
                                     stranger.endpoint(),
-                                    "It runs as " + Long.toHexString(stranger.id())
-                                            + ", which is not in the member list, and serves other data.",
+                                    "It is running as member " + Long.toHexString(stranger.id())
+                                            + ", which is not in the member list, and serves different data.",
                                     "Stop it, and do not start it on this data again."));
         }
     }
@@ -73,7 +73,11 @@ final class MembershipChecks {
         int voters = votersAfterRepairs();
         if (voters == 1) {
             findings.add(new Finding(
-                    NOTE, Topic.MEMBERSHIP, "", "There is only one voter.", "Keep backups, or add two members."));
+                    NOTE,
+                    Topic.MEMBERSHIP,
+                    "",
+                    "There is only one voter, so the cluster has no high availability.",
+                    "Keep backups, or add two members."));
         } else if (voters % 2 == 0) {
             findings.add(new Finding(
                     NOTE,
@@ -91,8 +95,8 @@ final class MembershipChecks {
                         NOTE,
                         Topic.MEMBERSHIP,
                         learner.name(),
-                        "It is a learner, and does not count for the majority.",
-                        "To let it vote, run 'member promote " + Long.toHexString(learner.id()) + "'."));
+                        "It is a learner, and does not count towards the quorum.",
+                        "To make it a voter, run 'member promote " + Long.toHexString(learner.id()) + "'."));
             }
         }
     }
@@ -132,7 +136,7 @@ final class MembershipChecks {
                     releases > 1 ? WARNING : NOTE,
                     Topic.VERSION,
                     "",
-                    "The versions differ: " + list + ".",
+                    "The members run different versions: " + list + ".",
                     "Finish the upgrade, one member at a time."));
         }
         for (var seen : known) {
@@ -166,7 +170,7 @@ final class MembershipChecks {
                     Topic.REPAIR,
                     "",
                     "--auto-repair is off on " + roster.names(off.stream())
-                            + ": corruption and a lost disk need a person.",
+                            + ": corruption or a lost disk requires manual intervention.",
                     "Start the members with --auto-repair."));
         }
         if (!places.isEmpty()) {
@@ -181,7 +185,7 @@ final class MembershipChecks {
                         NOTE,
                         Topic.REPAIR,
                         "",
-                        "--auto-repair cannot repair corrupt data: that needs a majority without the corrupt member.",
+                        "--auto-repair cannot repair corrupt data: that requires a quorum without the corrupt member.",
                         "Run at least three voters."));
             }
         } else if (idleLearners().size() >= learnersMax) {
@@ -189,8 +193,8 @@ final class MembershipChecks {
                     WARNING,
                     Topic.REPAIR,
                     "",
-                    "--auto-repair cannot replace a member: that needs a place for a learner, and --max-learners="
-                            + learnersMax + " leaves none.",
+                    "--auto-repair cannot replace a member: that requires adding a learner, but the limit"
+                            + " --max-learners=" + learnersMax + " is reached.",
                     "Promote or remove a learner, or raise --max-learners on all members."));
         }
     }

@@ -35,26 +35,27 @@ final class QuorumChecks {
                 Topic.QUORUM,
                 "",
                 roster.hasLeader()
-                        ? "A leader is known, but fewer than a majority of the voters work."
-                        : "A majority of the voters answers, but none knows a leader.",
-                "An election takes a few seconds; look again. If this stays, see to the members below, and check that"
-                        + " they reach each other's peer URLs."));
+                        ? "There is a leader, but the healthy voters do not form a quorum."
+                        : "A quorum of voters is reachable, but there is no leader.",
+                "An election takes a few seconds; check again. If this persists, fix the members listed"
+                        + " below, and check that they can reach each other's peer URLs."));
     }
 
     private static Finding lost(Optional<SurvivingMember> survivor) {
-        String first = "Bring the missing members back with their data, if you"
-                + " can: then nothing is lost. If they are gone for good, ";
+        String first = "If possible, bring the missing members back with their data: then nothing is lost. If"
+                + " they are permanently lost, ";
         return survivor.map(best -> new Finding(
                         CRITICAL,
                         Topic.QUORUM,
                         "",
-                        "The survivor with the most data is " + best.member().name() + ". " + best.loss(),
+                        "The surviving member with the most recent data is "
+                                + best.member().name() + ". " + best.loss(),
                         first + "run 'doctor --recover'."))
                 .orElseGet(() -> new Finding(
                         CRITICAL,
                         Topic.QUORUM,
                         "",
-                        "No member that answers can be the start of a new cluster.",
+                        "No reachable member can be used to start a new cluster.",
                         first + "restore a backup."));
     }
 
@@ -70,9 +71,9 @@ final class QuorumChecks {
                         CRITICAL,
                         Topic.QUORUM,
                         "",
-                        "The members name different leaders: " + roster.names(named.stream()) + ".",
-                        "That is normal during an election; look again. If it stays, there are two clusters with one"
-                                + " id: stop the members of one, and keep their data."));
+                        "The members report different leaders: " + roster.names(named.stream()) + ".",
+                        "This is normal during an election; check again. If it persists, there are two clusters"
+                                + " with the same ID (split brain): stop the members of one, and keep their data."));
     }
 
     private static Optional<Finding> corruption(ClusterMembers roster) {
@@ -82,8 +83,9 @@ final class QuorumChecks {
                         CRITICAL,
                         Topic.DATA,
                         "",
-                        "The alarm CORRUPT is active: members have different data, and the cluster refuses requests.",
-                        "Replace the member that differs; 'doctor --hashes' finds it. Then run 'alarm disarm'."));
+                        "The CORRUPT alarm is active: the members' data is inconsistent, and the cluster rejects"
+                                + " requests.",
+                        "Replace the inconsistent member; 'doctor --hashes' identifies it. Then run 'alarm disarm'."));
     }
 
     /** A member that differs from a quorum is corrupt. This is about the differences that remain without those. */
@@ -97,9 +99,9 @@ final class QuorumChecks {
                         CRITICAL,
                         Topic.DATA,
                         "",
-                        "Members have different data, and no majority agrees on one hash.",
-                        "Save a snapshot of each member, and compare their keys. Keep the member that is right, and"
-                                + " replace the others."))
+                        "The members' data is inconsistent, and no hash has a majority.",
+                        "Save a snapshot of each member, and compare their keys. Keep the member with the correct"
+                                + " data, and replace the others."))
                 : Optional.empty();
     }
 }

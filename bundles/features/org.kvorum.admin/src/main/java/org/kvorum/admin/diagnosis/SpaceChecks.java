@@ -43,10 +43,10 @@ final class SpaceChecks {
                     CRITICAL,
                     Topic.SPACE,
                     "",
-                    "The alarm NOSPACE of " + roster.names(alarmed.stream())
-                            + " is active: the cluster takes only reads and deletions.",
-                    "Make room, and then run 'alarm disarm'. With"
-                            + " --auto-repair, the alarm ends by itself when there is room."));
+                    "The NOSPACE alarm is active for " + roster.names(alarmed.stream())
+                            + ": the cluster accepts only reads and deletes.",
+                    "Free some space, and then run 'alarm disarm'. With --auto-repair, the alarm is cleared"
+                            + " automatically when there is enough free space."));
         }
         for (var seen : roster.observations()) {
             var name = roster.name(seen.id());
@@ -64,7 +64,7 @@ final class SpaceChecks {
         var limits = EnumSet.noneOf(Limit.class);
         if (status.quotaBytes() > 0 && status.dbSizeBytes() >= QUOTA_SHARE_MAX * status.quotaBytes()) {
             limits.add(Limit.QUOTA);
-            problems.add("Its database takes " + HumanSize.of(status.dbSizeBytes()) + " of a quota of "
+            problems.add("Its database size is " + HumanSize.of(status.dbSizeBytes()) + ", with a quota of "
                     + HumanSize.of(status.quotaBytes()) + "; " + HumanSize.of(status.dbSizeInUseBytes())
                     + " are in use.");
         }
@@ -127,7 +127,7 @@ final class SpaceChecks {
                         NOTE,
                         Topic.SPACE,
                         name,
-                        "Its database takes " + HumanSize.of(status.dbSizeBytes()) + ", but only "
+                        "Its database size is " + HumanSize.of(status.dbSizeBytes()) + ", but only "
                                 + HumanSize.of(status.dbSizeInUseBytes()) + " are in use.",
                         "Run 'defrag' on it."))
                 : Optional.empty();

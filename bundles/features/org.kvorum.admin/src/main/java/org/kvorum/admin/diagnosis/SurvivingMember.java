@@ -36,21 +36,22 @@ public record SurvivingMember(MemberState member, Observation observation, Strin
     private static String loss(ClusterMembers roster, MemberState member, Observation seen) {
         var status = seen.status();
         var text = new StringJoiner(" ")
-                .add("It has everything up to revision " + status.revision() + " (log index " + status.committedIndex()
+                .add("It has all data up to revision " + status.revision() + " (log index " + status.committedIndex()
                         + ").")
-                .add("A recovery loses later writes, even if they were acknowledged; how many there are, only "
+                .add("A recovery loses any later writes, even acknowledged ones; only the data of "
                         + roster.names(roster.members().stream()
                                 .filter(other -> other.observation().isEmpty())
                                 .map(MemberState::id))
-                        + " could tell.");
+                        + " could show how many there are.");
         long uncommitted = seen.inspection().map(Inspection::lastIndex).orElse(0L) - status.committedIndex();
         if (uncommitted > 0) {
-            text.add("The log of " + member.name() + " goes on to index " + (status.committedIndex() + uncommitted)
-                    + "; that part is not known to be committed, and would be discarded.");
+            text.add("The Raft log of " + member.name() + " continues to index "
+                    + (status.committedIndex() + uncommitted)
+                    + "; those entries are not known to be committed, and would be discarded.");
         }
         roster.observations().stream()
                 .filter(other -> other.status().committedIndex() > status.committedIndex())
-                .forEach(other -> text.add(roster.name(other.id()) + " has more, up to revision "
+                .forEach(other -> text.add(roster.name(other.id()) + " has more recent data, up to revision "
                         + other.status().revision() + ", but cannot be used."));
         return text.toString();
     }

@@ -58,7 +58,7 @@ record ProbeResult<T>(Optional<T> value, Optional<Throwable> cause) {
             return GoStatus.told(refusal);
         }
         if (failure instanceof TimeoutException) {
-            return "no answer within --command-timeout";
+            return "no response within --command-timeout";
         }
         return failure instanceof IOException || failure instanceof AdminException
                 ? String.valueOf(failure.getMessage())

@@ -210,7 +210,7 @@ public final class HistoryReader {
 
     /** Says why the backup is needed, because that may take a while. */
     void announceBackup(String reason) {
-        progress.accept(reason + " Looking for a backup; to read it may take minutes.");
+        progress.accept(reason + " Looking for a backup; reading it may take minutes.");
     }
 
     /** Returns the oldest revision that can be read, after a compaction. Only a watch tells it, also at etcd. */

@@ -91,14 +91,14 @@ final class KeysAt implements Iterable<KeyValue> {
                 return page.get();
             }
             if (source == Source.HISTORY) {
-                throw new AdminException("revision " + revision + " was compacted meanwhile");
+                throw new AdminException("revision " + revision + " was compacted during the operation");
             }
             source = Source.BACKUP;
             past.announceBackup("Revision " + revision + " is compacted.");
         }
         return past.inBackup(new RecoveryTarget.Revision(revision), from, limit)
-                .orElseThrow(() -> new AdminException(
-                        "revision " + revision + " is compacted, and this member has no backup (--backup-to);"
-                                + " the oldest revision that is still there is " + past.compactRevision()));
+                .orElseThrow(() -> new AdminException("revision " + revision
+                        + " is compacted, and this member has no backup (--backup-to); the oldest revision available"
+                        + " is " + past.compactRevision()));
     }
 }

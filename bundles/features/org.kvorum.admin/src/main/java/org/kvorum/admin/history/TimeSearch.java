@@ -20,7 +20,8 @@ record TimeSearch(HistoryReader past, RevisionTimes times, Consumer<String> say)
     KeysAt keysAt(Instant time) {
         if (times.spans().isEmpty()) {
             throw new AdminException(
-                    "this server keeps no times of revisions; use --to-revision, which 'history KEY' helps to find");
+                    "this server does not record revision timestamps; use --to-revision, and 'history KEY' to"
+                            + " find the revision");
         }
         var bounds = times.at(time);
         long certain = bounds.certain();
@@ -34,13 +35,13 @@ record TimeSearch(HistoryReader past, RevisionTimes times, Consumer<String> say)
         }
         throw new AdminException(
                 certain == 0
-                        ? "this member knows no revision as old as " + time
-                                + ", and has no backup (--backup-to); its times" + " begin at "
-                                + times.spans().get(0).to() + "; ask another member, or use --to-revision"
-                        : "the time is not exact: revisions " + (certain + 1) + " to " + bounds.possible()
+                        ? "this member has no revision timestamp as old as " + time
+                                + ", and no backup (--backup-to); its timestamps start at "
+                                + times.spans().get(0).to() + "; try another member, or use --to-revision"
+                        : "the time is ambiguous: revisions " + (certain + 1) + " to " + bounds.possible()
                                 + " may be older or newer than " + time
-                                + "; ask another member, or see their changes with 'diff "
-                                + certain + " " + bounds.possible() + "', and use --to-revision");
+                                + "; try another member, or inspect their changes with 'diff " + certain + " "
+                                + bounds.possible() + "' and use --to-revision");
     }
 
     /** Returns whether the member's history shows that the keys are the same at two revisions. */
@@ -69,7 +70,7 @@ record TimeSearch(HistoryReader past, RevisionTimes times, Consumer<String> say)
             if (!optional || refusal.code() != ErrorCode.BACKUP_UNREADABLE) {
                 throw refusal;
             }
-            say.accept("The backup cannot help (" + refusal.getMessage() + ").");
+            say.accept("The backup cannot be used (" + refusal.getMessage() + ").");
             return 0;
         }
     }

@@ -44,9 +44,9 @@ public record UndoStep(Action action, Difference difference, long lease) {
         /** The key is as it was. */
         DONE(""),
         /** Its lease has ended since it was shown. */
-        LEASE_ENDED("its lease has ended meanwhile"),
+        LEASE_ENDED("its lease expired during the undo"),
         /** Somebody has changed it since it was shown. */
-        CONFLICT("somebody has changed it meanwhile"),
+        CONFLICT("it was modified concurrently"),
         /** The server refuses a request of its size. */
         TOO_LARGE("too large for the member's --max-request-bytes"),
         /** The user may not write it with its lease. */

@@ -50,8 +50,8 @@ final class DiagnosisTest {
 
     static Stream<Arguments> members() {
         return Stream.of(
-                row("three", three(), "HEALTHY 1", "It tolerates 1 failure now"),
-                row("five", new Scene(5), "HEALTHY 2", "count on 5 of 5 voters, and needs 3"),
+                row("three", three(), "HEALTHY 1", "Failure tolerance: 1 ("),
+                row("five", new Scene(5), "HEALTHY 2", "5 of 5 voters available, quorum is 3"),
                 row(
                         "one of three down",
                         three().down(3).all(m -> m.kvorum = false),
@@ -62,29 +62,29 @@ final class DiagnosisTest {
                         "hidden from the observer",
                         three().hidden(1),
                         "DEGRADED 1; WARNING ACCESS m1",
-                        "Other members reach it"),
+                        "Its peers can reach it"),
                 row("not asked", three().unasked(2), "HEALTHY 1; NOTE ACCESS m2", "cannot be examined from here"),
                 row(
                         "a leader proves a majority",
                         three().hidden(2, 3).all(m -> m.metrics = false),
                         "DEGRADED 0; WARNING MEMBER m2; WARNING MEMBER m3; NOTE ACCESS m1",
-                        "serves no /metrics"),
+                        "does not serve /metrics"),
                 row(
                         "the leader has not noticed yet",
                         three().down(2, 3),
                         "UNAVAILABLE 0; CRITICAL QUORUM; WARNING MEMBER m2; WARNING MEMBER m3",
-                        "A leader is known"),
-                row("an election", three().leaderless(), "UNAVAILABLE 0; CRITICAL QUORUM", "none knows a leader"),
+                        "There is a leader"),
+                row("an election", three().leaderless(), "UNAVAILABLE 0; CRITICAL QUORUM", "there is no leader"),
                 row(
                         "a hidden majority",
                         three().hidden(2, 3).leaderless(),
                         "UNAVAILABLE 0; CRITICAL QUORUM; WARNING ACCESS m2; WARNING ACCESS m3",
-                        "A majority of the voters answers"),
+                        "A quorum of voters is reachable"),
                 row(
                         "the majority is lost",
                         three().down(1, 2).leaderless(),
                         "MAJORITY_LOST 0; CRITICAL QUORUM; WARNING MEMBER m1; WARNING MEMBER m2",
-                        "the most data is m3"),
+                        "the most recent data is m3"),
                 row(
                         "a learner is no part of a majority",
                         three().with(4, m -> m.learner = true)
@@ -141,12 +141,12 @@ final class DiagnosisTest {
                         "one hash differs",
                         three().hash(1, 8, 0).hash(2, 7, 0).hash(3, 7, 0),
                         "DEGRADED 0; CRITICAL DATA m1",
-                        "that of the majority"),
+                        "differs from the majority"),
                 row(
                         "all hashes differ",
                         three().hash(1, 6, 0).hash(2, 7, 0).hash(3, 8, 0),
                         "DEGRADED 1; CRITICAL DATA",
-                        "no majority agrees"),
+                        "no hash has a majority"),
                 row(
                         "repairing",
                         three().reported(3, State.REPAIRING),
@@ -158,10 +158,10 @@ final class DiagnosisTest {
                         "DEGRADED 0; WARNING REPAIR m3",
                         "it repairs itself"),
                 row(
-                        "held back",
+                        "the next repair is delayed",
                         three().reported(3, State.HELD_BACK),
                         "DEGRADED 0; CRITICAL REPAIR m3",
-                        "disk is probably bad"),
+                        "disk is probably failing"),
                 row(
                         "blocked",
                         three().reported(3, State.BLOCKED),
@@ -189,18 +189,22 @@ final class DiagnosisTest {
                                 .leaderless()
                                 .all(m -> m.unreached.clear()),
                         "MAJORITY_LOST 0; CRITICAL QUORUM; WARNING REPAIR m2; WARNING REPAIR m3",
-                        "needs a healthy majority"),
+                        "requires a healthy quorum"),
                 row(
                         "the flag is off",
                         three().with(2, m -> m.autoRepair = false),
                         "HEALTHY 1; NOTE REPAIR",
                         "off on m2"),
-                row("between two ids", three().vacated(3), "DEGRADED 0; WARNING REPAIR m3", "left the member list"),
+                row(
+                        "between two ids",
+                        three().vacated(3),
+                        "DEGRADED 0; WARNING REPAIR m3",
+                        "removed from the member list"),
                 row("a lost disk with the flag", three().down(3), "DEGRADED 0; WARNING MEMBER m3", "it repairs itself"),
                 row("etcd has no flag", three().all(m -> m.kvorum = false), "HEALTHY 1", ""),
                 row("alone", new Scene(1), "HEALTHY 0; NOTE MEMBERSHIP; NOTE REPAIR", "at least three voters"),
                 row(
-                        "no place for a learner",
+                        "requires adding a learner",
                         three().with(4, m -> m.learner = true),
                         "DEGRADED 1; WARNING REPAIR; NOTE MEMBERSHIP m4",
                         "--max-learners=1"),
@@ -225,7 +229,7 @@ final class DiagnosisTest {
                                 .all(m -> m.leader = 2)
                                 .all(m -> m.unreached.add(1L)),
                         "DEGRADED 0; CRITICAL MEMBERSHIP http://m1; WARNING MEMBER m1",
-                        "another cluster, c2"),
+                        "a different cluster, c2"),
                 row(
                         "removed",
                         three().with(4, m -> m.listed = false),
@@ -282,7 +286,7 @@ final class DiagnosisTest {
 
     static Stream<Arguments> space() {
         return Stream.of(
-                row("NOSPACE", three().alarm(2, 1), "UNAVAILABLE 1; CRITICAL SPACE", "NOSPACE of m2"),
+                row("NOSPACE", three().alarm(2, 1), "UNAVAILABLE 1; CRITICAL SPACE", "NOSPACE alarm is active for m2"),
                 row(
                         "near the quota",
                         three().with(2, m -> m.size = m.inUse = 1_700_000_000),
@@ -335,7 +339,7 @@ final class DiagnosisTest {
                         "backed up",
                         backedUp(),
                         "HEALTHY 1",
-                        "backup to s3://a works: its last snapshot is 10 minutes old."),
+                        "backup to s3://a is healthy: its latest snapshot is 10 minutes old."),
                 row(
                         "the newest verification counts",
                         backedUp()
@@ -347,7 +351,7 @@ final class DiagnosisTest {
                         "an old verification",
                         backedUp().all(m -> m.verificationAge = Optional.of(Duration.ofDays(9))),
                         "DEGRADED 1; WARNING BACKUP",
-                        "needs 2. A member has last verified the backup 9 days ago"),
+                        "quorum is 2). The backup was last verified 9 days ago"),
                 row(
                         "the target is away for all",
                         backedUp().all(m -> m.backupProblems = List.of("no route to the target")),
@@ -371,7 +375,7 @@ final class DiagnosisTest {
                         "nobody writes",
                         backedUp().all(m -> m.writing = false).all(m -> m.lag = Duration.ofSeconds(20)),
                         "DEGRADED 1; WARNING BACKUP",
-                        "No member that answers writes"),
+                        "No reachable member is writing"),
                 row(
                         "two targets",
                         backedUp().with(3, m -> m.target = "s3://b"),
@@ -382,7 +386,7 @@ final class DiagnosisTest {
                         "no shared disk",
                         backedUp().all(m -> m.writing = true).with(2, m -> m.snapshotAge = Duration.ofMinutes(9)),
                         "DEGRADED 1; WARNING BACKUP",
-                        "the target is not shared"),
+                        "the target is not shared storage"),
                 row("one lacks the flag", backedUp().with(3, m -> m.target = ""), "HEALTHY 1; NOTE BACKUP", "on m3"),
                 row("beside etcd", backedUp().with(3, m -> m.kvorum = false), "HEALTHY 1", "s3://a works"));
     }
@@ -427,12 +431,12 @@ final class DiagnosisTest {
                         "entries are discarded",
                         three().down(1, 2).leaderless().with(3, m -> m.lastIndex = 107),
                         "m3",
-                        "goes on to index 107"),
+                        "continues to index 107"),
                 row(
                         "never a corrupt one",
                         twoOfFive().with(4, m -> m.committed = m.applied = 120).with(4, m -> m.fault = CORRUPTION),
                         "m5",
-                        "m4 has more, up to revision 60"),
+                        "m4 has more recent data, up to revision 60"),
                 row("a learner of Kvorum", learnerWithMore(), "m4", ""),
                 row("no learner of etcd", learnerWithMore().all(m -> m.kvorum = false), "m3", "m4 has more"),
                 row("only a corrupt one", three().down(1, 2).leaderless().with(3, m -> m.fault = CORRUPTION), "", ""),

@@ -94,7 +94,7 @@ final class Scene {
 
     /** Leaves the observer no way to ask a member. */
     Scene unasked(long id) {
-        failures.put(url(id), new ClusterObservations.Failure("it is an etcd", false));
+        failures.put(url(id), new ClusterObservations.Failure("it runs etcd", false));
         return with(id, member -> member.answers = false);
     }
 

@@ -39,7 +39,7 @@ final class AbortableHttp implements SdkHttpClient {
                 try {
                     if (isClosed()) {
                         prepared.abort();
-                        throw AbortedException.create("the target is closed");
+                        throw AbortedException.create("the backup target is closed");
                     }
                     return prepared.call();
                 } finally {

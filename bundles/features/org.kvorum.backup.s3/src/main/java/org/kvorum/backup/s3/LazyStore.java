@@ -34,7 +34,7 @@ final class LazyStore implements ObjectStore {
         // Read after `store` is set: either close() sees the store, or we see its flag.
         if (open == null || closed) {
             close();
-            throw new IOException("the target " + place + " is closed");
+            throw new IOException("the backup target " + place + " is closed");
         }
         return open;
     }

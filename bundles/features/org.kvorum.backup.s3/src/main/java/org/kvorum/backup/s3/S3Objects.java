@@ -194,7 +194,7 @@ final class S3Objects implements ObjectStore {
     }
 
     private IOException failure(String subcommand, String name, Exception cause) {
-        var reason = http.isClosed() ? "the target is closed" : reason(cause);
+        var reason = http.isClosed() ? "the backup target is closed" : reason(cause);
         return new IOException("cannot " + subcommand + " " + location.describe(name) + ": " + reason, cause);
     }
 
@@ -208,8 +208,8 @@ final class S3Objects implements ObjectStore {
     private static String reason(Exception failure) {
         var message = String.valueOf(failure.getMessage());
         if (message.startsWith("Unable to load credentials")) {
-            return "no credentials; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or use a profile, a web identity or"
-                    + " the role of the machine (" + message + ")";
+            return "no credentials; set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or use a profile, a web"
+                    + " identity or an instance role (" + message + ")";
         }
         if (message.startsWith("Unable to load region")) {
             return "no region; add ?region=NAME to the URL, or set AWS_REGION";
@@ -243,7 +243,7 @@ final class S3Objects implements ObjectStore {
             try {
                 int count = http.isClosed() ? -1 : body.read(bytes, offset, length);
                 if (count < 0 && (missingBytes > 0 || http.isClosed())) {
-                    throw new EOFException("the connection has ended before the object");
+                    throw new EOFException("the connection was closed before the end of the object");
                 }
                 missingBytes -= Math.max(0, count);
                 return count;

@@ -131,7 +131,7 @@ final class Upload extends OutputStream {
             digest.update(buffer, 0, size);
             return Base64.getEncoder().encodeToString(digest.digest());
         } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("S3 needs MD5", e);
+            throw new IllegalStateException("S3 requires MD5", e);
         }
     }
 }

@@ -112,7 +112,7 @@ final class S3RequestsTest {
                     }
                     store.close();
                 }))
-                .hasMessageEndingWith(closed ? "the target is closed" : "the source is gone");
+                .hasMessageEndingWith(closed ? "the backup target is closed" : "the source is gone");
         assertThat(requests).extracting(Request::line).hasSize(3).endsWith("DELETE /bucket/p/large?uploadId=u");
     }
 
@@ -124,7 +124,7 @@ final class S3RequestsTest {
             answer.join();
         };
         try {
-            assertThatThrownBy(() -> store.list("f", "", 1)).hasMessageEndingWith("the target is closed");
+            assertThatThrownBy(() -> store.list("f", "", 1)).hasMessageEndingWith("the backup target is closed");
             assertThat(requests).hasSize(1);
         } finally {
             answer.complete(true);

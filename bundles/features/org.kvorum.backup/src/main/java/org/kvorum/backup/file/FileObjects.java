@@ -162,7 +162,7 @@ final class FileObjects implements ObjectStore {
     private Path path(String name) throws IOException {
         requireOpen();
         if (!NAME.matcher(name).matches()) {
-            throw new IOException(name + " is not the name of an object in " + root);
+            throw new IOException(name + " is not a valid object name in " + root);
         }
         return root.resolve(name);
     }
@@ -172,13 +172,13 @@ final class FileObjects implements ObjectStore {
         if (disk.exists(root)) {
             seen.add(root);
         } else if (seen.contains(root)) {
-            throw new IOException("the directory " + root + " has disappeared; mount it again, or create it");
+            throw new IOException("the directory " + root + " no longer exists; mount or create it");
         }
     }
 
     private void requireOpen() throws IOException {
         if (closed) {
-            throw new IOException("the target " + root + " is closed");
+            throw new IOException("the backup target " + root + " is closed");
         }
     }
 

@@ -55,9 +55,7 @@ final class TemporaryFiles {
                 }
             }
         } catch (IOException e) {
-            LOG.atWarn()
-                    .addKeyValue("error", FileFailure.text(e))
-                    .log("cannot delete an unfinished file of the backup");
+            LOG.atWarn().addKeyValue("error", FileFailure.text(e)).log("failed to delete a temporary backup file");
         }
     }
 }

@@ -56,8 +56,8 @@ public final class Catalog implements AutoCloseable {
         }
         var schemes =
                 targets.stream().map(target -> target.scheme() + "://").sorted().toList();
-        throw new BackupException("the URL of the backup must begin with " + String.join(" or ", schemes)
-                + ", as in file:///mnt/backup; no other kind of target is installed");
+        throw new BackupException("the backup URL must start with " + String.join(" or ", schemes)
+                + ", as in file:///mnt/backup; no other target type is installed");
     }
 
     private synchronized ObjectStore store() throws IOException {
@@ -125,7 +125,7 @@ public final class Catalog implements AutoCloseable {
     public void noteMerged(TimelineName timeline, long index) throws IOException {
         note(
                 TimelineName.DIRECTORY + "/" + ObjectNames.join(timeline.id(), index) + MERGED,
-                "A later timeline has the same log.");
+                "A later timeline contains the same log entries.");
     }
 
     /** Returns the snapshots of a timeline, oldest first. */

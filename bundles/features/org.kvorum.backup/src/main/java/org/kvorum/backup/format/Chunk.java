@@ -59,7 +59,7 @@ public record Chunk(Anchor previous, List<BackupEntry> records) {
         try (var in = catalog.get(name.in(timeline))) {
             var stored = in.readNBytes(Math.toIntExact(name.sizeBytes() + 1));
             if (!digest(stored).equals(name.digest())) {
-                throw new CorruptObjectException(name.in(timeline), "is corrupt: its SHA-256 differs", null);
+                throw new CorruptObjectException(name.in(timeline), "is corrupt: SHA-256 checksum mismatch", null);
             }
             return stored;
         }
@@ -83,7 +83,7 @@ public record Chunk(Anchor previous, List<BackupEntry> records) {
             if (chunk.previous.index() + 1 != name.first()
                     || !Anchor.of(last.entry()).equals(name.last())
                     || !last.position().equals(name.end())) {
-                throw new CorruptObjectException(object, "has other entries than its name says", null);
+                throw new CorruptObjectException(object, "contains entries that do not match its name", null);
             }
             return chunk;
         } catch (RuntimeException e) {

@@ -29,7 +29,7 @@ public record Contents(
     public List<String> cutSnapshots() {
         return snapshots.stream()
                 .filter(StoredSnapshot::isCut)
-                .map(snapshot -> "the object " + snapshot.object() + " is corrupt or cut")
+                .map(snapshot -> "the object " + snapshot.object() + " is corrupt or truncated")
                 .toList();
     }
 
@@ -115,7 +115,7 @@ public record Contents(
             }
             reached = Math.max(reached, chunk.last().index());
         }
-        corrupt.forEach(chunk -> gaps.add("the object " + chunk.in(name) + " is corrupt or cut"));
+        corrupt.forEach(chunk -> gaps.add("the object " + chunk.in(name) + " is corrupt or truncated"));
         return gaps;
     }
 

@@ -66,8 +66,7 @@ public record EncryptionKeys(List<String> recipients, String identityFile, Disk 
             try {
                 decrypt(new ByteArrayInputStream(sample.toByteArray()), "").close();
             } catch (BackupException e) {
-                throw new BackupException(
-                        "no key in " + identityFile + " belongs to one of the --backup-recipients", e);
+                throw new BackupException("no key in " + identityFile + " matches any of the --backup-recipients", e);
             }
         }
     }
@@ -88,16 +87,18 @@ public record EncryptionKeys(List<String> recipients, String identityFile, Disk 
      */
     InputStream decrypt(InputStream in, String object) throws IOException {
         if (identityFile.isEmpty()) {
-            throw new BackupException("the object " + object + " is encrypted: name a file with a private key by"
-                    + " --identity-file, or for a member by --backup-identity-file");
+            throw new BackupException("the object " + object
+                    + " is encrypted: specify a private key file with --identity-file (for a member:"
+                    + " --backup-identity-file)");
         }
         try {
             return Channels.newInputStream(
                     new StandardDecryptingChannelFactory().newDecryptingChannel(Channels.newChannel(in), readers()));
         } catch (UnsupportedRecipientStanzaException e) {
             throw new BackupException(
-                    "no key in " + identityFile + " fits the object " + object + ": use the private key of one of the"
-                            + " --backup-recipients of that time. If it is the right key, the object is corrupt",
+                    "no key in " + identityFile + " can decrypt the object " + object
+                            + ": use the private key of one of the --backup-recipients that were set when it was"
+                            + " written. If the key is correct, the object is corrupt",
                     e);
         } catch (GeneralSecurityException e) {
             throw new IOException(e.getMessage(), e);
@@ -112,8 +113,7 @@ public record EncryptionKeys(List<String> recipients, String identityFile, Disk 
             } catch (GeneralSecurityException | IllegalArgumentException e) {
                 // Do not repeat the text: it may be a private key.
                 throw new BackupException(
-                        "value " + (writers.size() + 1)
-                                + " of --backup-recipients is not a public key of age (age1...)",
+                        "value " + (writers.size() + 1) + " of --backup-recipients is not an age public key (age1...)",
                         e);
             }
         }
@@ -135,10 +135,10 @@ public record EncryptionKeys(List<String> recipients, String identityFile, Disk 
             throw new BackupException("cannot read " + identityFile + ": " + FileFailure.reason(e), e);
         } catch (GeneralSecurityException | IllegalArgumentException e) {
             throw new BackupException(
-                    identityFile + " has a line that is no private key of age (AGE-SECRET-KEY-1...)", e);
+                    identityFile + " contains a line that is not an age private key (AGE-SECRET-KEY-1...)", e);
         }
         if (readers.isEmpty()) {
-            throw new BackupException(identityFile + " has no private key of age (AGE-SECRET-KEY-1...)");
+            throw new BackupException(identityFile + " contains no age private key (AGE-SECRET-KEY-1...)");
         }
         return readers;
     }

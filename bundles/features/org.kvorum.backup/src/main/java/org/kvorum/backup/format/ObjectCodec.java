@@ -64,14 +64,14 @@ final class ObjectCodec {
         /** Fills the beginning of the array. */
         void read(byte[] target, int length) throws IOException {
             if (readUpTo(target, length) < length) {
-                throw new CorruptObjectException(object, "is cut", null);
+                throw new CorruptObjectException(object, "is truncated", null);
             }
         }
 
         /** Reads the end, where the checksums of zstd and age are. */
         void finish() throws IOException {
             if (readUpTo(new byte[1], 1) != 0) {
-                throw new CorruptObjectException(object, "is longer than its name says", null);
+                throw new CorruptObjectException(object, "is longer than its name indicates", null);
             }
         }
 
@@ -88,7 +88,7 @@ final class ObjectCodec {
                 if (source.failed) {
                     throw e;
                 }
-                throw new CorruptObjectException(object, "is corrupt or cut (" + e.getMessage() + ")", e);
+                throw new CorruptObjectException(object, "is corrupt or truncated (" + e.getMessage() + ")", e);
             }
         }
 

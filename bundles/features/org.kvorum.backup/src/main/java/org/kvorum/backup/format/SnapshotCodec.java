@@ -68,7 +68,7 @@ public final class SnapshotCodec {
             in.read(expected, expected.length);
             in.finish();
             if (!MessageDigest.isEqual(expected, digest.digest())) {
-                throw new CorruptObjectException(object, "is corrupt: its SHA-256 differs", null);
+                throw new CorruptObjectException(object, "is corrupt: SHA-256 checksum mismatch", null);
             }
         }
     }

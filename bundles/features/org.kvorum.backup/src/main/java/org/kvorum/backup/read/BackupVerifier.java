@@ -48,9 +48,9 @@ record BackupVerifier(Repository.Means means, Contents contents, TemporaryDataba
             replay.applyLog(index);
             var differs = replay.difference(snapshot);
             if (differs.isPresent()) {
-                throw new BackupException(
-                        "the snapshot " + before.get().snapshot().object() + " and the log after it lead to "
-                                + differs.get() + "; one of the two members that made the snapshots had wrong data");
+                throw new BackupException("restoring the snapshot "
+                        + before.get().snapshot().object() + " and the log after it results in " + differs.get()
+                        + "; one of the two members that took the snapshots had inconsistent data");
             }
             return new Verification(
                     verification.timeline(),

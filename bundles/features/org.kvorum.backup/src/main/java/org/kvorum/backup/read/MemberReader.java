@@ -164,7 +164,7 @@ public final class MemberReader {
             }
             disk.delete(directory);
         } catch (IOException e) {
-            LOG.atWarn().setCause(e).log("failed to delete the scratch copy of the backup");
+            LOG.atWarn().setCause(e).log("failed to delete the temporary copy of the backup");
         }
     }
 
@@ -174,7 +174,9 @@ public final class MemberReader {
         waiting.add(result);
         if (closed || WAITING_MAX < waiting.size()) {
             result.completeExceptionally(new BackupException(
-                    closed ? "the member stops" : "too many requests wait for the backup; try again later"));
+                    closed
+                            ? "the member is stopping"
+                            : "too many requests are waiting for the backup; try again later"));
         }
         loop.execute(() -> attempt(usesCopy, job, result, RETRIES_MAX));
         return result;
@@ -202,7 +204,7 @@ public final class MemberReader {
     public void close(Duration timeout) {
         closed = true;
         repository.close();
-        waiting.forEach(result -> result.completeExceptionally(new BackupException("the member stops")));
+        waiting.forEach(result -> result.completeExceptionally(new BackupException("the member is stopping")));
         loop.execute(this::forget);
         loop.close(timeout);
     }

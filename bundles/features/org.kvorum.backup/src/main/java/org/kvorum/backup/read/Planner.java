@@ -163,12 +163,12 @@ record Planner(List<Contents> timelines, boolean offersTimeline) {
                     moment,
                     crossings.stream().map(each -> advice(each.history.get(each.history.size() - 1), each.before)));
         }
-        var text = new StringBuilder("the backup cannot reach " + text(moment));
+        var text = new StringBuilder("the backup cannot be restored to " + text(moment));
         latest().flatMap(Contents::end)
                 .filter(end ->
                         moment instanceof RecoveryTarget.Time time && end.time().isBefore(time.time()))
                 .ifPresent(end ->
-                        text.append(": it ends before that, because the cluster was idle or its backup had stopped"));
+                        text.append(": it ends earlier, because the cluster was idle or the backup had stopped"));
 
         var concerned = moment instanceof RecoveryTarget.Latest ? latest().stream() : timelines.stream();
         var problems = concerned
@@ -195,15 +195,15 @@ record Planner(List<Contents> timelines, boolean offersTimeline) {
             }
         }
         if (before.isEmpty()) {
-            return after.isEmpty() ? "No moment can be reached" : "The first moment that can be reached is " + after;
+            return after.isEmpty() ? "The recovery window is empty" : "The earliest recovery point is " + after;
         }
-        return "The last moment that can be reached is " + before + (after.isEmpty() ? "" : ". The next is " + after);
+        return "The closest earlier recovery point is " + before + (after.isEmpty() ? "" : ". The next is " + after);
     }
 
     /** Returns the error for a time that belongs to several positions. */
     static String ambiguity(RecoveryTarget moment, Stream<String> candidates) {
-        return text(moment) + " occurs more than once in the backup, because a clock was stepped or histories overlap."
-                + " Choose a position: " + candidates.limit(CANDIDATES_MAX).collect(Collectors.joining(", or "));
+        return text(moment) + " is ambiguous in the backup, because a clock was adjusted or timelines overlap. Choose a"
+                + " recovery target: " + candidates.limit(CANDIDATES_MAX).collect(Collectors.joining(", or "));
     }
 
     private static boolean isAfter(Position position, RecoveryTarget moment) {
@@ -233,7 +233,7 @@ record Planner(List<Contents> timelines, boolean offersTimeline) {
         }
         return moment instanceof RecoveryTarget.Revision revision
                 ? "revision " + revision.revision()
-                : "its latest moment";
+                : "its latest state";
     }
 
     /** Returns the planner for the time after an object was found corrupt. */

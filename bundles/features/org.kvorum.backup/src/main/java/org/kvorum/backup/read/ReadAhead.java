@@ -59,7 +59,7 @@ final class ReadAhead implements AutoCloseable {
             return task.get();
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-            throw new InterruptedIOException("interrupted while the backup was read");
+            throw new InterruptedIOException("interrupted while reading the backup");
         } catch (ExecutionException e) {
             throw e.getCause() instanceof IOException failure ? failure : new IOException(e.getCause());
         }

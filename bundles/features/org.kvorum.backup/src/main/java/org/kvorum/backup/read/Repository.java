@@ -114,8 +114,8 @@ public record Repository(Means means) implements BackupRepository {
             return current.isEmpty() ? all : histories.withAncestors(current.get(0));
         }
         throw new BackupException(
-                "the backup has histories that overlap, as after a restore drill, or when two clusters"
-                        + " have used one target. Choose one: " + String.join(", or ", described));
+                "the backup has overlapping timelines, for example after a restore drill, or because two"
+                        + " clusters used the same target. Choose one: " + String.join(", or ", described));
     }
 
     @Override

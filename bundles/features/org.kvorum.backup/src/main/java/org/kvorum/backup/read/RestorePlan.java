@@ -80,8 +80,9 @@ record RestorePlan(Contents contents, StoredSnapshot snapshot, List<ChunkName> c
                     // start.
                     if (record.revision() == 0
                             && Envelope.proposedMillis(record.entry().data()) == 0) {
-                        throw new BackupException("the backup has no times for the writes around " + time.time()
-                                + ", which were made without --backup-to. Choose a revision; the last position with a time is "
+                        throw new BackupException("the backup has no timestamps for the writes around " + time.time()
+                                + ", which were made without --backup-to. Use a revision as the recovery target; the last"
+                                + " position with a timestamp is "
                                 + means.planner(List.of(contents)).advice(contents, reached));
                     }
                     candidates.add(reached);

@@ -61,7 +61,8 @@ final class RestoreReplay implements Closeable {
         if (opened.index() < position.index() || opened.revision() != position.revision()) {
             throw new CorruptObjectException(
                     snapshot.object(),
-                    "has the revision " + opened.revision() + " at the index " + opened.index() + ", unlike its name",
+                    "has revision " + opened.revision() + " at index " + opened.index()
+                            + ", which does not match its name",
                     null);
         }
         var differs = difference(snapshot);
@@ -76,8 +77,8 @@ final class RestoreReplay implements Closeable {
         int expected = recorded.name().hash().orElse(found);
         return found == expected
                 ? Optional.empty()
-                : Optional.of("the hash " + Integer.toUnsignedString(found) + " at "
-                        + recorded.at().text() + ", but the member had " + Integer.toUnsignedString(expected));
+                : Optional.of("hash " + Integer.toUnsignedString(found) + " at "
+                        + recorded.at().text() + ", but the member recorded " + Integer.toUnsignedString(expected));
     }
 
     /**
@@ -95,7 +96,9 @@ final class RestoreReplay implements Closeable {
                 var chunk = chunks.next();
                 if (last != null && !chunk.continues(last)) {
                     throw new CorruptObjectException(
-                            name.in(timeline), "belongs to another history than the log before it", null);
+                            name.in(timeline),
+                            "does not belong to the same history as the preceding log entries",
+                            null);
                 }
                 for (var record : chunk.records()) {
                     if (position.index() < record.entry().index()) {
@@ -122,14 +125,14 @@ final class RestoreReplay implements Closeable {
             state().apply(entry);
             entries++;
         } else if (!entry.data().isEmpty()) {
-            throw new CorruptObjectException(route.snapshot().object(), "is newer than its name says", null);
+            throw new CorruptObjectException(route.snapshot().object(), "is newer than its name indicates", null);
         }
         long revision = state().revision();
         if (record.revision() != 0 && record.revision() != revision) {
             throw new CorruptObjectException(
                     name.in(route.contents().name()),
-                    "does not fit to the snapshot " + route.snapshot().object() + ": the entry " + entry.index()
-                            + " makes the revision " + revision + ", but the member had " + record.revision(),
+                    "does not match the snapshot " + route.snapshot().object() + ": entry " + entry.index()
+                            + " results in revision " + revision + ", but the member recorded " + record.revision(),
                     null);
         }
         position = new Position(entry.index(), revision, Instant.ofEpochMilli(record.millis()));

@@ -49,8 +49,8 @@ final class TemporaryDatabase implements Closeable {
         var directory = Objects.requireNonNull(file.getParent());
         long free = disk.freeBytes(directory).orElse(Long.MAX_VALUE);
         if (free < bytes) {
-            throw new BackupException("the restore needs " + HumanSize.of(bytes) + " in " + directory + ", but only "
-                    + HumanSize.of(free) + " are free");
+            throw new BackupException("the restore needs " + HumanSize.of(bytes) + " of free space in " + directory
+                    + ", but only " + HumanSize.of(free) + " is available");
         }
     }
 

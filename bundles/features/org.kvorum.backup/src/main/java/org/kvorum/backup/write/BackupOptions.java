@@ -44,9 +44,8 @@ public record BackupOptions(
         if (options.verifies()
                 && !settings.get(Setting.BACKUP_RECIPIENTS).isEmpty()
                 && settings.get(Setting.BACKUP_IDENTITY_FILE).isEmpty()) {
-            throw new StartException(
-                    "--backup-verify-interval needs a key to read the encrypted backup: give the member"
-                            + " one by --backup-identity-file, and add its public key to --backup-recipients");
+            throw new StartException("--backup-verify-interval requires a key to read the encrypted backup: set"
+                    + " --backup-identity-file, and add its public key to --backup-recipients");
         }
         return options;
     }

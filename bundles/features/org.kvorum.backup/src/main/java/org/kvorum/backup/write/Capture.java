@@ -98,7 +98,7 @@ final class Capture implements SnapshotContent {
             return Optional.empty();
         }
         if (DEFRAGMENTATION_NANOS <= now - undisturbedNanos) {
-            return Optional.of("the upload was cancelled, because a defragmentation waited for it");
+            return Optional.of("the upload was cancelled, because it blocked a defragmentation");
         }
         // The store cannot reuse the pages of the view. They may take half of the space that the data has left.
         var status = context.member().status();
@@ -106,10 +106,10 @@ final class Capture implements SnapshotContent {
         if (0 < status.quotaBytes()
                 && firstSizeBytes < size
                 && status.quotaBytes() - size < size - status.dbSizeInUseBytes()) {
-            return Optional.of("the upload was cancelled, because the database grew towards its quota meanwhile");
+            return Optional.of("the upload was cancelled, because the database approached its quota");
         }
         return freeBytes(context) < firstFreeBytes / 2
-                ? Optional.of("the upload was cancelled, because the member's disk filled up meanwhile")
+                ? Optional.of("the upload was cancelled, because the member's disk is running out of space")
                 : Optional.empty();
     }
 
@@ -165,7 +165,7 @@ final class Capture implements SnapshotContent {
         int count = held().read(target);
         progressNanos = context.nanos();
         if (count < 0) {
-            release("the snapshot was read to its end");
+            release("the snapshot has already been read completely");
         }
         return count;
     }

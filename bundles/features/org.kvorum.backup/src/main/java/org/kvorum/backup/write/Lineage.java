@@ -26,7 +26,7 @@ import org.kvorum.backup.write.LogMatcher.Match;
  */
 record Lineage(
         List<TimelineName> all, List<Other> others, Ancestry ancestry, String url, long clusterId, boolean displaced) {
-    private static final String NEW_PREFIX = "give this cluster a new prefix or directory in --backup-to";
+    private static final String NEW_PREFIX = "set --backup-to to a new prefix or directory for this cluster";
 
     /**
      * A timeline as the last poll has seen it.
@@ -73,8 +73,9 @@ record Lineage(
                 && others.stream().noneMatch(other -> all.contains(other.name))) {
             return new Blocked(
                     ShipperState.MISSING,
-                    "the timeline " + ancestry.parent() + " is missing in " + url + ", so this member writes no backup."
-                            + " Mount the directory. If the backup was deleted on purpose, " + NEW_PREFIX);
+                    "the timeline " + ancestry.parent() + " is missing in " + url
+                            + ", so this member does not write the backup. Check that the directory is mounted. If the"
+                            + " backup was deleted intentionally, " + NEW_PREFIX);
         }
         boolean forced = ancestry.origin() == Origin.FORKED;
         if (named.isPresent()) {
@@ -146,11 +147,11 @@ record Lineage(
 
     /** Returns the problem that one of the {@link #rivals} causes. */
     static String overlap(TimelineName own, Other rival) {
-        return "the timeline " + rival.name.id()
-                + " of another cluster, such as a restore drill, overlaps with that of this"
-                + " cluster, so a restore needs --timeline " + own.id()
-                + ". Stop that cluster. Then move or delete that"
-                + " timeline's directory, and its file in the directory timelines";
+        return "timeline " + rival.name.id()
+                + " of another cluster, such as a restore drill, overlaps with this cluster's timeline, so a"
+                + " restore requires --timeline " + own.id()
+                + ". Stop the other cluster. Then move or delete its timeline's directory, and its file in"
+                + " the 'timelines' directory";
     }
 
     /** Returns whether another timeline looks like the successor of the member's, because that has not grown since. */
@@ -177,15 +178,15 @@ record Lineage(
     private static Verdict paused(Other other) {
         return new Blocked(
                 ShipperState.PAUSED,
-                "another cluster is still writing the older timeline " + other.name.id() + ", so this member writes no"
-                        + " backup. If this cluster is a restore drill, start it without --backup-to. Otherwise stop the"
-                        + " other cluster, or " + NEW_PREFIX);
+                "another cluster is still writing the older timeline " + other.name.id()
+                        + ", so this member does not write the backup. If this cluster is a restore drill, start it"
+                        + " without --backup-to. Otherwise stop the other cluster, or " + NEW_PREFIX);
     }
 
     private String refusal(Other owner) {
         return url + " belongs to another cluster (timeline " + owner.name.id() + ", cluster ID "
-                + Long.toHexString(owner.name.clusterId()) + "), so this member writes no backup and deletes nothing."
-                + " If this cluster has started without its data, stop it, and mount its volumes or restore it."
-                + " Otherwise " + NEW_PREFIX;
+                + Long.toHexString(owner.name.clusterId())
+                + "), so this member does not write or delete anything there. If this cluster was started"
+                + " without its data, stop it, and mount its volumes or restore it. Otherwise " + NEW_PREFIX;
     }
 }

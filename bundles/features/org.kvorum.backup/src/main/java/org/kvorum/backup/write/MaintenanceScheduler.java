@@ -58,12 +58,11 @@ final class MaintenanceScheduler {
             recent.gaps().forEach(context.problems()::gap);
         }
         if (SnapshotPolicy.lacksEnd(recent, headIndex)) {
-            context.problems().gap("the chunks up to the log entry " + headIndex + " have disappeared from the target");
+            context.problems().gap("the chunks up to log entry " + headIndex + " are missing from the backup target");
         }
         var defect = SnapshotPolicy.defect(recent, headIndex, context.keys().fingerprint());
         var reason = defect.or(() -> SnapshotPolicy.reason(recent, context.now(), context.options()))
-                .or(() -> Optional.of("the last verification has found corruption")
-                        .filter(any -> verificationFailed));
+                .or(() -> Optional.of("the last verification found corruption").filter(any -> verificationFailed));
         // An object may arrive although its call has failed, or come from another member.
         if (reason.isEmpty()) {
             context.problems().succeeded(Step.SNAPSHOT);
@@ -126,7 +125,7 @@ final class MaintenanceScheduler {
                 .thenCompose(verification -> snapshotWriter
                         .mark(
                                 verification.snapshot().name() + StoredSnapshot.verifiedAt(context.now()),
-                                "A member has restored this snapshot, and the log up to "
+                                "Verified by a test restore of this snapshot and the log up to "
                                         + verification.end().text() + ".")
                         .thenApply(marked -> verification))
                 .whenCompleteAsync(

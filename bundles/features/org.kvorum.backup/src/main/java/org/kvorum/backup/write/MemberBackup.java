@@ -98,7 +98,8 @@ public final class MemberBackup implements Backup {
 
     @Override
     public void start(BackupSource source) {
-        var written = metrics.counter("kvorum_backup_written_bytes_total", "The bytes written to the backup.", "kind");
+        var written = metrics.counter(
+                "kvorum_backup_written_bytes_total", "Total number of bytes written to the backup.", "kind");
         var context =
                 new BackupContext(settings, options, environment, clock, keys, backlog, problems, written, source);
         var logLoop = newLoop("kvorum-backup-log");
@@ -115,25 +116,29 @@ public final class MemberBackup implements Backup {
     private EventLoop newLoop(String name) {
         return environment.newEventLoop(
                 name,
-                failure -> problems.failed(ProblemReporter.Step.LOOP, "go on until the member is restarted", failure));
+                failure ->
+                        problems.failed(ProblemReporter.Step.LOOP, "continue until the member is restarted", failure));
     }
 
     private void measure() {
         long started = clock.millis();
-        gauge("lag_seconds", "The age of the oldest write that the backup lacks.", () -> lagNanos() / 1e9);
+        gauge(
+                "lag_seconds",
+                "Backup lag: the age of the oldest write that is not in the backup yet.",
+                () -> lagNanos() / 1e9);
         gauge("writing", "1 if this member writes the backup, 0 if not.", () -> status().writing() ? 1 : 0);
-        gauge("problems", "The number of things that are wrong with the backup.", () -> status().problems()
+        gauge("problems", "Number of current backup problems.", () -> status().problems()
                 .size());
-        gauge("backlog_bytes", "The memory of the log entries that are kept for the backup.", () ->
+        gauge("backlog_bytes", "Memory used by Raft log entries that are buffered for the backup.", () ->
                 (double) backlog.bytes());
         gauge(
                 "last_snapshot_timestamp_seconds",
-                "When the newest snapshot of the backup was made; 0 if there is none.",
+                "Timestamp of the latest snapshot in the backup; 0 if there is none.",
                 () -> status().lastSnapshot().map(Instant::toEpochMilli).orElse(0L) / 1e3);
         if (options.verifies()) {
             gauge(
                     "verification_age_seconds",
-                    "The time since the last trial restore of the backup; without one, since the start.",
+                    "Time since the last backup verification, or since startup if there was none.",
                     () -> (clock.millis()
                                     - status().lastVerification()
                                             .map(Instant::toEpochMilli)
@@ -170,7 +175,7 @@ public final class MemberBackup implements Backup {
         if (found.isEmpty()
                 && (options.logInterval().toNanos() + LATE_NANOS < lag
                         || shipper().filter(Shipper::isStale).isPresent())) {
-            found.add("the target does not answer, or is too slow for the writes");
+            found.add("the backup target is unreachable, or too slow for the write rate");
         }
         shipper().map(Shipper::findings).ifPresent(found::addAll);
         return new BackupStatus(
@@ -188,7 +193,7 @@ public final class MemberBackup implements Backup {
     public CompletableFuture<List<Timeline>> timelines() {
         var now = running.get();
         return now == null
-                ? CompletableFuture.failedFuture(new BackupException("the backup of this member does not run"))
+                ? CompletableFuture.failedFuture(new BackupException("the backup is not running on this member"))
                 : now.reader.timelines();
     }
 

@@ -121,7 +121,7 @@ final class OwnTimeline {
         }
         var known = recent;
         if (known != null && !all.contains(known.name())) {
-            context.problems().gap("the timeline " + known.name().id() + " has disappeared from the target");
+            context.problems().gap("timeline " + known.name().id() + " is missing from the backup target");
             leave();
         }
         var writers = new HashSet<Long>();
@@ -183,7 +183,7 @@ final class OwnTimeline {
                     && newer
                     && all.contains(candidate)
                     && ancestry().origin() != Origin.FORKED) {
-                enter(candidate, last.get(), "continuing the backup");
+                enter(candidate, last.get(), "resuming the backup");
                 return true;
             }
         }
@@ -226,7 +226,8 @@ final class OwnTimeline {
         if (survey.isForeign(timeline)) {
             LOG.atWarn()
                     .addKeyValue("timeline", timeline.id())
-                    .log("another history writes to this timeline, such as a copy of this cluster; leaving it");
+                    .log("another cluster, such as a copy of this one, is writing to this timeline; leaving the"
+                            + " timeline");
             writers.clear();
             displaced = true;
             leave();
@@ -283,13 +284,13 @@ final class OwnTimeline {
                         as.parent(),
                         context.member().clusterId(),
                         parentEnd));
-        catalog.note(timeline.object(), "A backup of Kvorum. To read it: kvorumutl backup list");
+        catalog.note(timeline.object(), "This is a Kvorum backup. To inspect it, run: kvorumutl backup list");
         if (as.origin() == Origin.CONTINUED) {
             context.problems()
-                    .gap("this member no longer has the entries after the end of the timeline " + as.parent());
+                    .gap("this member no longer has the Raft log entries that follow timeline " + as.parent());
         }
         long firstIndex = Math.min(latestIndex, request.map(Entry::index).orElse(latestIndex));
-        enter(timeline, new Anchor(firstIndex - 1, 0, 0), "beginning a new timeline of the backup");
+        enter(timeline, new Anchor(firstIndex - 1, 0, 0), "starting a new backup timeline");
     }
 
     /** The order of timelines must not depend on a clock that is behind. */

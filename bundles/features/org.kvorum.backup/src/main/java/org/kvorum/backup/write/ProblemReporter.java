@@ -48,8 +48,8 @@ final class ProblemReporter {
     ProblemReporter(String target, Ticker ticker, Metrics metrics) {
         this.target = target;
         this.ticker = ticker;
-        failures = metrics.counter("kvorum_backup_failures_total", "The number of failed steps of the backup.", "step");
-        gaps = metrics.counter("kvorum_backup_gaps_total", "The number of gaps that were found in the backup's log.");
+        failures = metrics.counter("kvorum_backup_failures_total", "Total number of failed backup operations.", "step");
+        gaps = metrics.counter("kvorum_backup_gaps_total", "Total number of gaps detected in the backup's log.");
         gaps.add(0);
     }
 
@@ -62,7 +62,7 @@ final class ProblemReporter {
             var line = LOG.atWarn().addKeyValue("target", target).addKeyValue("step", name);
             (failure instanceof IOException || failure instanceof UncheckedIOException ? line : line.setCause(failure))
                     .addKeyValue("reason", text)
-                    .log("a step of the backup has failed");
+                    .log("backup operation failed");
         }
     }
 
@@ -90,7 +90,7 @@ final class ProblemReporter {
             LOG.atInfo()
                     .addKeyValue("target", target)
                     .addKeyValue("step", step.name().toLowerCase(Locale.ROOT))
-                    .log("backup works again");
+                    .log("backup operation succeeded again");
         }
     }
 
@@ -109,7 +109,8 @@ final class ProblemReporter {
             LOG.atWarn()
                     .addKeyValue("target", target)
                     .addKeyValue("reason", finding)
-                    .log("backup has a gap; the moments from there to the next snapshot cannot be restored");
+                    .log("backup has a gap; point-in-time recovery is not possible between the gap and the next"
+                            + " snapshot");
         }
     }
 

@@ -55,7 +55,7 @@ record Retention(BackupContext context, Catalog catalog) {
             LOG.atInfo()
                     .addKeyValue("snapshots", obsolete.size())
                     .addKeyValue("chunks", chunks)
-                    .log("deleted old objects of the backup");
+                    .log("deleted expired backup objects");
         }
     }
 

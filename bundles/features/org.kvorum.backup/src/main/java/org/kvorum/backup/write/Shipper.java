@@ -30,7 +30,8 @@ final class Shipper {
     private static final long LATE_NANOS = Duration.ofMinutes(1).toNanos();
     private static final long CHUNK_BYTES = 4 << 20;
     private static final AlarmRequest LIST_ALARMS = new AlarmRequest(0, 0, 0);
-    private static final String NOT_FOUND = "this member has not found or begun its timeline in the target yet";
+    private static final String NOT_FOUND =
+            "this member has not found or created its timeline in the backup target yet";
 
     /**
      * The state, and what has led to it.
@@ -119,7 +120,7 @@ final class Shipper {
         try {
             return timeline.ancestry().origin() != Origin.CONTINUED;
         } catch (IOException e) {
-            context.problems().failed(Step.LOG, "use the file of its timeline", e);
+            context.problems().failed(Step.LOG, "access its timeline file", e);
             return true;
         }
     }
@@ -163,7 +164,7 @@ final class Shipper {
             }
             return wrote;
         } catch (IOException | RuntimeException | LinkageError e) {
-            context.problems().failed(Step.LOG, isWriting() ? "write the log" : "be checked", e);
+            context.problems().failed(Step.LOG, isWriting() ? "write log chunks" : "be checked", e);
             catalog.reset();
             polling.failed();
             return false;
@@ -264,9 +265,9 @@ final class Shipper {
             context.problems().standBy();
         }
         if (state != before.state && state == ShipperState.WRITING) {
-            LOG.atInfo().log("this member writes the backup");
+            LOG.atInfo().log("this member is now the backup writer");
         } else if (before.writer && !writer) {
-            LOG.atInfo().log("another member writes the backup");
+            LOG.atInfo().log("another member is now the backup writer");
         }
     }
 

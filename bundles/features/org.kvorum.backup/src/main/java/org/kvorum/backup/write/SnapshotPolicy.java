@@ -40,7 +40,7 @@ final class SnapshotPolicy {
             return Optional.of("the log since the last snapshot has a gap");
         }
         if (lacksEnd(recent, headIndex)) {
-            return Optional.of("the newest chunks of the log are missing");
+            return Optional.of("the latest log chunks are missing");
         }
         boolean readable =
                 newest(recent, snapshot).anyMatch(name -> name.recipients().equals(recipients))
@@ -48,7 +48,8 @@ final class SnapshotPolicy {
                                 .allMatch(chunk -> chunk.recipients().equals(recipients));
         return readable
                 ? Optional.empty()
-                : Optional.of("the last snapshot, or the log since then, was written for other --backup-recipients");
+                : Optional.of(
+                        "the last snapshot, or the log after it, was encrypted for different --backup-recipients");
     }
 
     /** Returns whether chunks at the end of the timeline have disappeared. */
@@ -69,7 +70,7 @@ final class SnapshotPolicy {
         var chain = recent.chain(snapshot.at().index());
         long logBytes = chain.stream().mapToLong(ChunkName::plainBytes).sum();
         if (Math.max(options.snapshotLogBytes(), snapshot.name().plainBytes()) <= logBytes) {
-            return Optional.of("the log since the last snapshot has " + HumanSize.of(logBytes));
+            return Optional.of("the log since the last snapshot has grown to " + HumanSize.of(logBytes));
         }
         var wait = chain.isEmpty()
                 ? Collections.max(List.of(RENEWAL, options.snapshotInterval()))

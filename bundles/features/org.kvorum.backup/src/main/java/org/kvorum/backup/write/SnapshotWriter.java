@@ -111,7 +111,9 @@ final class SnapshotWriter {
                 context.keys().encrypts(),
                 context.keys().fingerprint());
         long size = SnapshotCodec.write(catalog, name.in(timeline), snapshot, context.keys());
-        catalog.note(name.in(timeline) + StoredSnapshot.sizeOf(size), "The size of the snapshot, in bytes.");
+        catalog.note(
+                name.in(timeline) + StoredSnapshot.sizeOf(size),
+                "Size of the latest snapshot in the backup, in bytes.");
         context.written().add((double) size, "snapshot");
         LOG.atInfo()
                 .addKeyValue("snapshot", name.in(timeline))
@@ -119,7 +121,7 @@ final class SnapshotWriter {
                 .addKeyValue("size", HumanSize.of(size))
                 .addKeyValue("took", GoDuration.format(Duration.ofNanos(context.nanos() - start)))
                 .addKeyValue("reason", reason)
-                .log("saved a snapshot in the backup");
+                .log("saved a snapshot to the backup");
     }
 
     CompletableFuture<Void> mark(String object, String sentence) {
@@ -136,14 +138,14 @@ final class SnapshotWriter {
             if (mayDelete) {
                 LOG.atInfo()
                         .addKeyValue("reason", FailureMessages.text(e))
-                        .log("the member may not delete old objects of the backup; they stay");
+                        .log("no permission to delete expired backup objects; keeping them");
             }
             mayDelete = false;
             context.problems().succeeded(Step.RETENTION);
         } catch (IOException | RuntimeException | LinkageError e) {
             catalog.reset();
             if (!closed) {
-                context.problems().failed(Step.RETENTION, "delete old objects", e);
+                context.problems().failed(Step.RETENTION, "delete expired objects", e);
                 retry = loop.schedule(Duration.ofNanos(5 * context.options().checkNanos()), () -> retain(timeline));
             }
         }

@@ -67,7 +67,7 @@ final class FileTargetTest extends BackupTargetContract {
     @ValueSource(strings = {"../o", "/o", "f/../../o", ".tmp/o", ""})
     void noNameLeadsOutOfTheDirectory(String name) {
         try (var store = open(url("a"))) {
-            assertThatThrownBy(() -> store.delete(name)).hasMessageContaining("is not the name of an object");
+            assertThatThrownBy(() -> store.delete(name)).hasMessageContaining("is not a valid object name");
         }
     }
 
@@ -78,8 +78,8 @@ final class FileTargetTest extends BackupTargetContract {
         target.open(SIMULATED, environment).put("f/o", out -> out.write(1));
         environment.disk().rename(Path.of("/mnt/backup"), Path.of("/mnt/other"));
         var store = target.open(SIMULATED, environment);
-        assertThatThrownBy(() -> store.list("f", "", 1)).hasMessageContaining("has disappeared");
-        assertThatThrownBy(() -> store.put("f/p", out -> {})).hasMessageContaining("has disappeared");
+        assertThatThrownBy(() -> store.list("f", "", 1)).hasMessageContaining("no longer exists");
+        assertThatThrownBy(() -> store.put("f/p", out -> {})).hasMessageContaining("no longer exists");
         environment.disk().rename(Path.of("/mnt/other"), Path.of("/mnt/backup"));
         assertThat(store.list("f", "", 9)).hasSize(1);
     }

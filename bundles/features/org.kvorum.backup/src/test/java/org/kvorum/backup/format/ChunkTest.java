@@ -92,7 +92,7 @@ final class ChunkTest {
         identity(new String(pair.getPrivate().getEncoded(), StandardCharsets.US_ASCII));
         keys.checkIdentity();
         identity(new String(newKey().getPrivate().getEncoded(), StandardCharsets.US_ASCII));
-        assertThatThrownBy(keys::checkIdentity).hasMessageContaining("belongs to one of the --backup-recipients");
+        assertThatThrownBy(keys::checkIdentity).hasMessageContaining("matches any of the --backup-recipients");
     }
 
     @Test
@@ -100,9 +100,10 @@ final class ChunkTest {
         var secret = new String(newKey().getPrivate().getEncoded(), StandardCharsets.US_ASCII);
         for (var wrong : List.of(secret, "age1", "", "ssh-ed25519 AAAA")) {
             assertThatThrownBy(new EncryptionKeys(List.of(wrong), "", environment.disk())::check)
-                    .hasMessage("value 1 of --backup-recipients is not a public key of age (age1...)");
+                    .hasMessage("value 1 of --backup-recipients is not an age public key (age1...)");
         }
-        assertThatThrownBy(identity(newKey().getPublic().toString())::check).hasMessageContaining("no private key");
+        assertThatThrownBy(identity(newKey().getPublic().toString())::check)
+                .hasMessageContaining("age private key (AGE-SECRET-KEY-1...)");
     }
 
     @Test

@@ -65,8 +65,7 @@ final class PlannerTest {
         var planner = withClock(10, 20, 30);
         assertThat(planner.route(second(25)).end().index()).isEqualTo(3);
         assertThat(planner.route(second(30)).end().index()).isEqualTo(3);
-        assertThatThrownBy(() -> planner.route(second(31)))
-                .hasMessageContainingAll("it ends before that", "--to-index 3");
+        assertThatThrownBy(() -> planner.route(second(31))).hasMessageContainingAll("it ends earlier", "--to-index 3");
     }
 
     @Test
@@ -74,13 +73,13 @@ final class PlannerTest {
         var ahead = withClock(10, 20, 3600, 40, 50);
         assertThat(ahead.route(second(15)).end().index()).isEqualTo(2);
         assertThatThrownBy(() -> ahead.route(second(45)))
-                .hasMessageContainingAll("more than once", "--to-index 2)", "--to-index 4)");
+                .hasMessageContainingAll("is ambiguous", "--to-index 2)", "--to-index 4)");
         assertThatThrownBy(() -> ahead.route(second(60)))
-                .hasMessageContainingAll("more than once", "--to-index 2)", "--to-index 5)");
+                .hasMessageContainingAll("is ambiguous", "--to-index 2)", "--to-index 5)");
         assertThat(ahead.route(new RecoveryTarget.Index(4)).end().index()).isEqualTo(4);
 
         var behind = withClock(100, 110, 5, 130, 140);
-        assertThatThrownBy(() -> behind.route(second(105))).hasMessageContaining("more than once");
+        assertThatThrownBy(() -> behind.route(second(105))).hasMessageContaining("is ambiguous");
         assertThat(behind.route(second(135)).end().index()).isEqualTo(5);
     }
 }

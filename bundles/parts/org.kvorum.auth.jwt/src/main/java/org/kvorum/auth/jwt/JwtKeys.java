@@ -80,7 +80,7 @@ record JwtKeys(JWSAlgorithm algorithm, List<Signer> signers, List<Verifier> veri
         try {
             return JWKSet.parse(new String(file, StandardCharsets.UTF_8));
         } catch (ParseException e) {
-            throw new KeyException("auth: not a set of keys (JWKS): " + e.getMessage(), e);
+            throw new KeyException("auth: not a JSON Web Key Set (JWKS): " + e.getMessage(), e);
         }
     }
 

@@ -51,7 +51,7 @@ public final class JwtTokenProvider implements TokenProvider {
         var method = options.getOrDefault(METHOD, "");
         if (!METHODS.contains(method)) {
             throw new IllegalArgumentException(
-                    "--auth-token=jwt needs sign-method=METHOD, which is one of " + String.join(", ", METHODS));
+                    "--auth-token=jwt requires sign-method=METHOD, which is one of " + String.join(", ", METHODS));
         }
         var algorithm = JWSAlgorithm.parse(method);
         var privateFile = options.getOrDefault(PRIVATE, "");

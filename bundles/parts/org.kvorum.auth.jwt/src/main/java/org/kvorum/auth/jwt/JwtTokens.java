@@ -46,8 +46,8 @@ final class JwtTokens implements Tokens {
         this.ttl = ttl;
         this.environment = environment;
         this.verified = new Verified(files.current());
-        this.loop = environment.newEventLoop(
-                "jwt-keys", failure -> LOG.error("cannot read the keys of tokens any more", failure));
+        this.loop =
+                environment.newEventLoop("jwt-keys", failure -> LOG.error("failed to reload the JWT keys", failure));
         var unused = loop.schedule(CHECK_INTERVAL, this::refresh);
     }
 
@@ -100,7 +100,7 @@ final class JwtTokens implements Tokens {
         try {
             var claims = keys.verify(token).orElse(null);
             if (claims == null) {
-                LOG.warn("refused a JWT token: its signature does not match the keys");
+                LOG.warn("rejected a JWT token: its signature does not match the keys");
             } else if (claims.getClaim("username") instanceof String username
                     && claims.getClaim("revision") instanceof Number revision
                     // Revision 0 stands for a caller whose permissions cannot be out of date, which no token may claim.
@@ -110,7 +110,7 @@ final class JwtTokens implements Tokens {
                         instant(claims.getNotBeforeTime(), Instant.MIN),
                         instant(claims.getExpirationTime(), Instant.MAX));
             } else {
-                LOG.warn("refused a JWT token: it has no username or no positive revision");
+                LOG.warn("rejected a JWT token: it has no username or no positive revision");
             }
         } catch (JOSEException | ParseException e) {
             LOG.atWarn().addKeyValue("error", e.getMessage()).log("failed to parse a JWT token");

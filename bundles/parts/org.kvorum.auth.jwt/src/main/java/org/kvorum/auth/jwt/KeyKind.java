@@ -84,7 +84,8 @@ enum KeyKind {
                     case ED -> key instanceof EdECKey;
                 };
         if (!fits) {
-            throw new KeyException("auth: the sign method needs a key for " + this + ", not for " + key.getAlgorithm());
+            throw new KeyException(
+                    "auth: the sign method requires a key for " + this + ", not for " + key.getAlgorithm());
         }
         return key;
     }

@@ -189,11 +189,11 @@ final class JwtTokensTest {
         var rsa = pair("RSA");
         var secret = write("private.pem", "PRIVATE KEY", rsa.getPrivate().getEncoded());
         var foreign = write("foreign.pem", "PUBLIC KEY", pair("RSA").getPublic().getEncoded());
-        assertRefused("none", Map.of(), "needs sign-method=METHOD, which is one of ES256, ES384");
+        assertRefused("none", Map.of(), "requires sign-method=METHOD, which is one of ES256, ES384");
         assertRefused("HS256", Map.of(), "missing key data; set priv-key=FILE");
         assertRefused("RS256", Map.of(), "or pub-key=FILE to only verify");
         assertRefused("RS256", Map.of("priv-key", directory.resolve("absent")), "absent: no such file or directory");
-        assertRefused("ES256", Map.of("priv-key", secret), "needs a key for EC, not for RSA");
+        assertRefused("ES256", Map.of("priv-key", secret), "requires a key for EC, not for RSA");
         assertRefused("RS256", Map.of("priv-key", secret, "pub-key", foreign), "public and private keys don't match");
     }
 

@@ -30,7 +30,7 @@ public final class DnsDiscovery implements Discovery {
     public CompletableFuture<DiscoveredCluster> discover(DiscoveryRequest request) {
         try {
             if (request.settings().get(Setting.DISCOVERY_SRV).isEmpty()) {
-                throw new DiscoveryException("--discovery-mode=dns needs --discovery-srv");
+                throw new DiscoveryException("--discovery-mode=dns requires --discovery-srv");
             }
             return new SrvSearch(request, names(request.settings().get(Setting.DISCOVERY_DNS_SERVER))).begin();
         } catch (DiscoveryException e) {

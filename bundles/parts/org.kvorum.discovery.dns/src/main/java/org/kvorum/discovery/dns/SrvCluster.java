@@ -123,7 +123,7 @@ final class SrvCluster {
             }
         }
         if (!self) {
-            throw new IOException("cannot find local etcd member \"" + name + "\" in SRV records; they name "
+            throw new IOException("cannot find local etcd member \"" + name + "\" in SRV records; they list "
                     + String.join(",", found.stream().map(Endpoint::toString).toList())
                     + ", and --initial-advertise-peer-urls is " + String.join(",", peerUrls));
         }

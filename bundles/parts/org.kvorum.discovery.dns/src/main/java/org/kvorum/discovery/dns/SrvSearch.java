@@ -53,7 +53,7 @@ final class SrvSearch {
                     .addKeyValue("discovery-srv", domain)
                     .addKeyValue("error", e.getMessage())
                     .addKeyValue("retry-after", pause.toSeconds() + "s")
-                    .log("failed to resolve during SRV discovery; trying again");
+                    .log("failed to resolve during SRV discovery; retrying");
             request.loop().schedule(pause, this::ask);
             var twice = pause.plus(pause);
             pause = twice.compareTo(LONGEST_PAUSE) < 0 ? twice : LONGEST_PAUSE;

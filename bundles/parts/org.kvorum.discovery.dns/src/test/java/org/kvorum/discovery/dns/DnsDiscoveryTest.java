@@ -170,7 +170,7 @@ final class DnsDiscoveryTest {
         assertThatThrownBy(() -> found("--name=a", "--initial-advertise-peer-urls=unix://a.sock"))
                 .hasMessageContaining("--initial-advertise-peer-urls has none: unix://a.sock");
         assertThatThrownBy(() -> found("--discovery-srv="))
-                .hasMessageContaining("--discovery-mode=dns needs --discovery-srv");
+                .hasMessageContaining("--discovery-mode=dns requires --discovery-srv");
         assertThatThrownBy(() -> found("--discovery-dns-server=x:y:z"))
                 .hasMessageContaining("--discovery-dns-server \"x:y:z\" is not of the form host or host:port");
     }

@@ -37,8 +37,8 @@ public final class EtcdDiscovery implements Discovery {
             var keys = new RegistryKeys(request.settings().get(Setting.DISCOVERY_TOKEN));
             if (request.settings().get(Setting.INITIAL_CLUSTER_STATE).equals("existing")) {
                 throw new DiscoveryException(
-                        "a registry contains only initial members: to join a running cluster, name its members"
-                                + " in --initial-cluster instead of --discovery-endpoints");
+                        "the discovery service lists only initial members: to join a running cluster, list its"
+                                + " members in --initial-cluster instead of using --discovery-endpoints");
             }
             long id = request.memberId(keys.token());
             var client = RegistryClient.of(request.settings());

@@ -66,7 +66,7 @@ record Registry(int size, List<KvEntry> entries, long revision) {
             var other = byName.put(entry.text().substring(0, entry.text().indexOf('=')), entry);
             if (other != null) {
                 throw new DiscoveryException("discovery: found duplicate name: " + other.text() + " and " + entry.text()
-                        + "; give each member a --name of its own, and use a new token");
+                        + "; give each member a unique --name, and use a new token");
             }
         }
         return initialMembers().stream().map(KvEntry::text).collect(Collectors.joining(","));

@@ -27,7 +27,7 @@ record RegistryClient(KvorumClient services, Balancer balancer, Scheduler schedu
                 .map(String::strip)
                 .toList();
         if (endpoints.isEmpty()) {
-            throw new DiscoveryException("--discovery-mode=etcd needs --discovery-endpoints and --discovery-token");
+            throw new DiscoveryException("--discovery-mode=etcd requires --discovery-endpoints and --discovery-token");
         }
         endpoints.forEach(RegistryClient::check);
         var files = new TlsFiles(

@@ -189,10 +189,10 @@ final class EtcdDiscoveryTest {
             value = {
                 "--discovery-endpoints=http://a|\"http://a\" is not of the form http://host:port or https://host:port",
                 "--discovery-endpoints=http://a:1/b|\"http://a:1/b\" is not of the form http://host:port",
-                "--discovery-endpoints=|--discovery-mode=etcd needs --discovery-endpoints and --discovery-token",
+                "--discovery-endpoints=|--discovery-mode=etcd requires --discovery-endpoints and --discovery-token",
                 "--discovery-token=https://discovery.etcd.io/abc|discovery: token is bad",
                 "--discovery-token=a/../b|discovery: token is bad",
-                "--initial-cluster-state=existing|a registry contains only initial members",
+                "--initial-cluster-state=existing|the discovery service lists only initial members",
             })
     void refusesInvalidSettings(String flag, String complaint) {
         assertThatThrownBy(() -> get(search("a", flag)))

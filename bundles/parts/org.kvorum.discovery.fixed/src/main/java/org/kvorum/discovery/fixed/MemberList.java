@@ -26,7 +26,7 @@ record MemberList(Map<String, List<String>> urlsByName) {
             }
         }
         if (urlsByName.isEmpty()) {
-            throw new DiscoveryException("--initial-cluster names no member");
+            throw new DiscoveryException("--initial-cluster lists no member");
         }
         var copy = new TreeMap<String, List<String>>();
         urlsByName.forEach((name, urls) -> copy.put(name, List.copyOf(urls)));

@@ -34,7 +34,7 @@ final class StaticDiscoveryTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "''|names no member",
+                "''|lists no member",
                 "a|\"a\" is not of the form name=url",
                 "=http://a:1|\"=http://a:1\" is not of the form name=url",
                 "a=|URL scheme must be http, https, unix, or unixs: ",

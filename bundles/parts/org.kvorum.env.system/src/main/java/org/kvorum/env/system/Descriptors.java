@@ -67,8 +67,8 @@ final class Descriptors {
         LOG.atWarn()
                 .addKeyValue("from", origin == Origin.CLIENT ? "client" : "peer or operator")
                 .addKeyValue("reserved-file-descriptors", origin.descriptorsLeft())
-                .log("refused a connection, because the member needs the remaining file descriptors itself:"
-                        + " close idle connections or raise the limit (ulimit -n, LimitNOFILE)");
+                .log("rejected a connection, because the remaining file descriptors are reserved for the"
+                        + " member: close idle connections or raise the limit (ulimit -n, LimitNOFILE)");
     }
 
     /**

@@ -85,7 +85,8 @@ public final class BboltEngine implements StorageEngine {
             return openLocked(disk, file, place, options);
         } catch (DiskLockedException e) {
             throw new StorageException(
-                    "cannot open the database " + file + ": another process, or this one, has it open; stop that first",
+                    "cannot open the database " + file
+                            + ": it is locked by another process, or by this one; stop that process first",
                     e);
         } catch (AccessDeniedException e) {
             throw new StorageException(

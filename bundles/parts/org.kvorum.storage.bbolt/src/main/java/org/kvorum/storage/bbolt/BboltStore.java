@@ -114,8 +114,8 @@ final class BboltStore implements Store {
         if (state.meta().seal() == Meta.NO_SEAL) {
             LOG.atInfo()
                     .addKeyValue("path", path)
-                    .log("etcd or one of its tools has written the database last, so it has no checksums;"
-                            + " they begin again with its present content");
+                    .log("the database was last written by etcd or one of its tools, so it has no checksums;"
+                            + " computing them from its current content");
         }
         return new BboltStore(file, path, lock, options, cache, state.verifiedBy(space.sums(), cache), space);
     }
@@ -128,7 +128,7 @@ final class BboltStore implements Store {
         } catch (IOException e) {
             LOG.atInfo()
                     .addKeyValue("reason", e.getMessage())
-                    .log("the hint of the pages does not fit the database; reading all pages");
+                    .log("the page hint file does not match the database; reading all pages");
             return null;
         }
     }
@@ -288,8 +288,8 @@ final class BboltStore implements Store {
      */
     private void commit(SortedMap<Bytes, TreeChanges> changes, long moveFrom) {
         if (failed) {
-            throw new StorageException("the database " + path
-                    + " takes no more writes, because an earlier one failed: restart the member");
+            throw new StorageException(
+                    "the database " + path + " rejects writes, because an earlier write failed: restart the member");
         }
         failed = true;
         try {

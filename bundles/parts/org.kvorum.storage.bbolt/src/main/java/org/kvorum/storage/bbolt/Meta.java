@@ -72,7 +72,8 @@ record Meta(int pageSize, long root, long freelist, long end, long transaction, 
         boolean sealed = page.getLong(SEAL_AT + Long.BYTES) == checksum(page, SEALED_BYTES);
         if (!sealed && (page.getLong(SEAL_AT) != 0 || page.getLong(SEAL_AT + Long.BYTES) != 0)) {
             // Otherwise corruption here would turn off the check of all other pages.
-            throw new CorruptPageException(SEAL_AT, "the checksum of the seal does not match");
+            throw new CorruptPageException(
+                    SEAL_AT, "the checksum of Kvorum's extension of the meta page does not match");
         }
         return new Meta(
                 page.getInt(24),

@@ -42,7 +42,7 @@ final class PageFile {
                     file + ": the meta page has an invalid number of pages: " + Long.toUnsignedString(meta.end()));
         }
         if (meta.end() * meta.pageSize() > size) {
-            throw new SnapshotException(file + " is cut off: it has " + size + " bytes, its " + meta.end()
+            throw new SnapshotException(file + " is truncated: it has " + size + " bytes, its " + meta.end()
                     + " pages of " + meta.pageSize() + " bytes take " + meta.end() * meta.pageSize());
         }
         return new PageFile(source, file, meta, PageCache.NONE, null);
@@ -191,7 +191,7 @@ final class PageFile {
         var found = TreePage.written(whole);
         if (!sums.matches(found)) {
             throw new CorruptPageException(
-                    0, "its checksum has changed since it was written, or since the start of the member");
+                    0, "its checksum has changed since it was written, or since the member started");
         }
         return found;
     }

@@ -74,7 +74,7 @@ final class PageHint {
         } catch (IOException e) {
             LOG.atWarn()
                     .addKeyValue("error", e.getMessage())
-                    .log("cannot save the hint of the pages, so the next start is slower; check the disk");
+                    .log("failed to save the page hint file, so the next startup is slower; check the disk");
         }
     }
 

@@ -103,7 +103,7 @@ final class TreePage {
             }
             if (at + position != end) {
                 throw new CorruptPageException(
-                        fields, "element " + i + " lies at " + (at + position) + ", expected " + end);
+                        fields, "element " + i + " is at " + (at + position) + ", expected " + end);
             }
             if (keySize == 0 || keySize > Layout.KEY_BYTES_MAX) {
                 throw new CorruptPageException(fields + 4, "key " + i + " has " + keySize + " bytes");

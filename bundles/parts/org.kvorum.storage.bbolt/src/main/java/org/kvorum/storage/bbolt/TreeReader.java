@@ -172,7 +172,7 @@ final class TreeReader {
 
     private static CorruptPageException otherHeight(TreePage branch, int child) {
         return new CorruptPageException(
-                branch.elementAt(child) + 8, "child " + child + " has another height than the one before");
+                branch.elementAt(child) + 8, "child " + child + " has a different height than the previous child");
     }
 
     private void use(int first, int length, int checksum) throws CorruptPageException {

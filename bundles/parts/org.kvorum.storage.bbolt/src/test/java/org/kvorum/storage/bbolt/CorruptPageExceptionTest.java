@@ -62,7 +62,7 @@ final class CorruptPageExceptionTest {
         int child = (int) page.getLong(top * PAGE + 24);
         page.putLong(top * PAGE + 24, page.getLong(child * PAGE + 24));
 
-        assertThatThrownBy(() -> SnapshotFiles.read(corrupt)).hasMessageContaining("another height");
+        assertThatThrownBy(() -> SnapshotFiles.read(corrupt)).hasMessageContaining("a different height");
     }
 
     private static Model model() {

@@ -70,7 +70,7 @@ final class MemoryStore implements Store {
 
     private void checkOpen() {
         if (closed) {
-            throw new StorageException("the store in memory is closed");
+            throw new StorageException("the in-memory store is closed");
         }
     }
 

@@ -54,7 +54,7 @@ final class NativeLibrary {
             var checksum = unpack(file);
             // Two copies of the library in a process share some of their static data, so they must be equal.
             if (!System.getProperty(LOADED, checksum).equals(checksum)) {
-                throw new StorageException("this process has loaded another version of RocksDB: restart it");
+                throw new StorageException("this process has loaded a different version of RocksDB: restart it");
             }
             RocksDB.loadLibrary(List.of(directory.toString()));
             System.setProperty(LOADED, checksum);

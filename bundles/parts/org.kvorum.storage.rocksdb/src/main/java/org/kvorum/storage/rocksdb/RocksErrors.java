@@ -23,7 +23,7 @@ final class RocksErrors {
                 : cause.getStatus().getCode();
         if (code == Status.Code.IOError && message.contains(directory.resolve("LOCK") + ":")) {
             return new StorageException(
-                    finding + ": another process, or this one, has it open; stop that first", cause);
+                    finding + ": it is locked by another process, or by this one; stop that process first", cause);
         }
         // RocksDB can report this as an invalid argument.
         if (message.contains(DENIED)) {
@@ -46,7 +46,7 @@ final class RocksErrors {
 
     private static StorageException ofDisk(String finding, Exception cause) {
         var advice = finding.contains(DENIED)
-                ? "give all its files back to the user of the member (chown -R)"
+                ? "make the member's user the owner of all its files (chown -R)"
                 : "check that its disk works and has free space";
         return new StorageException(finding + ": " + advice + ", then restart the member", cause);
     }

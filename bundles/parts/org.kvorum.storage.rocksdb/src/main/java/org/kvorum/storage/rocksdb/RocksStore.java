@@ -144,7 +144,7 @@ final class RocksStore implements Store {
         if (free < needed) {
             throw new StorageException("the store " + database.directory() + " was not defragmented: that needs "
                     + needed + " bytes of free disk space, and there are " + free
-                    + "; this engine frees the space of compacted keys by itself");
+                    + "; this engine frees the space of compacted keys automatically");
         }
         return FullCompaction.start(database);
     }

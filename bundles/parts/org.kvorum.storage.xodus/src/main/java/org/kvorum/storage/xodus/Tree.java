@@ -84,7 +84,7 @@ record Tree(Store records, @Nullable Store pieces) {
             }
             piece = others.get(transaction, pieceKey(number, key));
             if (piece == null) {
-                throw new CorruptStoreException("piece " + number + " of a large value in "
+                throw new CorruptStoreException("chunk " + number + " of a large value in "
                         + records.getEnvironment().getLocation() + " is missing");
             }
         }

@@ -258,7 +258,7 @@ public final class HttpPeerClient implements PeerClient {
             Function<HttpReply, T> read,
             CompletableFuture<T> answer) {
         if (urls.isEmpty()) {
-            answer.completeExceptionally(new PeerUnavailableException("no URLs to ask"));
+            answer.completeExceptionally(new PeerUnavailableException("no peer URLs to query"));
             return;
         }
         PeerUrl url;

@@ -128,7 +128,7 @@ public final class HttpRequests {
     private static final class Failures extends ChannelInboundHandlerAdapter {
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            UnexpectedErrors.log("a connection to a peer is closed after an error", cause);
+            UnexpectedErrors.log("closing a peer connection after an error", cause);
             context.close();
         }
     }
@@ -156,7 +156,7 @@ public final class HttpRequests {
             }
             if (connected.pipeline().get(FAILURES) == null) {
                 // Netty removes all handlers of a connection that has ended.
-                fail(new IOException("connection to " + url.text() + " ended before the request"));
+                fail(new IOException("connection to " + url.text() + " was closed before the request was sent"));
                 return;
             }
             request = null;
@@ -221,7 +221,8 @@ public final class HttpRequests {
 
         @Override
         public void channelInactive(ChannelHandlerContext context) {
-            exchange.fail(new IOException("connection to " + exchange.url.text() + " ended before the answer"));
+            exchange.fail(new IOException(
+                    "connection to " + exchange.url.text() + " was closed before the response arrived"));
         }
 
         @Override

@@ -123,7 +123,7 @@ public final class PeerSecurity implements AutoCloseable {
             var files = files();
             if (files.isAnonymous()) {
                 throw new IOException(
-                        "it needs a certificate: set --peer-cert-file and --peer-key-file, or --peer-auto-tls");
+                        "it requires a certificate: set --peer-cert-file and --peer-key-file, or --peer-auto-tls");
             }
             CertificateCheck address = settings.get(Setting.PEER_SKIP_CLIENT_SAN_VERIFICATION)
                     ? CertificateCheck.NONE

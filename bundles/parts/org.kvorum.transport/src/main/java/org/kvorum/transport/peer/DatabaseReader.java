@@ -34,7 +34,7 @@ final class DatabaseReader {
             var target = piece.nioBuffer(0, count);
             while (target.hasRemaining()) {
                 if (database.read(target) < 0) {
-                    throw new IOException("database ends before its size");
+                    throw new IOException("the database snapshot is truncated");
                 }
             }
             checksum.update(piece.nioBuffer(0, count));

@@ -95,7 +95,7 @@ final class Pipeline {
             LOG.atWarn()
                     .addKeyValue("peer-id", Long.toHexString(peerId))
                     .addKeyValue("answer", reply.text())
-                    .log("peer says that this member was removed");
+                    .log("peer reports that this member was removed from the cluster");
             local.handler().removed();
         }
         failed(url, SendFailure.REFUSED, reply.status() + " " + reply.text());

@@ -105,7 +105,7 @@ final class Prober {
             LOG.atDebug()
                     .addKeyValue("remote-peer-id", Long.toHexString(peerId))
                     .addKeyValue("now", now.group(1))
-                    .log("peer sent no valid time");
+                    .log("peer sent an invalid timestamp");
         }
     }
 }

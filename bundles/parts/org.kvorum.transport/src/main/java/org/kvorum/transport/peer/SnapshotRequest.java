@@ -173,12 +173,12 @@ final class SnapshotRequest {
     /** Restarts the write timeout. It runs only while data is being sent, so a slow disk does not cause it. */
     private void expectTaken(ChannelFuture write) {
         onTheWay++;
-        expect(local.options().writeTimeout(), "peer does not read");
+        expect(local.options().writeTimeout(), "peer is not reading the snapshot");
         write.addListener(done -> {
             onTheWay--;
             if (onTheWay == 0 && complete) {
                 var checking = Duration.ofSeconds(content.sizeBytes() / CHECKED_BYTES_PER_SECOND);
-                expect(local.options().readTimeout().plus(checking), "peer does not answer");
+                expect(local.options().readTimeout().plus(checking), "peer is not responding");
             } else if (onTheWay == 0) {
                 cancelTimer();
             }
@@ -234,12 +234,12 @@ final class SnapshotRequest {
 
         @Override
         public void channelInactive(ChannelHandlerContext context) {
-            broken("connection ended before the answer");
+            broken("connection was closed before the response arrived");
         }
 
         @Override
         public void exceptionCaught(ChannelHandlerContext context, Throwable cause) {
-            UnexpectedErrors.log("a connection to a peer is closed after an error", cause);
+            UnexpectedErrors.log("closing a peer connection after an error", cause);
             broken(cause.toString());
         }
     }

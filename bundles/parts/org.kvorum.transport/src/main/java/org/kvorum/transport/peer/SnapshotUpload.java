@@ -92,7 +92,7 @@ final class SnapshotUpload implements SnapshotRequest.Outcome {
             LOG.atWarn()
                     .addKeyValue("peer-id", Long.toHexString(peerId))
                     .addKeyValue("answer", text)
-                    .log("peer says that this member was removed");
+                    .log("peer reports that this member was removed from the cluster");
             local.handler().removed();
         }
         end(status + " " + text);

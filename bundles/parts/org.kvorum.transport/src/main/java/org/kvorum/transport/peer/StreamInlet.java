@@ -168,7 +168,7 @@ final class StreamInlet {
     }
 
     private void retryLater() {
-        assert retry == null && channel == null : "two tries at once";
+        assert retry == null && channel == null : "two concurrent connection attempts";
         retry = UnexpectedErrors.watched(
                 local.loop().executor().schedule(this::dial, backoff.next().toNanos(), TimeUnit.NANOSECONDS));
     }
@@ -254,7 +254,9 @@ final class StreamInlet {
                 urls.failed(url);
                 activity.failed("peer refused stream " + kind.label() + ": " + status + " " + refusal);
                 if (status == 410) {
-                    LOG.atWarn().addKeyValue("stream", describe()).log("peer says that this member was removed");
+                    LOG.atWarn()
+                            .addKeyValue("stream", describe())
+                            .log("peer reports that this member was removed from the cluster");
                     local.handler().removed();
                 } else if (status == 412 && !refusal.toString().equals(toldRefusal)) {
                     toldRefusal = refusal.toString();
@@ -281,7 +283,7 @@ final class StreamInlet {
                 activity.failed("stream " + kind.label() + " ended");
             } else if (status == 0) {
                 urls.failed(url);
-                activity.failed("no answer for stream " + kind.label());
+                activity.failed("no response for stream " + kind.label());
             }
         }
 
@@ -293,7 +295,7 @@ final class StreamInlet {
                 LOG.atDebug()
                         .addKeyValue("stream", describe())
                         .addKeyValue("error", cause.toString())
-                        .log("stream broke");
+                        .log("peer stream failed");
                 urls.failed(url);
             } else {
                 local.handler().failed(cause);

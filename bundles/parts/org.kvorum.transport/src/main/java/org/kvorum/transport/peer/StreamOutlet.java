@@ -222,7 +222,7 @@ public final class StreamOutlet {
             long now = local.environment().ticker().nanos();
             if (lastHeartbeat != null && !lastHeartbeat.isDone()) {
                 if (local.options().writeTimeout().toNanos() < now - lastHeartbeatNanos) {
-                    logged(LOG.atWarn(), "remote peer does not read, closing the connection");
+                    logged(LOG.atWarn(), "remote peer is not reading; closing the connection");
                     channel.close();
                 }
                 return;

@@ -146,7 +146,7 @@ final class IncomingTransfers {
             LOG.atInfo()
                     .addKeyValue("remote-snapshot-sender-id", Long.toHexString(part.message.from()))
                     .addKeyValue("bytes", part.receivedBytes)
-                    .log("deleting the part of a database snapshot that was not resumed");
+                    .log("deleting a partial database snapshot whose transfer was not resumed");
             local.files().execute(part.file::discard);
         }
     }

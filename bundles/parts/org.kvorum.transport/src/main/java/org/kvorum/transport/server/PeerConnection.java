@@ -113,7 +113,7 @@ final class PeerConnection extends SimpleChannelInboundHandler<Object> {
             LOG.atDebug()
                     .addKeyValue("remote", context.channel().remoteAddress())
                     .addKeyValue("error", cause.toString())
-                    .log("connection of a peer broke");
+                    .log("peer connection failed");
         } else {
             broken.accept(cause);
         }

@@ -70,7 +70,7 @@ public final class PeerPort implements AutoCloseable {
                 listen(url);
             } catch (IOException e) {
                 close();
-                throw new IOException("cannot listen at " + url.text() + ": " + e.getMessage(), e);
+                throw new IOException("cannot listen on " + url.text() + ": " + e.getMessage(), e);
             }
         }
     }
@@ -108,7 +108,8 @@ public final class PeerPort implements AutoCloseable {
     public void receiveSnapshots(TransportContext local, Directory directory) {
         var endpoints = new RaftEndpoints(local, directory);
         raft = endpoints;
-        Objects.requireNonNull(idle, "the port is not idle").receiveSnapshots(endpoints);
+        Objects.requireNonNull(idle, "the peer port is already in use by this member")
+                .receiveSnapshots(endpoints);
     }
 
     static RequestBody refuse(PeerExchange exchange) {

@@ -94,7 +94,7 @@ final class QuestionEndpoints {
         var status = service.status();
         exchange.answer(
                 status.revision() == 0
-                        ? HttpResponses.text(503, "the member has no usable store; it only votes")
+                        ? HttpResponses.text(503, "the member has no usable database; it only votes")
                         : withCluster(json(StatusMessage.write(status))));
     }
 
@@ -301,7 +301,7 @@ final class QuestionEndpoints {
                         LOG.atWarn()
                                 .addKeyValue("path", exchange.path())
                                 .addKeyValue("error", failure.toString())
-                                .log("cannot answer a peer");
+                                .log("failed to handle a peer request");
                         exchange.answer(failed);
                     }
                 })));

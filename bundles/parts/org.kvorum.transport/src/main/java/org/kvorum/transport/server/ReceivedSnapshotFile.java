@@ -109,7 +109,7 @@ public final class ReceivedSnapshotFile {
     /** Lets {@link #commit} fail unless all bytes have this CRC-32C. */
     void requireChecksum(int expected) {
         if (failure == null && expected != (int) checksum.getValue()) {
-            failure = "the parts of the database do not have the checksum of the whole";
+            failure = "checksum mismatch in the received database snapshot";
         }
     }
 
@@ -155,7 +155,7 @@ public final class ReceivedSnapshotFile {
             LOG.atWarn()
                     .addKeyValue("file", temporary)
                     .addKeyValue("error", e.toString())
-                    .log("cannot delete what was received of a snapshot");
+                    .log("failed to delete a partially received snapshot");
         }
     }
 

@@ -58,7 +58,7 @@ final class RecoveringEndpoints {
                     if (failure == null) {
                         exchange.answer(QuestionEndpoints.json(RepairMessage.write(report)));
                     } else {
-                        LOG.atWarn().addKeyValue("error", failure.toString()).log("cannot answer a peer");
+                        LOG.atWarn().addKeyValue("error", failure.toString()).log("failed to handle a peer request");
                         exchange.answer(HttpResponses.internalError());
                     }
                 }));

@@ -125,7 +125,7 @@ final class SnapshotReceiver implements RequestBody {
             transfer = open(snapshot, offset).orElse(null);
             if (transfer == null) {
                 over = true;
-                exchange.answer(endpoints.answer(409, "no such part of a database snapshot"));
+                exchange.answer(endpoints.answer(409, "no partial database snapshot to resume"));
                 return;
             }
         }
@@ -259,7 +259,7 @@ final class SnapshotReceiver implements RequestBody {
             LOG.atWarn()
                     .addKeyValue("remote-snapshot-sender-id", Long.toHexString(snapshot.from()))
                     .addKeyValue("bytes", databaseBytes)
-                    .log("incoming database snapshot ended early");
+                    .log("incoming database snapshot is truncated");
             local.traffic()
                     .receivedSnapshots()
                     .over(snapshot.from(), false, local.environment().ticker().nanos() - begunNanos);

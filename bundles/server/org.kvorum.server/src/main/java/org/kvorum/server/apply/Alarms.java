@@ -25,7 +25,7 @@ public final class Alarms {
         this.backend = backend;
         this.shown = metrics.gauge(
                 "etcd_debugging_server_alarms",
-                "1 for each active alarm, with the member that raised it and the kind.",
+                "1 for each active alarm, by member and alarm type.",
                 "server_id",
                 "alarm_type");
         this.active = read(backend);

@@ -252,7 +252,7 @@ public final class Applier {
             LOG.atWarn()
                     .addKeyValue("log-index", entry.index())
                     .addKeyValue("bytes", entry.data().length())
-                    .log("skipped a log entry, as --" + SkippedEntries.FLAG + " says");
+                    .log("skipped a Raft log entry that is listed in --" + SkippedEntries.FLAG);
             return;
         }
         var current = tracer.get();
@@ -268,8 +268,9 @@ public final class Applier {
             throw e;
         } catch (RuntimeException e) {
             throw new IllegalStateException(
-                    "the log entry at index " + entry.index() + " cannot be applied (" + e
-                            + "); if every member stops at this entry, see docs/operate/operations.md; otherwise replace this member",
+                    "the Raft log entry at index " + entry.index() + " cannot be applied (" + e
+                            + "); if every member crashes at this entry, see docs/operate/operations.md; otherwise"
+                            + " replace this member",
                     e);
         }
     }
@@ -286,8 +287,7 @@ public final class Applier {
     private void applyConfChange(Entry entry) {
         if (entry.type() == EntryType.CONF_CHANGE_V2) {
             throw new IllegalStateException("the entry at log index " + entry.index()
-                    + " is a raftpb.ConfChangeV2, which no version of etcd writes; this version does"
-                    + " not know how to apply it");
+                    + " is a raftpb.ConfChangeV2, which no version of etcd writes; it cannot be applied");
         }
         failPoints.reach(FailPoint.BEFORE_APPLY_ONE_CONF_CHANGE);
         var change = RaftCodec.decodeConfChange(entry.data());

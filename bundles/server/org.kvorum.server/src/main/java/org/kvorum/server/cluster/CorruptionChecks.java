@@ -94,7 +94,10 @@ public final class CorruptionChecks {
         for (var answer : ask(local.hashRevision()).join()) {
             var remote = answer.value();
             if (remote == null) {
-                report(answer, local, "cannot compare with a remote peer, because it has no hash for this revision");
+                report(
+                        answer,
+                        local,
+                        "cannot compare hashes with a remote peer, because it has no hash for this revision");
             } else if (remote.compactRevision() != local.compactRevision()) {
                 report(answer, local, "found different compact revision values from remote peer");
             } else if (remote.hash() != local.hash()) {
@@ -104,7 +107,7 @@ public final class CorruptionChecks {
         }
         if (!different.isEmpty()) {
             var message = hex(own.id()) + " found data inconsistency with peers: at revision " + local.hashRevision()
-                    + ", its keys differ from those of " + String.join(", ", different);
+                    + ", its hash differs from that of " + String.join(", ", different);
             var remedy = "if only this member differs, remove it from the cluster and add it again";
             throw membership.members().size() / 2 < different.size()
                     ? new StartException(Corruption.Part.STORE, message, remedy)

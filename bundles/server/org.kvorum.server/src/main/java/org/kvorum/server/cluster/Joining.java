@@ -99,8 +99,7 @@ public final class Joining {
         var reachable = joined();
         loop.schedule(ServerSettings.CLUSTER_READY_TIMEOUT, () -> {
             if (reachable.complete(null)) {
-                LOG.warn(
-                        "waiting for a majority of the members; client requests wait until this member has joined the cluster");
+                LOG.warn("waiting for a quorum; client requests are blocked until this member has joined the cluster");
             }
         });
         return reachable;

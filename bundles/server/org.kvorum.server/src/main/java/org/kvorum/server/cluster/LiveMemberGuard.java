@@ -26,7 +26,7 @@ public record LiveMemberGuard(long memberId, MembershipFactory changes, Peers pe
                 .findFirst();
         living.ifPresent(id -> LOG.atWarn()
                 .addKeyValue("member-id", Long.toHexString(id))
-                .log("dropped a proposal to replace a member that is connected"));
+                .log("dropped a proposal to replace a member that is still connected"));
         return living.isPresent();
     }
 }

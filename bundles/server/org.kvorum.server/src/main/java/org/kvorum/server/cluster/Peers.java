@@ -70,7 +70,7 @@ public final class Peers {
         try {
             transport.start();
         } catch (IOException e) {
-            throw new StartException("cannot answer other members: " + e.getMessage(), e);
+            throw new StartException("cannot serve peer requests: " + e.getMessage(), e);
         }
         membership.members().forEach(this::add);
         remotes.stream()
@@ -141,7 +141,7 @@ public final class Peers {
                 .addKeyValue("remote-peer-id", Long.toHexString(member.id()))
                 .addKeyValue("remote-peer-urls", member.peerUrls())
                 .addKeyValue("error", reason.getMessage())
-                .log("cannot connect to a member; correct its peer URLs with member update");
+                .log("cannot connect to a peer; correct its peer URLs with 'member update'");
     }
 
     public void close() {

@@ -155,7 +155,7 @@ public final class Promotion {
                         LOG.atWarn()
                                 .addKeyValue("member-id", Long.toHexString(member.id()))
                                 .addKeyValue("error", errorOf(failure).text())
-                                .log("could not promote a learner that has caught up");
+                                .log("failed to promote a learner that has caught up");
                     }
                 });
             }

@@ -77,7 +77,7 @@ public record RaftPeerHandler(
         LOG.atWarn()
                 .addKeyValue("peer-id", Long.toHexString(from))
                 .addKeyValue("reason", reason)
-                .log("dropped a forwarded proposal that members could not apply");
+                .log("dropped a forwarded proposal that cannot be applied");
         return false;
     }
 

@@ -87,7 +87,7 @@ public record Reconfiguration(
         LOG.atInfo()
                 .addKeyValue("change", change.type())
                 .addKeyValue("member-id", Long.toHexString(change.nodeId()))
-                .log("proposing a change of the membership");
+                .log("proposing a membership change");
         var applied = proposals.register(change.id());
         propose(change);
         return applied.thenApply(done -> new MemberChange(membership.member(change.nodeId()), membership.members()));

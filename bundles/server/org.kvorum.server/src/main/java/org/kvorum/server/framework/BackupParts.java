@@ -74,8 +74,8 @@ final class BackupParts implements PartSource, AutoCloseable {
                 .addKeyValue("installed-backup-schemes", schemes())
                 .log(
                         factories.isEmpty()
-                                ? "waiting for the bundle org.kvorum.backup, which --backup-to needs"
-                                : "waiting for a bundle that brings the target of --backup-to");
+                                ? "waiting for the bundle org.kvorum.backup, which --backup-to requires"
+                                : "waiting for a bundle that provides the target type of --backup-to");
     }
 
     @Override

@@ -230,8 +230,8 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
             if (stop() && !isEnding()) {
                 LOG.atWarn()
                         .addKeyValue("storage-engine", engine.name())
-                        .log(
-                                "the bundle of the storage engine has stopped, and so has the member; it starts again when the bundle is back");
+                        .log("the member stopped because the bundle of its storage engine stopped; it restarts when the"
+                                + " bundle is active again");
             }
             // Another version of the engine may have been installed before this one was removed.
             offerEngines();
@@ -254,8 +254,8 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
 
     private void backupRemoved() {
         if (stop() && !isEnding()) {
-            LOG.warn(
-                    "the bundle of the backup has stopped, and so has the member; it starts again when the bundle is back");
+            LOG.warn("the member stopped because the backup bundle stopped; it restarts when the bundle is"
+                    + " active again");
         }
         offerEngines();
     }
@@ -312,7 +312,7 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
             if (searching != null && !searching.hasBegun()) {
                 LOG.atWarn()
                         .addKeyValue("discovery-mode", TrackedDiscovery.mode(config))
-                        .log("waiting for a bundle that brings the discovery mode");
+                        .log("waiting for a bundle that provides the discovery mode");
             } else if (started == null && !closing && !parts.isComplete()) {
                 parts.warnOfMissing();
             } else if (started == null && !closing) {
@@ -337,7 +337,7 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
         if (hint != null) {
             event = event.addKeyValue("hint", hint);
         }
-        event.log("member is broken and stops");
+        event.log("stopping the member after a fatal error");
         exit.accept(FAILED);
     }
 

@@ -19,11 +19,11 @@ final class OutOfMemoryHints {
 
     private static String hint(String message) {
         if (message.contains("native thread")) {
-            return "the system refuses more threads: raise its limit (TasksMax= of the unit, pids of the container,"
-                    + " ulimit -u), or give the machine more memory";
+            return "cannot create more threads: raise the limit (TasksMax= in the systemd unit, the"
+                    + " container's pids limit, ulimit -u), or give the host more memory";
         }
         if (message.contains("direct")) {
-            return "the memory for buffers outside of the heap is used up: raise it, such as"
+            return "direct buffer memory is exhausted: raise the limit, for example with"
                     + " KVORUM_JAVA_OPTS=-XX:MaxDirectMemorySize=1g";
         }
         return "start the member with a larger heap, such as KVORUM_JAVA_OPTS=-Xmx4g";

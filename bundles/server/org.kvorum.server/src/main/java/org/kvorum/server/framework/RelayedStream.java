@@ -131,12 +131,12 @@ final class RelayedStream implements WatchStream, WatchSink {
         try {
             receiver.ended();
         } catch (RuntimeException | LinkageError | AssertionError e) {
-            LOG.atWarn().setCause(e).log("the receiver of a watch stream failed when the stream ended");
+            LOG.atWarn().setCause(e).log("a watch stream's listener failed while the stream was closing");
         }
     }
 
     private void lose(Throwable cause) {
-        LOG.atError().setCause(cause).log("a watch stream ends because its receiver failed");
+        LOG.atError().setCause(cause).log("closing a watch stream because its listener failed");
         close();
         end();
     }

@@ -41,7 +41,8 @@ final class TrackedTarget implements BackupTarget, AutoCloseable {
     public ObjectStore open(String url, Environment environment) {
         var target = context.getService(reference);
         if (target == null) {
-            throw new IllegalArgumentException("the target for " + scheme + ":// has stopped, or cannot be created");
+            throw new IllegalArgumentException(
+                    "the backup target for " + scheme + ":// has stopped, or cannot be created");
         }
         uses.incrementAndGet();
         var store = target.open(url, environment);

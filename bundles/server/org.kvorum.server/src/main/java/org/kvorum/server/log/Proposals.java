@@ -62,7 +62,7 @@ public final class Proposals<T> {
     public CompletableFuture<T> register(long requestId) {
         var entry = new Waiting<T>(ticker.nanos() + timeoutNanos);
         var before = waiting.put(requestId, entry);
-        assert before == null : "request id used twice";
+        assert before == null : "duplicate request ID";
         // Read `end` after the put: either end() sees this entry or we see `end`. Do not reorder.
         var over = end;
         if (over != null) {

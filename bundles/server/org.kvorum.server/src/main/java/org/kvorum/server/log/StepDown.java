@@ -90,7 +90,7 @@ public final class StepDown {
         } else if (deadlineNanos - now < 0
                 || (!leads && electionTimeout.toNanos() < now - ledNanos)
                 || !hasSuccessor.getAsBoolean()) {
-            LOG.warn("leadership transfer failed; the others elect a leader when a majority of them runs");
+            LOG.warn("leadership transfer failed; the other members elect a leader once they have a quorum");
             done.complete(null);
         } else {
             loop.schedule(INTERVAL, () -> await(deadlineNanos, leads ? now : ledNanos));

@@ -43,7 +43,7 @@ final class FileCheck {
         if (wholeLog || member.files().engine().durable()) {
             checkStore(wholeLog);
         } else {
-            add(STORE, Verdict.SKIPPED, "only the log tells from which snapshot the engine is filled");
+            add(STORE, Verdict.SKIPPED, "the WAL is required to determine from which snapshot the engine is loaded");
         }
         return findings;
     }
@@ -53,7 +53,7 @@ final class FileCheck {
             var log = member.log();
             finish(log.wal()
                     .scrub(old ->
-                            add(LOG, Verdict.WARNING, "in a file that a start does not read: " + old.getMessage())));
+                            add(LOG, Verdict.WARNING, "in a file that is not read at startup: " + old.getMessage())));
             add(
                     LOG,
                     Verdict.OK,
@@ -102,7 +102,7 @@ final class FileCheck {
     private void checkConsistency(Backend backend) throws IOException {
         try {
             member.requireContinued(backend);
-            add(CONSISTENCY, Verdict.OK, "the log continues the store");
+            add(CONSISTENCY, Verdict.OK, "the WAL and the database are consistent");
         } catch (WalException | StartException e) {
             add(CONSISTENCY, Verdict.CORRUPT, e.getMessage());
         }

@@ -141,8 +141,8 @@ final class LogReplay implements OfflineState {
             compact();
         }
         if (isHeapFull()) {
-            throw new IOException("the index of the keys in " + name + " does not fit into the " + freeHeapBytes() / MIB
-                    + " MiB of the heap that are free; use a larger heap, such as KVORUM_JAVA_OPTS=-Xmx4g");
+            throw new IOException("the key index of " + name + " does not fit into the " + freeHeapBytes() / MIB
+                    + " MiB of free heap; use a larger heap, such as KVORUM_JAVA_OPTS=-Xmx4g");
         }
     }
 

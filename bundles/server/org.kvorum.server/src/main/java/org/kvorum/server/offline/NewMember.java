@@ -61,7 +61,7 @@ final class NewMember {
         boolean hasStore =
                 new EngineRecord(disk, options.ownDirectory()).engineOfData().isPresent();
         if (parts.wals().exists(disk, options.wal()) || (hasStore && !disk.exists(making))) {
-            throw new IOException("the data directory " + options.dataDirectory() + " has data already");
+            throw new IOException("the data directory " + options.dataDirectory() + " is not empty");
         }
     }
 

@@ -123,7 +123,7 @@ final class OfflineMachine implements AutoCloseable {
     private static final class NoEffects implements Applier.Effects {
         @Override
         public void install(Snapshot snapshot, Runnable installed) {
-            throw new IllegalStateException("a replay gets no snapshots");
+            throw new IllegalStateException("a log replay does not support snapshots");
         }
 
         @Override

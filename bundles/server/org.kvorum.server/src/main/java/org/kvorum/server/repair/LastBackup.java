@@ -92,10 +92,10 @@ public final class LastBackup {
             if (!initialMembers.describes(plan.clusterId())
                     && initialMembers.members().stream()
                             .noneMatch(initialMember -> plan.writers().contains(initialMember.id()))) {
-                throw new IOException("its timeline " + plan.timeline() + " belongs to the cluster "
-                        + Long.toHexString(plan.clusterId())
-                        + ", which --initial-cluster and --initial-cluster-token do not"
-                        + " describe. Correct --backup-to, or restore it with kvorumutl restore");
+                throw new IOException(
+                        "its timeline " + plan.timeline() + " belongs to cluster " + Long.toHexString(plan.clusterId())
+                                + ", which does not match --initial-cluster and --initial-cluster-token. Correct"
+                                + " --backup-to, or restore it with 'kvorumutl restore'");
             }
             var ready = pending;
             if (ready == null
@@ -121,7 +121,7 @@ public final class LastBackup {
     private void install(BackupRepository.Prepared database, long bump) throws IOException {
         try {
             for (var alarm : files.locked(() -> database.install(alone(), bump))) {
-                LOG.atWarn().addKeyValue("alarm", alarm).log("dropped an alarm of the old cluster");
+                LOG.atWarn().addKeyValue("alarm", alarm).log("cleared an alarm of the old cluster");
             }
         } catch (IOException e) {
             new UnfinishedRestore(parts, options).discard();

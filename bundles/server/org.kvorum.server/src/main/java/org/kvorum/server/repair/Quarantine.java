@@ -182,7 +182,8 @@ record Quarantine(Environment environment, ServerSettings options) {
             SmallFiles.replace(
                     disk(),
                     directory.resolve(KEEP),
-                    "This data may have writes that the cluster lacks. Only an operator deletes it.\n");
+                    "This data may contain writes that the cluster does not have. It is never deleted"
+                            + " automatically.\n");
             disk().syncDirectory(directory);
         }
         disk().syncDirectory(parent);

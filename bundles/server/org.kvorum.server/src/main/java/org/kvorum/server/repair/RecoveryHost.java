@@ -59,7 +59,7 @@ import org.slf4j.LoggerFactory;
 /** A member that waits for its repair, with its open peer port. See {@link RecoveringMember}. */
 public final class RecoveryHost implements RecoveringMember, RecoveringPeerHandler, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RecoveryHost.class);
-    private static final String NO_VOTE = "this member cannot vote until its store is repaired";
+    private static final String NO_VOTE = "this member cannot vote until its database is repaired";
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     /** A transfer goes on after this time; the next request only waits for it again. */
@@ -199,7 +199,7 @@ public final class RecoveryHost implements RecoveringMember, RecoveringPeerHandl
             var membership = parts.memberships()
                     .inMemory(members, options.get(Setting.MAX_LEARNERS).intValue());
             if (start.index() != 0 && membership.members().isEmpty()) {
-                throw new IOException("no snapshot file has the members at log index " + start.index());
+                throw new IOException("no snapshot file contains the membership at log index " + start.index());
             }
             var content = openLog(start);
             long changes = content.entries().stream()
@@ -409,7 +409,7 @@ public final class RecoveryHost implements RecoveringMember, RecoveringPeerHandl
             }
             throw new CompletionException(
                     error == null
-                            ? new IOException("the transfer has failed; see the logs of both members")
+                            ? new IOException("the snapshot transfer failed; see the log output of both members")
                             : Futures.unwrap(error));
         });
     }
@@ -441,7 +441,7 @@ public final class RecoveryHost implements RecoveringMember, RecoveringPeerHandl
         try (var wal = log.wal()) {
             var state = log.hardState();
             if (snapshot.index() < start.index()) {
-                throw new IOException("the received database is older than the last snapshot of this member");
+                throw new IOException("the received snapshot is older than the last snapshot of this member");
             }
             var directory = files.moveStore(snapshot.index(), false);
             wal.saveSnapshot(snapshot);

@@ -219,7 +219,7 @@ final class Voter implements ConsensusOutput, PeerService, AutoCloseable {
 
     @Override
     public void install(Snapshot snapshot) {
-        throw new AssertionError("snapshots do not reach Raft here");
+        throw new AssertionError("snapshots are not passed to Raft during recovery");
     }
 
     @Override

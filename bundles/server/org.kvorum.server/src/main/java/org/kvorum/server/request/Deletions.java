@@ -42,7 +42,7 @@ final class Deletions {
         if (keysMax < keys) {
             throw new RequestException(
                     ErrorCode.DELETION_TOO_LARGE,
-                    "it has " + keys + " keys, and the heap has room for " + keysMax
+                    "the range has " + keys + " keys, but the heap is only large enough for " + keysMax
                             + "; delete smaller ranges, or give the member a larger heap");
         }
         if (keysMax < running.addAndGet(keys)) {

@@ -47,10 +47,10 @@ public record RepairRequests(
                 .thenCompose(report -> {
                     if (report.filter(told -> told.state() == RepairReport.State.REPAIRING && told.memberId() == 0)
                             .isEmpty()) {
-                        throw new IllegalStateException("member " + Long.toHexString(to) + " needs no database");
+                        throw new IllegalStateException("member " + Long.toHexString(to) + " does not need a snapshot");
                     }
                     if (repair == null || runtime.watchdog().isCorrupt()) {
-                        throw new IllegalStateException("this member is no source for a repair");
+                        throw new IllegalStateException("this member cannot be the source of a repair");
                     }
                     return barrier.linearizable();
                 })

@@ -125,7 +125,9 @@ public final class Writes {
     /** Logs the reason once for each alarm, because clients get only etcd's error text, without it. */
     private void reportShortage() {
         if (!state.alarms().isActive(AlarmRequest.NOSPACE)) {
-            LOG.atWarn().addKeyValue("reason", quota.shortage()).log("no space for more data; raising alarm");
+            LOG.atWarn()
+                    .addKeyValue("reason", quota.shortage())
+                    .log("database space exceeded; raising the NOSPACE alarm");
         }
     }
 }

@@ -144,8 +144,9 @@ public final class Watchdog {
                     .setCause(cause)
                     .addKeyValue(
                             "hint",
-                            "unless --auto-repair does it, replace this member, or restore a backup: see docs/operate/cluster.md")
-                    .log("the data of this member is corrupt; it fails its health checks and gives up the leadership");
+                            "unless --auto-repair repairs it, replace this member, or restore a backup: see"
+                                    + " docs/operate/cluster.md")
+                    .log("the data of this member is corrupt; it fails its health checks and transfers leadership");
         }
     }
 
@@ -189,7 +190,7 @@ public final class Watchdog {
         if (before == null && found != null) {
             LOG.atWarn()
                     .addKeyValue("reason", found.reason())
-                    .log("this member is stalled; it fails its health checks and gives up the leadership");
+                    .log("this member is stalled; it fails its health checks and transfers leadership");
         } else if (before != null && found == null) {
             LOG.info("this member is no longer stalled");
         }
@@ -247,7 +248,10 @@ public final class Watchdog {
 
         String reason() {
             var failed = failure;
-            return what + (failed == null ? " has not responded for " + limit.toSeconds() + " s" : " fails: " + failed);
+            return what
+                    + (failed == null
+                            ? " has not responded for " + limit.toSeconds() + " s"
+                            : " is failing: " + failed);
         }
     }
 }

@@ -244,8 +244,8 @@ public final class ServerSettings {
         return ReleaseVersion.parseShort(text)
                 .filter(version -> ReleaseVersion.SUPPORTED_LOWEST.compareTo(version) <= 0
                         && version.compareTo(ReleaseVersion.own()) <= 0)
-                .orElseThrow(() -> new StartException("--max-cluster-version: \"" + text + "\" is no version from "
-                        + ReleaseVersion.SUPPORTED_LOWEST.brief() + " to "
+                .orElseThrow(() -> new StartException("--max-cluster-version: \"" + text
+                        + "\" is not a version between " + ReleaseVersion.SUPPORTED_LOWEST.brief() + " and "
                         + ReleaseVersion.own().brief()));
     }
 

@@ -31,7 +31,7 @@ public record SkippedEntries(List<Interval> intervals) {
         var found = INTERVAL.matcher(told);
         if (!found.matches()) {
             throw new StartException("--" + FLAG + ": \"" + told
-                    + "\" is neither the index of a log entry, such as 17, nor an interval, such as 20-25");
+                    + "\" is neither the index of a log entry, such as 17, nor a range, such as 20-25");
         }
         long first = Long.parseLong(found.group(1));
         return new Interval(first, found.group(2) == null ? first : Long.parseLong(found.group(2)));

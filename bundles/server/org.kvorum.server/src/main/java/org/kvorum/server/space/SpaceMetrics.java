@@ -27,7 +27,7 @@ final class SpaceMetrics {
             var labels = List.of("limit", limit.label());
             metrics.gauge(
                     UNTIL_FULL,
-                    "Seconds until the data reaches the limit; +Inf if it does not grow that far.",
+                    "Estimated seconds until the data reaches the limit; +Inf if it is not expected to.",
                     labels,
                     () -> status.get()
                             .of(limit)
@@ -50,7 +50,7 @@ final class SpaceMetrics {
         for (var size : prefixes) {
             var labels = List.of("prefix", size.prefix().toStringUtf8());
             metrics.gauge(PREFIX, "Estimated bytes of the largest prefixes, history included.", labels, size::bytes);
-            metrics.gauge(HISTORY, "Estimated bytes of their history.", labels, size::historyBytes);
+            metrics.gauge(HISTORY, "Estimated bytes of history of the largest prefixes.", labels, size::historyBytes);
         }
     }
 

@@ -88,7 +88,7 @@ public final class SpaceMonitor implements AutoCloseable {
             measure((runtime.ticker().nanos() - startNanos) / 1e9);
         } catch (StorageException e) {
             // The backend has reported its failure to the member.
-            LOG.atDebug().setCause(e).log("cannot measure the space");
+            LOG.atDebug().setCause(e).log("failed to measure space usage");
         }
     }
 

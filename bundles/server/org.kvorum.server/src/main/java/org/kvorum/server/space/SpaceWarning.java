@@ -54,7 +54,7 @@ record SpaceWarning(double seconds, Forecast forecast) {
                         "largest-prefixes",
                         prefixes.stream().map(SpaceWarning::describe).collect(Collectors.joining("; ")))
                 .addKeyValue("hint", hint())
-                .log("space is running out; it will be full if the data keeps growing");
+                .log("running out of space; the limit will be reached if the data keeps growing");
     }
 
     private static String describe(PrefixSize size) {
@@ -66,7 +66,7 @@ record SpaceWarning(double seconds, Forecast forecast) {
                 + switch (forecast.limit()) {
                     case QUOTA -> "raise --quota-backend-bytes";
                     case HEAP -> "restart the member with a larger heap";
-                    case DISK -> "make room on the disk";
+                    case DISK -> "free some disk space";
                 };
     }
 }

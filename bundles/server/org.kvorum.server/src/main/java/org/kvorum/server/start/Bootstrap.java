@@ -129,7 +129,7 @@ public final class Bootstrap {
         } catch (DiskLockedException e) {
             throw new StartException(
                     "data directory " + options.dataDirectory() + " is in use by another process (" + file
-                            + " is locked); stop it, or give this member a --data-dir of its own",
+                            + " is locked); stop it, or give this member its own --data-dir",
                     e);
         }
     }
@@ -211,11 +211,11 @@ public final class Bootstrap {
         if (backend.consistentIndex() != 0) {
             throw new StartException(
                     Corruption.Part.LOG,
-                    "data directory " + options.dataDirectory() + " holds a store of the "
-                            + engine.name() + " engine up to log index " + backend.consistentIndex()
+                    "data directory " + options.dataDirectory() + " contains a database of the " + engine.name()
+                            + " engine up to log index " + backend.consistentIndex()
                             + ", but there is no write-ahead log in "
                             + options.wal().walDirectory(),
-                    "correct --wal-dir, restore the log, or move the data directory away to start again");
+                    "correct --wal-dir, restore the WAL, or move the data directory elsewhere to start empty");
         }
         var place = InitialMembers.place(parts, options, recovered);
         var bootstrap = place.bootstrap();

@@ -42,7 +42,7 @@ final class EngineChoice {
         if (record.needsRepair(options.config())) {
             throw new StartException(
                     Corruption.Part.STORE,
-                    record.path() + " names no storage engine that has a store",
+                    record.path() + " does not name a storage engine that has a store",
                     "correct or delete that file");
         }
         if (record.isRestored() && !parts.engine().name().equals(EngineRecord.ENGINE_OF_ETCD)) {
@@ -89,10 +89,10 @@ final class EngineChoice {
         }
         return parts.engines()
                 .find(name)
-                .orElseThrow(() -> new StartException("the data in " + options.dataDirectory()
-                        + " lies in the storage engine " + name + " (" + record.path() + "), which is not"
-                        + " installed; installed engines: "
-                        + String.join(", ", parts.engines().names())));
+                .orElseThrow(() -> new StartException(
+                        "the data in " + options.dataDirectory() + " is stored in the storage engine " + name + " ("
+                                + record.path() + "), which is not installed; installed engines: "
+                                + String.join(", ", parts.engines().names())));
     }
 
     private void warnIfNotConfigured() {
@@ -102,9 +102,9 @@ final class EngineChoice {
                     .addKeyValue("storage-engine", configured)
                     .addKeyValue("used-storage-engine", engine.name())
                     .addKeyValue("path", record.path().toString())
-                    .log("the data of this member lies in another storage engine than the configured one, and is used"
-                            + " there: --storage-engine counts at the first start only; to change the engine, run"
-                            + " kvorum:storage switch ENGINE while the member runs");
+                    .log("ignoring --storage-engine, which applies only at the first start: the existing data is"
+                            + " stored in a different engine; to change the engine, run 'kvorum:storage switch ENGINE'"
+                            + " while the member is running");
         }
     }
 
@@ -134,7 +134,7 @@ final class EngineChoice {
         } else if (ofEtcd) {
             LOG.atInfo()
                     .addKeyValue("data-dir", options.dataDirectory().toString())
-                    .log("found the data of an etcd, and continues in its files; it can open them again");
+                    .log("found an etcd data directory; using its files in place, and etcd can still open them");
             record.writeBootstrappedByEtcd();
         } else {
             record.write(engine.name());

@@ -57,7 +57,7 @@ public record FindingFile(Disk disk, ServerSettings options) {
                     .addKeyValue("path", path())
                     .addKeyValue("finding", corruption.finding())
                     .addKeyValue("error", FileFailure.reason(e))
-                    .log("cannot record a finding; do not restart this member before it is repaired");
+                    .log("failed to record the corruption; do not restart this member before it is repaired");
         }
     }
 

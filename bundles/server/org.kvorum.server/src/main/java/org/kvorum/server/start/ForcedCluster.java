@@ -81,7 +81,7 @@ final class ForcedCluster {
                 .addKeyValue("commit-index", commit)
                 .addKeyValue("discarded-entries", discarded)
                 .addKeyValue("membership-changes", forced.size())
-                .log("forcing a new cluster of this member alone");
+                .log("forcing a new cluster with only this member");
         content.wal().append(forced, content.hardState());
         content.wal().sync();
     }

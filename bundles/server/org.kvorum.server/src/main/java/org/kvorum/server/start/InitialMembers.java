@@ -94,10 +94,11 @@ public final class InitialMembers {
                     .anyMatch(member ->
                             member.id() == own.id() && !member.clientUrls().isEmpty());
             if (bootstrapped) {
-                throw new StartException("member " + Long.toHexString(own.id()) + " has already been bootstrapped: "
-                        + "its cluster runs and knows it, but " + options.dataDirectory() + " has no data of it;"
-                        + " restore the directory, or remove the member, add it again and start it with"
-                        + " --initial-cluster-state=existing");
+                throw new StartException("member " + Long.toHexString(own.id())
+                        + " has already been bootstrapped: its cluster is running and lists it, but "
+                        + options.dataDirectory()
+                        + " contains no data for it; restore the directory, or remove the member, add it again and"
+                        + " start it with --initial-cluster-state=existing");
             }
         }
     }
@@ -106,14 +107,15 @@ public final class InitialMembers {
         try (var client = parts.transports().securedBy(options.config()).openClient(parts.environment())) {
             var remote = new RemoteCluster(client, cluster, own);
             if (remote.urls().isEmpty()) {
-                throw new StartException("could not retrieve cluster information from the given URLs: --initial-cluster"
-                        + " names only this member; to join an existing cluster it has to name that cluster's members"
-                        + " too, as member add prints them");
+                throw new StartException(
+                        "could not retrieve cluster information from the given URLs: --initial-cluster lists only"
+                                + " this member; to join an existing cluster it must also list that cluster's members, as"
+                                + " printed by 'member add'");
             }
             var existing = remote.ask(RemoteCluster.JOINER_TIMEOUT)
                     .orElseThrow(() -> new StartException(
-                            "cannot fetch cluster info from peer urls: none of the members in --initial-cluster answers at "
-                                    + String.join(", ", remote.urls())));
+                            "cannot fetch cluster info from peer urls: none of the members in --initial-cluster is"
+                                    + " reachable at " + String.join(", ", remote.urls())));
             remote.checkVersions();
             return new Result(remote.ownId(existing), existing.clusterId(), BootstrapEntries.NONE, existing.members());
         }

@@ -99,7 +99,7 @@ public record MemberParts(
         try {
             return transports.securedBy(options.config()).listen(options.get(Setting.LISTEN_PEER_URLS), environment);
         } catch (IOException e) {
-            throw new StartException("cannot listen at --listen-peer-urls: " + e.getMessage(), e);
+            throw new StartException("cannot listen on --listen-peer-urls: " + e.getMessage(), e);
         }
     }
 

@@ -11,7 +11,7 @@ public record PartList(List<Object> all) implements PartSource {
     public <T> T part(Class<T> port) {
         return parts(port).stream()
                 .findFirst()
-                .orElseThrow(() -> new PartMissingException("no part implements " + port.getName()));
+                .orElseThrow(() -> new PartMissingException("no implementation of " + port.getName() + " was found"));
     }
 
     @Override

@@ -27,7 +27,7 @@ final class RecoveredLog {
     private static final String REMEDY =
             "remove this member from the cluster and add it again with an empty data directory, or restore the cluster from a snapshot";
 
-    private static final String PUT_BACK = "put back the store that this member has used last, or " + REMEDY;
+    private static final String PUT_BACK = "restore the database that this member last used, or " + REMEDY;
 
     private final WalFactory wals;
     private final Disk disk;
@@ -48,8 +48,7 @@ final class RecoveredLog {
         if (last() < content.hardState().commit()) {
             throw new StartException(
                     Corruption.Part.LOG,
-                    name() + " says that it is committed up to log index "
-                            + content.hardState().commit() + " but ends at " + last(),
+                    name() + " has commit index " + content.hardState().commit() + " but ends at index " + last(),
                     "restore the missing segments, or " + REMEDY);
         }
     }
@@ -82,7 +81,7 @@ final class RecoveredLog {
         var newest = start;
         var refusal = "failed to find database snapshot file (snap: snapshot file doesn't exist): " + store
                 + (applied == 0 ? " is missing or empty" : " has only applied log index " + applied) + ", and " + name()
-                + " does not hold all of the history up to its snapshot at index " + newest.index();
+                + " does not contain all entries up to its snapshot at index " + newest.index();
         content.wal().close();
         try {
             start = wals.newestSnapshot(disk, options, applied).orElse(WalSnapshot.START);
@@ -101,8 +100,8 @@ final class RecoveredLog {
         LOG.atWarn()
                 .addKeyValue("applied-index", applied)
                 .addKeyValue("snapshot-index", newest.index())
-                .log(
-                        "the store is older than the last snapshot; rebuilding it from the log, which holds all later entries");
+                .log("the database is older than the last snapshot; rebuilding it from the WAL, which contains"
+                        + " all later entries");
     }
 
     /**
@@ -121,9 +120,8 @@ final class RecoveredLog {
         if (term != 0 && term != termAt(index)) {
             throw new StartException(
                     Corruption.Part.LOG,
-                    "the store has applied log index " + index + " of term " + term
-                            + ", but that entry has term " + termAt(index) + " in " + name()
-                            + ", so they do not belong together",
+                    "the database has applied log index " + index + " of term " + term + ", but that entry has term "
+                            + termAt(index) + " in " + name() + ", so they are inconsistent",
                     PUT_BACK);
         }
     }
@@ -139,9 +137,9 @@ final class RecoveredLog {
         var snapshot = wals.readSnapshot(disk, options, start)
                 .orElseThrow(() -> new StartException(
                         Corruption.Part.STORE,
-                        "the snapshot file of log index " + start.index()
-                                + " is missing in " + options.snapDirectory()
-                                + ", and up to etcd 3.5 only that file has the true members",
+                        "the snapshot file of log index " + start.index() + " is missing from "
+                                + options.snapDirectory()
+                                + ", and up to etcd 3.5 only that file contains the authoritative membership",
                         "restore it, or " + REMEDY));
         start = new WalSnapshot(start.index(), start.term(), snapshot.confState());
         return snapshot.data();

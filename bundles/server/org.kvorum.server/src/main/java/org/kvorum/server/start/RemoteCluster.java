@@ -58,9 +58,9 @@ record RemoteCluster(PeerClient client, InitialCluster configured, MemberInfo ow
     long ownId(PeerClient.MemberList existing) {
         if (existing.members().size() != configured.members().size()) {
             throw mismatch(
-                    "member count is unequal: --initial-cluster names "
+                    "member count is unequal: --initial-cluster lists "
                             + configured.members().size() + ", the cluster has "
-                            + existing.members().size() + " (an added member counts; has member add been run?)",
+                            + existing.members().size() + " (including added members; was 'member add' run?)",
                     existing);
         }
         for (var member : configured.members()) {
@@ -137,7 +137,7 @@ record RemoteCluster(PeerClient client, InitialCluster configured, MemberInfo ow
             LOG.atDebug()
                     .addKeyValue("url", url)
                     .addKeyValue("reason", failure.toString())
-                    .log("no answer from peer");
+                    .log("no response from peer");
         }
         return Optional.ofNullable(answer);
     }

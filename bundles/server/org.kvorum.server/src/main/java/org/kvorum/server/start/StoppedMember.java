@@ -103,9 +103,9 @@ public final class StoppedMember implements AutoCloseable {
         return parts.engines()
                 .find(name)
                 .orElseThrow(() -> new IOException("the data in " + options.dataDirectory()
-                        + " lies in the storage engine " + name + ", which is not installed; installed engines: "
+                        + " is stored in the storage engine " + name + ", which is not installed; installed engines: "
                         + String.join(", ", parts.engines().names())
-                        + "; name the directory of its plugin with --plugins-dir"));
+                        + "; specify the directory of its plugin with --plugins-dir"));
     }
 
     public StateFiles files() {
@@ -125,7 +125,7 @@ public final class StoppedMember implements AutoCloseable {
         if (log == null) {
             if (!parts.wals().exists(disk, options.wal())) {
                 throw new WalException("there is no write-ahead log in "
-                        + options.wal().walDirectory() + "; if it is in another place, name that with --wal-dir");
+                        + options.wal().walDirectory() + "; if it is elsewhere, specify it with --wal-dir");
             }
             log = new RecoveredLog(parts.wals(), disk, options.wal(), resources);
         }

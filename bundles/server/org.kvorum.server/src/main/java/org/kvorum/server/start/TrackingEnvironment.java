@@ -60,7 +60,7 @@ public final class TrackingEnvironment implements Environment {
             try {
                 closeable.close();
             } catch (Exception e) {
-                LOG.atWarn().setCause(e).log("failed to clean up after a start that failed");
+                LOG.atWarn().setCause(e).log("failed to clean up after a failed start");
             }
         }
     }

@@ -165,7 +165,7 @@ public record BackendSnapshot(Disk disk, Path directory) {
                 var block = blocks.next(file);
                 // Read all again, because the snapshot may have been saved again since the last step.
                 if (block == null && !readBlocks(index, batch -> {})) {
-                    throw new CorruptStoreException("a checksum of the snapshot " + path(index) + " does not match");
+                    throw new CorruptStoreException("checksum mismatch in the snapshot " + path(index));
                 }
                 done = block == null || block.isEmpty();
                 return block == null ? sizeBytes : block.length();

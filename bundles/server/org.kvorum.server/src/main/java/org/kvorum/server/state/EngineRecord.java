@@ -89,14 +89,14 @@ public final class EngineRecord {
         var configured = settings.get(Setting.STORAGE_ENGINE);
         var line = LOG.atWarn().addKeyValue("storage-engine", name).addKeyValue("installed-storage-engines", installed);
         if (name.equals(configured)) {
-            line.log("waiting for a bundle that brings the storage engine");
+            line.log("waiting for a bundle that provides the storage engine");
         } else {
             line.addKeyValue("configured-storage-engine", configured)
                     .addKeyValue(
                             "hint",
                             "add the plugin of the engine; if there is none, start a version of Kvorum that has the"
                                     + " engine and run 'storage switch bbolt', or replace this member")
-                    .log("waiting for a bundle that brings the storage engine: it holds the data of this member,"
+                    .log("waiting for a bundle that provides the storage engine: it holds the data of this member,"
                             + " regardless of --storage-engine");
         }
     }
@@ -125,8 +125,8 @@ public final class EngineRecord {
             throw new FileSystemException(
                     path().toString(),
                     null,
-                    "it should hold the name of the storage engine that the data in " + directory
-                            + " lies in, but is empty; write the name into it");
+                    "it should contain the name of the storage engine of the data in " + directory
+                            + ", but is empty; write the name into it");
         }
         return Optional.of(name);
     }

@@ -147,7 +147,8 @@ public final class EngineSwitch {
      */
     public void installBegins() {
         installing = true;
-        abort("the leader has sent a snapshot, as this member is far behind; switch again when it has caught up");
+        abort("this member was far behind and received a snapshot from the leader; switch again when it"
+                + " has caught up");
     }
 
     /**
@@ -174,7 +175,7 @@ public final class EngineSwitch {
             loops.blocking().execute(() -> discard(lost.target(), lost.store()));
         }
         var running = run;
-        abort("the member stops");
+        abort("the member is stopping");
         if (running != null) {
             // This has no effect if abort() has failed the switch. If not, it was too late to abort: the new engine
             // holds the data.
@@ -194,21 +195,23 @@ public final class EngineSwitch {
                     + String.join(", ", engines.names()));
         }
         if (running != null) {
-            return Optional.of("a switch to the storage engine " + running.engine.name() + " is running");
+            return Optional.of("a switch to the storage engine " + running.engine.name() + " is in progress");
         }
         if (files.engine().name().equals(name)) {
             return Optional.of("the storage engine " + name + " is already in use");
         }
         if (making) {
-            return Optional.of("an aborted switch is still being cleaned up; try again in a moment");
+            return Optional.of("an aborted switch is still being cleaned up; try again shortly");
         }
         if (leaving != null) {
-            return Optional.of("the old store of the last switch is still being read by a backup or by a member"
-                    + " that catches up; try again later");
+            return Optional.of("the old store of the last switch is still being read by a backup or by a member that is"
+                    + " catching up; try again later");
         }
         if (installing || closed) {
             return Optional.of(
-                    closed ? "the member stops" : "a snapshot of the leader is being installed; switch again later");
+                    closed
+                            ? "the member is stopping"
+                            : "a snapshot from the leader is being installed; switch again later");
         }
         return Optional.empty();
     }
@@ -371,7 +374,8 @@ public final class EngineSwitch {
                 .addKeyValue("error", reason)
                 .log("failed to switch the storage engine");
         ended.result.completeExceptionally(new EngineSwitchException(
-                "the data stays in the storage engine " + from + ", the switch to " + to + " has failed: " + reason,
+                "the switch from the storage engine " + from + " to " + to
+                        + " failed, and the data stays in the old engine: " + reason,
                 cause == null ? new StorageException(reason) : cause));
     }
 
@@ -389,7 +393,7 @@ public final class EngineSwitch {
             LOG.atWarn()
                     .setCause(e)
                     .addKeyValue("storage-engine", stores.engine().name())
-                    .log("failed to delete a store that is not used any more; the next start will try again");
+                    .log("failed to delete an unused store; will retry at the next start");
         }
     }
 
@@ -400,7 +404,7 @@ public final class EngineSwitch {
             LOG.atWarn()
                     .setCause(e)
                     .addKeyValue("storage-engine", stores.engine().name())
-                    .log("failed to move the new store to its final place; the next start will try again");
+                    .log("failed to move the new store to its final location; will retry at the next start");
         }
     }
 
@@ -410,7 +414,7 @@ public final class EngineSwitch {
                 files.snapshot().purge();
             }
         } catch (IOException e) {
-            LOG.atWarn().setCause(e).log("failed to delete snapshots that are not used any more");
+            LOG.atWarn().setCause(e).log("failed to delete unused snapshots");
         }
     }
 }

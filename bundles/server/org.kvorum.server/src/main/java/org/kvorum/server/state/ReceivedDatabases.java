@@ -81,7 +81,7 @@ public record ReceivedDatabases(Disk disk, Path directory, SnapshotFormat format
             store.close();
             throw e;
         }
-        LOG.atInfo().addKeyValue("path", path.toString()).log("adopted the received database");
+        LOG.atInfo().addKeyValue("path", path.toString()).log("installed the received database");
         return adopted.get();
     }
 

@@ -74,14 +74,14 @@ public final class Scrubber {
         this.environment = environment;
         this.interval = interval;
         this.corrupt = corrupt;
-        bytes = metrics.counter("kvorum_scrub_bytes_total", "The bytes that the scrub has verified.", "part");
+        bytes = metrics.counter("kvorum_scrub_bytes_total", "Total number of bytes verified by the scrub.", "part");
         errors = metrics.counter(
-                "kvorum_scrub_errors_total", "The corrupt or unreadable files that the scrub has met.", "part");
-        passes = metrics.counter("kvorum_scrub_passes_total", "The complete passes of the scrub.")
+                "kvorum_scrub_errors_total", "Total number of corrupt or unreadable files found by the scrub.", "part");
+        passes = metrics.counter("kvorum_scrub_passes_total", "Total number of completed scrub passes.")
                 .with();
         lastPass = metrics.gauge(
                 "kvorum_scrub_last_pass_timestamp_seconds",
-                "The end of the last complete pass of the scrub, in seconds since 1970; 0 before the first one.");
+                "Unix time at which the last scrub pass completed; 0 before the first one.");
     }
 
     /** Schedules the passes; any thread. */
@@ -164,7 +164,7 @@ public final class Scrubber {
             if (complete) {
                 passes.increment();
                 lastPass.set((double) environment.clock().instant().getEpochSecond());
-                LOG.atDebug().addKeyValue("took", took).log("the scrub has verified all stored data");
+                LOG.atDebug().addKeyValue("took", took).log("scrub pass completed");
             }
             loop.schedule(interval.minus(took), () -> new Pass(parts).step());
         }

@@ -99,7 +99,7 @@ public final class SnapshotSender {
                 LOG.atWarn()
                         .addKeyValue("to", Long.toHexString(message.to()))
                         .setCause(error)
-                        .log("failed to make a snapshot of the database");
+                        .log("failed to create a database snapshot");
                 ended.complete(null);
                 failed.accept(message.to());
             } else if (taken.at().index() < message.snapshot().index()) {

@@ -34,7 +34,7 @@ public record TimesFile(Disk disk, Path ownDirectory, long clusterId, boolean fs
         try {
             return disk.exists(path()) ? RevisionTimes.decode(checked(content())) : RevisionTimes.NONE;
         } catch (IOException | WireFormatException e) {
-            warn("cannot read the times of revisions; those of earlier revisions are unknown", e);
+            warn("failed to read the revision timestamps; those of earlier revisions are unknown", e);
             return RevisionTimes.NONE;
         }
     }
@@ -44,7 +44,7 @@ public record TimesFile(Disk disk, Path ownDirectory, long clusterId, boolean fs
             var content = ByteBuffer.allocate((int) Math.min(file.size(), BYTES_MAX));
             while (content.hasRemaining()) {
                 if (file.read(content, content.position()) < 0) {
-                    throw new EOFException("the file is cut");
+                    throw new EOFException("the file is truncated");
                 }
             }
             return Bytes.wrap(content.array());
@@ -75,7 +75,7 @@ public record TimesFile(Disk disk, Path ownDirectory, long clusterId, boolean fs
             }
             disk.rename(next, path());
         } catch (IOException e) {
-            warn("cannot save the times of revisions", e);
+            warn("failed to save the revision timestamps", e);
         }
     }
 

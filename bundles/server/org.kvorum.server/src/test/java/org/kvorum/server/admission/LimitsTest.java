@@ -39,7 +39,7 @@ final class LimitsTest extends Guarded {
         Objects.requireNonNull(alice.call()).responded(1_000_000);
 
         get(member.keys().range(read("/"), alice));
-        assertThat(send("alice", read("/"))).startsWith(REACHED + "user \"alice\" may have 10 bytes per second");
+        assertThat(send("alice", read("/"))).startsWith(REACHED + "user \"alice\" is limited to 10 bytes per second");
         assertThat(send("bob", read("/"))).isEmpty();
     }
 
@@ -93,7 +93,7 @@ final class LimitsTest extends Guarded {
         var neverShrinks = new RequestOp.Txn(txn(List.of(absent("/t/2")), new RequestOp.Put(put("/t/2", 0))));
 
         assertThat(send("alice", put("/t/3", 1)))
-                .isEqualTo(REACHED + "prefix \"/t/\" may have 2 keys: delete some first");
+                .isEqualTo(REACHED + "prefix \"/t/\" is limited to 2 keys: delete some first");
         assertThat(send("alice", put("/t/1", 500))).contains("1000 bytes of keys and values");
         assertThat(send("alice", txn(List.of(), neverShrinks, new RequestOp.Put(put("/t/1", 500)))))
                 .contains("1000 bytes");
@@ -118,7 +118,7 @@ final class LimitsTest extends Guarded {
         assertThat(member.leases().lessor().leases()).containsExactlyInAnyOrder(1L, 2L, 3L);
         assertThat(send("alice", new LeaseRevokeRequest(1))).isEmpty();
         assertThat(send("alice", new LeaseGrantRequest(600, 0))).isEmpty();
-        assertThat(send("alice", new LeaseGrantRequest(600, 0))).endsWith("may have 3 leases: revoke one first");
+        assertThat(send("alice", new LeaseGrantRequest(600, 0))).endsWith("is limited to 3 leases: revoke one first");
     }
 
     @Test

@@ -173,7 +173,7 @@ class OfflineTest {
             assertThat(state.revision()).isEqualTo(1006);
             assertThat(state.store().compactRevision()).isEqualTo(1006);
         }
-        assertThatThrownBy(() -> offline.restore(FILE, MEMBER, 0)).hasMessageContaining("has data already");
+        assertThatThrownBy(() -> offline.restore(FILE, MEMBER, 0)).hasMessageContaining("is not empty");
     }
 
     @Test

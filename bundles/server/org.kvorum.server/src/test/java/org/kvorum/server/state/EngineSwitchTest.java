@@ -146,7 +146,7 @@ final class EngineSwitchTest {
             var first = member.maintenance().switchEngine("memory", Caller.process());
             assertRefused(
                     member.maintenance().switchEngine("memory", Caller.process()),
-                    "a switch to the storage engine memory is running");
+                    "a switch to the storage engine memory is in progress");
             get(first);
             assertRefused(
                     member.maintenance().switchEngine("memory", Caller.process()),
@@ -196,7 +196,8 @@ final class EngineSwitchTest {
             });
             assertRefused(
                     failed,
-                    "the data stays in the storage engine xodus, the switch to failing has failed: no space left on device");
+                    "the switch from the storage engine xodus to failing failed, and the data stays in the old"
+                            + " engine: no space left on device");
             assertOn(member, "xodus");
             LocalCluster.await(() -> !stored().contains("failing"));
             long keys = keys(member);
@@ -236,7 +237,7 @@ final class EngineSwitchTest {
             Files.writeString(directory.resolve("m/member/kvorum/engine"), "rocks\n");
             assertThatThrownBy(() -> cluster.restart("m"))
                     .isInstanceOf(StartException.class)
-                    .hasMessageContaining("lies in the storage engine rocks")
+                    .hasMessageContaining("is stored in the storage engine rocks")
                     .hasMessageContaining("installed engines: bbolt, memory, xodus");
         }
     }

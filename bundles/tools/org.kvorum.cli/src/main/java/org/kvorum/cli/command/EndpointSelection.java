@@ -13,7 +13,7 @@ import org.kvorum.proto.etcdserverpb.MemberListResponse;
 
 /** The endpoints of commands that call each of them. */
 public final class EndpointSelection {
-    public static final Flag CLUSTER = Flag.flag("cluster", "ask all members of the cluster, not only --endpoints");
+    public static final Flag CLUSTER = Flag.flag("cluster", "use all members of the cluster, not only --endpoints");
 
     private EndpointSelection() {}
 

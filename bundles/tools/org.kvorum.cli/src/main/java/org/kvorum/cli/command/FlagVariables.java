@@ -81,7 +81,7 @@ final class FlagVariables {
                     "fatal",
                     "",
                     "command/FlagVariables.java",
-                    "a flag and its environment variable exclude each other",
+                    "a flag and its environment variable are mutually exclusive",
                     "environment-variable",
                     name);
             throw new CommandFailure(CommandFailure.ERROR, "");

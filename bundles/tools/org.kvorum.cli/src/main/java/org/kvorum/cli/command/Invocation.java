@@ -112,7 +112,7 @@ public final class Invocation implements AutoCloseable {
     public void refuseSurplus(List<String> arguments) {
         if (isInShell() && arguments.size() > 2) {
             throw CommandFailure.badArguments("unexpected argument " + GoQuote.quote(arguments.get(2))
-                    + "; put single quotes around a key or a value with blanks");
+                    + "; put single quotes around a key or value that contains spaces");
         }
     }
 

@@ -14,7 +14,8 @@ public final class ProgramRun {
     /** Fails if there is a program and the host runs none. */
     public static void check(List<String> program, Invocation call) {
         if (!program.isEmpty() && call.execution().host().programs().isEmpty()) {
-            throw new CommandFailure(CommandFailure.BAD_FEATURE, "a shell inside a member runs no programs");
+            throw new CommandFailure(
+                    CommandFailure.BAD_FEATURE, "a shell inside a member cannot run external commands");
         }
     }
 

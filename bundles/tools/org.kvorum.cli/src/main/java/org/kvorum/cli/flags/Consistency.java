@@ -17,7 +17,7 @@ public final class Consistency {
             case "l" -> false;
             default ->
                 throw new CommandFailure(
-                        CommandFailure.BAD_FEATURE, "--consistency takes l or s, not " + GoQuote.quote(consistency));
+                        CommandFailure.BAD_FEATURE, "--consistency must be l or s, not " + GoQuote.quote(consistency));
         };
     }
 }

@@ -21,7 +21,7 @@ public final class FlagValue {
             return read(flag.kind(), text);
         } catch (GoSyntaxException | IllegalArgumentException invalid) {
             throw new FlagException(
-                    "--" + flag.name() + " takes " + flag.kind().description() + ", not " + GoQuote.quote(text));
+                    "--" + flag.name() + " must be " + flag.kind().description() + ", not " + GoQuote.quote(text));
         }
     }
 

@@ -6,12 +6,12 @@ import java.util.List;
 /** The flags that every command takes. */
 public final class GlobalFlags {
     private static final Flag WRITE_OUT = Flag.text(
-                    "write-out", "simple", "output: simple, json, table, fields or protobuf")
+                    "write-out", "simple", "output format: simple, json, table, fields or protobuf")
             .taking("FORMAT")
             .or('w');
     private static final Flag HEX = Flag.flag("hex", "print keys, values and IDs in hexadecimal");
     private static final Flag COMMAND_TIMEOUT =
-            Flag.of("command-timeout", Kind.DURATION, "5s", "longest wait for the answer to a short command");
+            Flag.of("command-timeout", Kind.DURATION, "5s", "timeout for short-running commands");
 
     private GlobalFlags() {}
 
@@ -23,35 +23,35 @@ public final class GlobalFlags {
     /** Returns the flags of the program, sorted by topic. */
     public static List<Flag> ofProgram() {
         return List.of(
-                Flag.of("endpoints", Kind.LIST, "127.0.0.1:2379", "servers to ask, HOST:PORT or URL"),
+                Flag.of("endpoints", Kind.LIST, "127.0.0.1:2379", "server endpoints, HOST:PORT or URL"),
                 WRITE_OUT,
                 HEX,
                 COMMAND_TIMEOUT,
-                Flag.of("dial-timeout", Kind.DURATION, "2s", "longest wait for a connection"),
-                Flag.text("user", "", "user; asks for the password if neither this flag nor --password has it")
+                Flag.of("dial-timeout", Kind.DURATION, "2s", "timeout for establishing a connection"),
+                Flag.text("user", "", "user name; prompts for the password unless this flag or --password contains it")
                         .taking("NAME[:PASSWORD]"),
                 Flag.text("password", "", "password of --user"),
                 Flag.text("auth-jwt-token", "", "JSON Web Token, instead of --user and --password")
                         .taking("TOKEN"),
-                Flag.text("cacert", "", "CA certificates to check the server's with")
+                Flag.text("cacert", "", "CA certificates that verify the server's certificate")
                         .taking("FILE"),
-                Flag.text("cert", "", "certificate of this client").taking("FILE"),
+                Flag.text("cert", "", "TLS client certificate").taking("FILE"),
                 Flag.text("key", "", "private key of --cert").taking("FILE"),
                 Flag.of(
                         "insecure-transport",
                         Kind.SWITCH,
                         "true",
-                        "connect without TLS unless a flag or URL asks for it"),
-                Flag.flag("insecure-skip-tls-verify", "accept any certificate of the server; only for tests"),
-                Flag.text("discovery-srv", "", "find the servers by the SRV records of this domain")
+                        "connect without TLS unless a flag or URL requires it"),
+                Flag.flag("insecure-skip-tls-verify", "skip verification of the server's certificate; only for tests"),
+                Flag.text("discovery-srv", "", "discover the endpoints from the DNS SRV records of this domain")
                         .taking("DOMAIN")
                         .or('d'),
-                Flag.text("discovery-srv-name", "", "suffix of the service name in these records"),
+                Flag.text("discovery-srv-name", "", "suffix of the SRV service name"),
                 Flag.of("insecure-discovery", Kind.SWITCH, "true", "accept SRV records of servers without TLS"),
-                Flag.of("keepalive-time", Kind.DURATION, "2s", "time between pings on an idle connection"),
-                Flag.of("keepalive-timeout", Kind.DURATION, "6s", "longest wait for the answer to a ping"),
-                Flag.number("max-request-bytes", 0, "largest request (0: 2 MiB)"),
-                Flag.number("max-recv-bytes", 0, "largest answer (0: 2 GiB)"),
-                Flag.flag("debug", "accepted, without effect"));
+                Flag.of("keepalive-time", Kind.DURATION, "2s", "interval of keepalive pings on an idle connection"),
+                Flag.of("keepalive-timeout", Kind.DURATION, "6s", "timeout for the response to a keepalive ping"),
+                Flag.number("max-request-bytes", 0, "maximum request size in bytes (0: 2 MiB)"),
+                Flag.number("max-recv-bytes", 0, "maximum response size in bytes (0: 2 GiB)"),
+                Flag.flag("debug", "accepted for compatibility; has no effect"));
     }
 }

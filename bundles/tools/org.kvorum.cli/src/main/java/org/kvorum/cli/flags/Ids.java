@@ -28,6 +28,6 @@ public final class Ids {
 
     private static CommandFailure invalid(String owner, String text) {
         return CommandFailure.badArguments(
-                "the ID of a " + owner + " is a hexadecimal number, not " + GoQuote.quote(text));
+                "a " + owner + " ID must be a hexadecimal number, not " + GoQuote.quote(text));
     }
 }

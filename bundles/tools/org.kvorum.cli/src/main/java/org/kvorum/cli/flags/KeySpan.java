@@ -29,7 +29,7 @@ public record KeySpan(ByteString key, ByteString end) {
         if (arguments.size() > 1) {
             if (prefix || fromKey) {
                 throw CommandFailure.badArguments(
-                        "RANGE_END and --" + (prefix ? "prefix" : "from-key") + " exclude each other");
+                        "RANGE_END and --" + (prefix ? "prefix" : "from-key") + " are mutually exclusive");
             }
             return new KeySpan(key, Utf8.bytes(arguments.get(1)));
         }
@@ -53,7 +53,7 @@ public record KeySpan(ByteString key, ByteString end) {
     /** Refuses flags that contradict each other. */
     public static void check(Values flags) {
         if (flags.is("prefix") && flags.is("from-key")) {
-            throw CommandFailure.badArguments("--prefix and --from-key exclude each other");
+            throw CommandFailure.badArguments("--prefix and --from-key are mutually exclusive");
         }
     }
 }

@@ -14,7 +14,7 @@ public enum Kind {
     /** A duration in the syntax of Go. */
     DURATION("DURATION", "a duration such as 500ms, 5s or 1m30s"),
     /** Texts with commas between them; further flags of the same name add to the list. */
-    LIST("LIST", "texts with commas between them");
+    LIST("LIST", "a comma-separated list of strings");
 
     private final String word;
     private final String description;

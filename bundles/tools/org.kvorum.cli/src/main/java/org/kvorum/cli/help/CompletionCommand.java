@@ -20,7 +20,7 @@ import picocli.CommandLine.Model.PositionalParamSpec;
 record CompletionCommand(Program commands) implements CommandHandler {
     static Subcommand command(Program commands) {
         return Subcommand.of(
-                Manual.of("completion", "bash|zsh", "Print a script that completes commands with the Tab key")
+                Manual.of("completion", "bash|zsh", "Print a shell completion script")
                         .details("""
                                 Put the first example into ~/.bashrc. For zsh, put this before it into ~/.zshrc:
                                 autoload -U compinit bashcompinit; compinit; bashcompinit
@@ -36,7 +36,7 @@ record CompletionCommand(Program commands) implements CommandHandler {
     public int run(Invocation call) {
         List<String> arguments = call.arguments();
         if (!arguments.equals(List.of("bash")) && !arguments.equals(List.of("zsh"))) {
-            throw new CommandFailure(CommandFailure.ERROR, "name one shell: bash or zsh");
+            throw new CommandFailure(CommandFailure.ERROR, "specify one shell: bash or zsh");
         }
         var root = new CommandLine(CommandSpec.create().name(call.program()));
         for (var section : commands.sections()) {

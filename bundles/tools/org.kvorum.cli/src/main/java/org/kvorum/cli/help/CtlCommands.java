@@ -37,7 +37,7 @@ public final class CtlCommands {
             kvorumctl put greeting hello                       # write a key
             kvorumctl get greeting                             # read it
             kvorumctl watch conf/ --prefix                     # print every change below conf/
-            kvorumctl --endpoints localhost:2379 member list   # ask another server
+            kvorumctl --endpoints localhost:2379 member list   # use another endpoint
             """.lines().toList();
 
     private CtlCommands() {}

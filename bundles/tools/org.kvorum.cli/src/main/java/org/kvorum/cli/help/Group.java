@@ -8,13 +8,13 @@ enum Group {
     /** Keys and what happens to them. */
     KEYS("Keys", "put get del txn watch lease compaction"),
     /** Earlier states of keys. */
-    PAST("The past", "history diff undo"),
+    PAST("History and undo", "history diff undo"),
     /** Coordination of programs. */
     COORDINATION("Locks and elections", "lock elect"),
     /** Members and their storage. */
     CLUSTER("Cluster", "doctor member endpoint move-leader snapshot defrag alarm downgrade"),
     /** Access control. */
-    ACCESS("Users and roles", "user role auth"),
+    ACCESS("Authentication and RBAC", "user role auth"),
     /** All other commands. */
     TOOLS("Tools", "make-mirror check completion options version help");
 

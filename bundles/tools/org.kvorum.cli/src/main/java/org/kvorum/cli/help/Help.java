@@ -41,7 +41,7 @@ public final class Help {
 
     /** Returns the flag that shows the help of a command. */
     public static Flag flag() {
-        return Flag.flag("help", "show this text").or('h');
+        return Flag.flag("help", "show this help").or('h');
     }
 
     private String ofProgram() {
@@ -125,9 +125,8 @@ public final class Help {
 
     private String aboutGlobalFlags() {
         return program.isEmpty() || !commands.names().contains("options")
-                ? "Every command takes these flags as well:\n"
-                        + FlagTable.of(global).stream().collect(Collectors.joining("\n  ", "  ", "\n"))
-                : "Run '" + program + " options' for the flags that every command takes, such as --endpoints and -w.\n";
+                ? "Global flags:\n" + FlagTable.of(global).stream().collect(Collectors.joining("\n  ", "  ", "\n"))
+                : "Run '" + program + " options' for the global flags, such as --endpoints and -w.\n";
     }
 
     private static List<String> examplesOf(Subcommand command) {

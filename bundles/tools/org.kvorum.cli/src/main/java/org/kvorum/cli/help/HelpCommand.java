@@ -10,7 +10,7 @@ import org.kvorum.cli.command.Subcommand;
 record HelpCommand(Program commands) implements CommandHandler {
     static Subcommand command(Program commands) {
         return Subcommand.of(
-                Manual.of("help", "[COMMAND]", "Explain a command").examples("""
+                Manual.of("help", "[COMMAND]", "Show help for a command").examples("""
                         kvorumctl help defrag
                         kvorumctl help snapshot
                         """), new HelpCommand(commands));

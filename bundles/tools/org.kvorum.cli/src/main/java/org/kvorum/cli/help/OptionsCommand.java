@@ -10,17 +10,15 @@ import org.kvorum.cli.flags.FlagTable;
 final class OptionsCommand implements CommandHandler {
     static Subcommand command() {
         return Subcommand.of(
-                Manual.of("options", "", "List the flags that every command takes")
-                        .examples("kvorumctl options"),
-                new OptionsCommand());
+                Manual.of("options", "", "List the global flags").examples("kvorumctl options"), new OptionsCommand());
     }
 
     @Override
     public int run(Invocation call) {
         call.output()
-                .line(
-                        "Every command takes these flags. Each can be set by an environment variable as well: --dial-timeout")
-                .line("by ETCDCTL_DIAL_TIMEOUT.\n")
+                .line("Every command accepts these flags. Each can also be set with an environment variable:"
+                        + " --dial-timeout")
+                .line("with ETCDCTL_DIAL_TIMEOUT.\n")
                 .text(String.join("\n", FlagTable.of(call.inherited())).indent(2))
                 .flush();
         return 0;

@@ -11,7 +11,7 @@ final class VersionCommand implements CommandHandler {
     static Subcommand command() {
         return Subcommand.of(
                 Manual.of("version", "", "Show the version")
-                        .details("It is the version of the compatible etcdctl, since scripts expect that.")
+                        .details("Prints the version of the compatible etcdctl, because scripts expect that.")
                         .examples("kvorumctl version"),
                 new VersionCommand());
     }

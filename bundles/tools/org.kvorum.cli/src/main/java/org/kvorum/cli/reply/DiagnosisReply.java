@@ -26,10 +26,10 @@ public record DiagnosisReply(Diagnosis diagnosis) implements Reply {
             var where = finding.where().isEmpty() ? "" : ", " + finding.where();
             simple.line("").line(finding.severity() + " (" + DiagnosisFields.word(finding.topic()) + where + ")");
             paragraph(simple, "  ", finding.problem());
-            paragraph(simple, "  To do: ", finding.advice());
+            paragraph(simple, "  Action: ", finding.advice());
         }
         if (!diagnosis.actions().isEmpty()) {
-            simple.line("").line("The last automatic actions:");
+            simple.line("").line("Recent automatic actions:");
         }
         for (var action : diagnosis.actions()) {
             var event = action.event();

@@ -66,7 +66,7 @@ public enum OutputFormat {
             default ->
                 throw new CommandFailure(
                         CommandFailure.BAD_FEATURE,
-                        "-w takes simple, json, table, fields or protobuf, not " + GoQuote.quote(name));
+                        "-w must be simple, json, table, fields or protobuf, not " + GoQuote.quote(name));
         };
     }
 

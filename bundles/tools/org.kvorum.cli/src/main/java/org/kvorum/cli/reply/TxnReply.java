@@ -27,7 +27,7 @@ public record TxnReply(TxnResponse response) implements Reply {
             case RESPONSE_PUT -> new PutReply(op.getResponsePut());
             case RESPONSE_DELETE_RANGE -> new DelReply(op.getResponseDeleteRange());
             case RESPONSE_TXN -> new TxnReply(op.getResponseTxn());
-            case RESPONSE_NOT_SET -> throw new IllegalArgumentException("an operation without an answer");
+            case RESPONSE_NOT_SET -> throw new IllegalArgumentException("an operation has no response");
         };
     }
 

@@ -134,7 +134,7 @@ final class ExamplesTest {
             return;
         }
         // The disk of the machine may be slow or nearly full.
-        if (printed.contains("The cluster works, but needs attention.")) {
+        if (printed.contains("The cluster is available, but needs attention.")) {
             return;
         }
         assertThat(code).as("%s: %s", example, printed).isIn(SUCCESS_OR_INTERRUPTED);

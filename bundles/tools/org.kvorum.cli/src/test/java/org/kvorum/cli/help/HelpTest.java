@@ -22,23 +22,23 @@ final class HelpTest {
     @Test
     void commandHasSummaryUsageExamplesAndFlags() {
         assertThat(help.of(List.of(CompactionCommand.command()))).isEqualTo("""
-                Forget the history before a revision.
+                Compact the history before a revision.
 
                 Usage:
                   kvorumctl compaction [FLAGS] REVISION
 
                 The current values stay; reads and watches at an older revision fail from then on.
-                Disk space is free for new data afterwards, and 'defrag' makes the files smaller.
+                The freed space is reused for new data; 'defrag' returns it to the file system.
 
                 Examples:
                   kvorumctl compaction 4
                   kvorumctl compaction 5 --physical
 
                 Flags:
-                      --physical  wait until the old values are deleted from the storage
-                  -h, --help      show this text
+                      --physical  wait until the old revisions are physically removed
+                  -h, --help      show this help
 
-                Run 'kvorumctl options' for the flags that every command takes, such as --endpoints and -w.
+                Run 'kvorumctl options' for the global flags, such as --endpoints and -w.
                 """);
     }
 

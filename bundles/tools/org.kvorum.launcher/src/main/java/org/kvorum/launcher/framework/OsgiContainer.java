@@ -124,8 +124,8 @@ public final class OsgiContainer {
             }
         } catch (OutOfMemoryError e) {
             throw new IllegalStateException(
-                    "the process may not start the threads it needs, about 60; raise the limit of its user, service or"
-                            + " container (ulimit -u, TasksMax, pids.max)",
+                    "the process cannot create the threads it needs, about 60; raise the limit of its user,"
+                            + " service or container (ulimit -u, TasksMax, pids.max)",
                     e);
         } finally {
             end.release(THREADS_LEFT_MIN);
@@ -209,7 +209,7 @@ public final class OsgiContainer {
                     .addMarker(MarkerFactory.getMarker("fatal"))
                     .addKeyValue("backup-scheme", scheme)
                     .addKeyValue("installed-backup-schemes", installed)
-                    .log("no bundle brings the target of --backup-to; correct the URL, or add a plugin");
+                    .log("no bundle provides the target type of --backup-to; correct the URL, or add a plugin");
             exit(1);
         }
     }

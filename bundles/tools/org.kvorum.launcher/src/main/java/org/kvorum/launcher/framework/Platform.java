@@ -79,7 +79,7 @@ final class Platform {
         unsafe.ifPresent(reason -> LOG.atWarn()
                 .addKeyValue("path", path)
                 .addKeyValue("reason", reason)
-                .log("settings from this place are ignored, because other users could change them"));
+                .log("ignoring a configuration path that other users can modify"));
         return unsafe.isEmpty();
     }
 

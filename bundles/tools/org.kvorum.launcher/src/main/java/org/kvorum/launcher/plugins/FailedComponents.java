@@ -32,7 +32,7 @@ final class FailedComponents {
                 context.ungetService(found[0]);
             }
         } catch (InvalidSyntaxException | ReflectiveOperationException e) {
-            throw new IllegalStateException("cannot ask the components runtime", e);
+            throw new IllegalStateException("cannot query the Service Component Runtime", e);
         }
     }
 

@@ -105,7 +105,7 @@ final class PluginFile {
         }
         var unsafe = whyUnsafe(jar, trust);
         if (unsafe.isPresent()) {
-            return refuse(unsafe.get(), "only root and the member's user may be able to change plugins", changed);
+            return refuse(unsafe.get(), "plugins must be writable only by root and the member's user", changed);
         }
         // check first, because an update stops the running version
         try (var file = new JarFile(jar.toFile())) {
@@ -143,7 +143,7 @@ final class PluginFile {
             boolean twin =
                     e instanceof BundleException refused && refused.getType() == BundleException.DUPLICATE_BUNDLE_ERROR;
             return refuse(
-                    reason(e), twin ? "this bundle is installed already: delete one of its jars" : REPLACE, changed);
+                    reason(e), twin ? "this bundle is already installed: delete one of its jars" : REPLACE, changed);
         }
         refusal = "";
         failure = "";
@@ -217,7 +217,7 @@ final class PluginFile {
                 warn(
                         reason,
                         lacksPackage
-                                ? "add the bundle with that package to the directory; the plugin then starts by itself"
+                                ? "add the bundle with that package to the directory; the plugin then starts automatically"
                                 : REPLACE);
             }
             failure = reason;
@@ -237,7 +237,7 @@ final class PluginFile {
         }
         try {
             if (!interruptStart()) {
-                throw new BundleException("its start does not end");
+                throw new BundleException("its startup does not finish");
             }
             installed.uninstall();
             about(installed).log("removed plugin");

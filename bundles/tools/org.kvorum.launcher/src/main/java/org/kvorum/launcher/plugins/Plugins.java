@@ -146,7 +146,7 @@ public final class Plugins {
             } catch (RuntimeException e) {
                 // a framework that stops causes many kinds of exceptions
                 if (!stopping.getAsBoolean()) {
-                    LOG.atError().setCause(e).log("could not apply a change of the plugins; copy the jar again");
+                    LOG.atError().setCause(e).log("failed to apply a plugin change; copy the jar again");
                 }
             }
             LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(POLL_MILLIS));
@@ -229,12 +229,12 @@ public final class Plugins {
                 LOG.atWarn()
                         .addKeyValue("storage-engine", engine)
                         .addKeyValue("directories", directories)
-                        .log("no bundle brings the storage engine; add one to a plugin directory");
+                        .log("no bundle provides the storage engine; add one to a plugin directory");
                 return true;
             }
         } catch (InvalidSyntaxException e) {
             // the member reports an invalid name, because it uses the same filter
-            LOG.atDebug().setCause(e).log("cannot look for the engine");
+            LOG.atDebug().setCause(e).log("failed to look up the storage engine");
         }
         return false;
     }

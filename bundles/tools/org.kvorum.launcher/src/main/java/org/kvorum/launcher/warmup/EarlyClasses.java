@@ -60,7 +60,7 @@ public final class EarlyClasses {
             LoggerFactory.getLogger(EarlyClasses.class)
                     .atInfo()
                     .addKeyValue("error", e.toString())
-                    .log("could not prepare all classes; the first requests are slower");
+                    .log("failed to preload some classes; the first requests will be slower");
         }
     }
 }

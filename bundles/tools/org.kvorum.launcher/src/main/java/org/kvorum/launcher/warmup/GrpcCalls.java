@@ -113,7 +113,7 @@ final class GrpcCalls implements Closeable {
                 return;
             }
             if (id == awaited && type == HEADERS && (flags & END_STREAM) != 0) {
-                throw new IOException("the call on stream " + id + " has ended without an answer");
+                throw new IOException("the call on stream " + id + " ended without a response");
             }
         }
     }

@@ -15,6 +15,7 @@ public final class ClassPathServices {
     public static <T> T load(Class<T> port) {
         return ServiceLoader.load(port)
                 .findFirst()
-                .orElseThrow(() -> new IllegalStateException("nothing on the class path implements " + port.getName()));
+                .orElseThrow(() ->
+                        new IllegalStateException("no implementation of " + port.getName() + " is on the class path"));
     }
 }

@@ -29,7 +29,7 @@ record Target(String host, int port, int priority, int weight) {
         } catch (IllegalArgumentException e) {
             // reported below
         }
-        throw new IllegalArgumentException("\"" + text + "\" is not an endpoint: write HOST:PORT");
+        throw new IllegalArgumentException("\"" + text + "\" is not an endpoint: expected HOST:PORT");
     }
 
     @Override

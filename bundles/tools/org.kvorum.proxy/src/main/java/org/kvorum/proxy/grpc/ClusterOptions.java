@@ -78,7 +78,7 @@ final class ClusterOptions {
      */
     Proxy.Cluster settings(SrvOptions discovery) throws IOException {
         if (certificate.isEmpty() != key.isEmpty()) {
-            throw new IllegalArgumentException("--cert and --key need each other");
+            throw new IllegalArgumentException("--cert and --key must be used together");
         }
         if (!certificate.isEmpty()) {
             refuseUser(Path.of(certificate));

@@ -168,7 +168,7 @@ final class ClusterWatches {
 
         @Override
         public void complete() {
-            fail(new RpcException(StatusCode.UNAVAILABLE, "the server has ended the stream"));
+            fail(new RpcException(StatusCode.UNAVAILABLE, "the server closed the stream"));
         }
 
         @Override

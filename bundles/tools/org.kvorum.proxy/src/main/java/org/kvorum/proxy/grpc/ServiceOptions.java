@@ -47,7 +47,7 @@ final class ServiceOptions {
 
     @Option(
             names = {"--debug", "--experimental-enable-grpc-logging"},
-            description = "Accepted without effect.")
+            description = "Accepted for compatibility; has no effect.")
     private boolean ignored;
 
     /**

@@ -64,7 +64,7 @@ final class EndpointSelectorTest {
         assertThat(C.host()).isEqualTo("::1");
         assertThat(C).hasToString("[::1]:3");
         for (var text : List.of("", "a", "a:", ":1", "a:70000", "a b:1")) {
-            assertThatThrownBy(() -> Target.parse(text, 0, 0)).hasMessageContaining("write HOST:PORT");
+            assertThatThrownBy(() -> Target.parse(text, 0, 0)).hasMessageContaining("expected HOST:PORT");
         }
     }
 }

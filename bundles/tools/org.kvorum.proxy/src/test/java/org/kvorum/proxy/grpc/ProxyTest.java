@@ -218,7 +218,7 @@ final class ProxyTest {
     void contradictingFlagsAreExplained() {
         assertThat(mistake("--resolver-prefix=x")).contains("--resolver-ttl");
         assertThat(mistake("--tls-min-version=1")).contains("unexpected TLS version");
-        assertThat(mistake("--cert=x")).contains("--cert and --key need each other");
+        assertThat(mistake("--cert=x")).contains("--cert and --key must be used together");
         assertThat(mistake("--listen-addr=nonsense")).contains("nonsense");
         assertThat(mistake("--trusted-ca-file=x")).contains("cert-file");
     }

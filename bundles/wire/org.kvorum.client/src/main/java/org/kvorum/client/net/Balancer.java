@@ -80,7 +80,7 @@ public final class Balancer implements ChannelSource, AutoCloseable {
 
         int failures;
         long avoidedUntil;
-        String problem = "no answer so far";
+        String problem = "no response yet";
 
         Subchannel(String endpoint, long now) {
             this.endpoint = Endpoint.parse(endpoint);
@@ -171,7 +171,7 @@ public final class Balancer implements ChannelSource, AutoCloseable {
                 if (failure != null) {
                     log.atWarn()
                             .addKeyValue("error", Errors.of(failure).getMessage())
-                            .log("failed to find the members of the cluster; the endpoints stay");
+                            .log("failed to refresh the member list; keeping the current endpoints");
                 } else if (!found.isEmpty() && !Set.copyOf(found).equals(Set.copyOf(endpoints()))) {
                     log.atInfo().addKeyValue("endpoints", found).log("the members of the cluster have changed");
                     update(found);
@@ -291,7 +291,7 @@ public final class Balancer implements ChannelSource, AutoCloseable {
     private void serve(Subchannel subchannel, int failures) {
         var options = dialer.options();
         Connection connection = null;
-        String problem = "a defect of the client";
+        String problem = "internal client error";
         try {
             // After a failure, a name with several addresses begins with the next one.
             var opened = dialer.dial(
@@ -302,7 +302,7 @@ public final class Balancer implements ChannelSource, AutoCloseable {
                     (socket, raw) -> new Connection(subchannel.endpoint, socket, raw, options, scheduler));
             connection = opened;
             connected(subchannel, opened);
-            opened.whenDraining(() -> lost(subchannel, opened, "the last connection takes no new calls"));
+            opened.whenDraining(() -> lost(subchannel, opened, "the last connection accepts no new calls"));
             problem = opened.run();
         } catch (IOException e) {
             problem = String.valueOf(e.getMessage());

@@ -84,11 +84,11 @@ final class Connection implements RpcChannel {
             output.write(preface.array(), 0, preface.length());
             readFrame();
             if (type != Frames.SETTINGS) {
-                throw protocolError("the first frame has no settings");
+                throw protocolError("the first frame is not a SETTINGS frame");
             }
             settings();
         } catch (Http2Error e) {
-            throw new java.net.ProtocolException("the server does not answer with HTTP/2, which gRPC needs");
+            throw new java.net.ProtocolException("the server does not support HTTP/2, which gRPC requires");
         } catch (InterruptedException e) {
             throw new AssertionError("the first frames are there without waiting", e);
         }
@@ -154,14 +154,14 @@ final class Connection implements RpcChannel {
         writer.setDaemon(true);
         writer.start();
         ping();
-        String reason = "a defect of the client";
+        String reason = "internal client error";
         try {
             while (true) {
                 readFrame();
                 handleFrame();
             }
         } catch (IOException | Http2Error e) {
-            reason = e instanceof EOFException ? "the server has closed it" : String.valueOf(e.getMessage());
+            reason = e instanceof EOFException ? "the server closed it" : String.valueOf(e.getMessage());
         } finally {
             abort(lost(reason));
             pingTimer.cancel();
@@ -200,7 +200,7 @@ final class Connection implements RpcChannel {
             streams.control(Frames.PING, 0, new byte[Frames.PING_BYTES]);
             pingTimer = scheduler.schedule(timeout, () -> {
                 if (heardNanos == heard) {
-                    abort(lost("the server has not answered a ping within " + GoDuration.format(timeout)));
+                    abort(lost("the server did not respond to a keepalive ping within " + GoDuration.format(timeout)));
                 }
                 ping();
             });
@@ -300,7 +300,7 @@ final class Connection implements RpcChannel {
         while ((flags & Frames.END_HEADERS) == 0) {
             readFrame();
             if (type != Frames.CONTINUATION || id != streamId || block.remaining() > Http2Streams.HEAD_BYTES_MAX) {
-                throw protocolError("the headers do not end");
+                throw protocolError("the header block is incomplete");
             }
             block.add(frame, frame.remaining());
         }
@@ -313,7 +313,7 @@ final class Connection implements RpcChannel {
         deliver(id, true, stream -> {
             throw code == Http2Error.REFUSED_STREAM
                     ? notSent()
-                    : Errors.status(lost("the server has reset the stream with the code " + code));
+                    : Errors.status(lost("the server reset the stream with error code " + code));
         });
     }
 
@@ -341,10 +341,10 @@ final class Connection implements RpcChannel {
     }
 
     private RpcException notSent() {
-        return Errors.status(new KvorumException(ErrorCode.UNREACHABLE, endpoint.text() + " takes no new calls"));
+        return Errors.status(new KvorumException(ErrorCode.UNREACHABLE, endpoint.text() + " accepts no new calls"));
     }
 
     private static Http2Error protocolError(String reason) {
-        return new Http2Error(Http2Error.PROTOCOL, "the server breaks the rules of HTTP/2: " + reason);
+        return new Http2Error(Http2Error.PROTOCOL, "HTTP/2 protocol error by the server: " + reason);
     }
 }

@@ -121,7 +121,7 @@ public final class Dialer {
         int body = text.indexOf("\r\n\r\n");
         if (body < 0 || !text.startsWith(" 200", "HTTP/1.0".length())) {
             throw new IOException(
-                    endpoint + path + " answers \"" + text.lines().findFirst().orElse("") + "\"");
+                    endpoint + path + " returned \"" + text.lines().findFirst().orElse("") + "\"");
         }
         return new HttpGetResponse(
                 text.substring(body + 4), HttpGetResponse.dateIn(text.substring(0, body)), response.certificateEnd());
@@ -194,7 +194,7 @@ public final class Dialer {
         } catch (IOException e) {
             close(raw);
             if (late.get()) {
-                throw new IOException(dialing(address) + "no answer within " + GoDuration.format(timeout), e);
+                throw new IOException(dialing(address) + "no response within " + GoDuration.format(timeout), e);
             }
             var text = String.valueOf(e.getMessage()).toLowerCase(Locale.ROOT);
             throw new IOException(
@@ -214,29 +214,29 @@ public final class Dialer {
     private static String plainProblem(IOException failure) {
         return (failure instanceof java.net.ProtocolException
                         ? failure.getMessage()
-                        : "the server has closed the connection without an answer")
+                        : "the server closed the connection without a response")
                 + "; if it uses TLS, the endpoint must begin with https://";
     }
 
     private String tlsProblem(IOException failure) {
         var reason = SocketTls.reason(failure);
         if (reason.contains("unknown authority")) {
-            return reason + "; give the client the certificate of the cluster's authority";
+            return reason + "; configure the client with the cluster's CA certificate";
         }
         if (reason.startsWith("remote error") && reason.contains("certificate")) {
             return reason
                     + (options.tls().files().isAnonymous()
-                            ? "; the server wants a certificate of the client"
-                            : "; the server has refused the certificate of the client");
+                            ? "; the server requires a client certificate"
+                            : "; the server rejected the client certificate");
         }
         if (reason.contains("tls: ") || failure instanceof java.net.ProtocolException) {
             return reason;
         }
         // A server that rejects a certificate may close the connection before its alert is read.
         return failure instanceof SSLException && !(failure.getCause() instanceof SocketException)
-                ? "the server does not answer with TLS; if it has none, the endpoint must begin with http://"
-                : "the server has closed the connection during the handshake of TLS; check the scheme of the"
-                        + " endpoint, and the certificate of the client";
+                ? "the server does not use TLS; if that is intended, the endpoint must begin with http://"
+                : "the server closed the connection during the TLS handshake; check the scheme of the"
+                        + " endpoint, and the client certificate";
     }
 
     /** Closes the socket that a thread is opening. */
@@ -248,7 +248,7 @@ public final class Dialer {
         try {
             socket.close();
         } catch (IOException e) {
-            LoggerFactory.getLogger(Dialer.class).debug("a socket did not close", e);
+            LoggerFactory.getLogger(Dialer.class).debug("failed to close a socket", e);
         }
     }
 }

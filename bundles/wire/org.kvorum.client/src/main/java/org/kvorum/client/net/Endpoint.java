@@ -70,6 +70,6 @@ record Endpoint(String text, String scheme, String authority) {
             }
         }
         throw new IllegalArgumentException("\"" + text
-                + "\" is not an endpoint; write HOST:PORT, http://HOST:PORT, https://HOST:PORT or unix://PATH");
+                + "\" is not an endpoint; expected HOST:PORT, http://HOST:PORT, https://HOST:PORT or" + " unix://PATH");
     }
 }

@@ -77,7 +77,7 @@ public final class NameServer {
                     var url = scheme + "://" + record.endpoint();
                     if (scheme.equals("http") && !insecure) {
                         ignored.accept(url);
-                        problems.append("; ").append(url).append(" is without TLS");
+                        problems.append("; ").append(url).append(" does not use TLS");
                     } else if (!record.target().isEmpty()) {
                         found.add(new ClientEndpoint(url, record.priority(), record.weight()));
                     }
@@ -156,7 +156,7 @@ public final class NameServer {
         } catch (NameNotFoundException e) {
             return List.of();
         } catch (NoInitialContextException e) {
-            throw new IOException("this Java cannot ask name servers: its module jdk.naming.dns is missing");
+            throw new IOException("this Java runtime cannot query DNS servers: the module jdk.naming.dns is missing");
         } catch (NamingException e) {
             throw new IOException(String.format(
                     Locale.ROOT,

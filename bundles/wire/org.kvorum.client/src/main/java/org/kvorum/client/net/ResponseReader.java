@@ -49,10 +49,10 @@ final class ResponseReader {
             throw status != null && status.matches("\\d{1,2}")
                     ? new RpcException(
                             StatusCode.of(Integer.parseInt(status)), decode(values.getOrDefault("grpc-message", "")))
-                    : new RpcException(StatusCode.INTERNAL, "the server has ended the call without a status");
+                    : new RpcException(StatusCode.INTERNAL, "the server ended the call without a status");
         }
         if (last && (filled > 0 || target != prefix)) {
-            throw new RpcException(StatusCode.INTERNAL, "the server has ended the call within a message");
+            throw new RpcException(StatusCode.INTERNAL, "the server ended the call in the middle of a message");
         }
     }
 
@@ -67,8 +67,7 @@ final class ResponseReader {
                         case "429", "502", "503", "504" -> StatusCode.UNAVAILABLE;
                         default -> StatusCode.UNKNOWN;
                     },
-                    "the server does not answer with gRPC, but with the HTTP status " + status + " and the type \""
-                            + type + "\"");
+                    "the server's response is not gRPC: HTTP status " + status + ", content type \"" + type + "\"");
         }
     }
 
@@ -123,7 +122,7 @@ final class ResponseReader {
             return new byte[(int) length];
         } catch (OutOfMemoryError e) {
             throw new RpcException(
-                    StatusCode.RESOURCE_EXHAUSTED, "the heap has no room for a response of " + length + " bytes");
+                    StatusCode.RESOURCE_EXHAUSTED, "not enough heap for a response of " + length + " bytes");
         }
     }
 }

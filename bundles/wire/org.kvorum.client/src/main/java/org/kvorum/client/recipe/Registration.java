@@ -88,7 +88,7 @@ public final class Registration implements AutoCloseable {
                                 .atWarn()
                                 .addKeyValue("key", put.key().toStringUtf8())
                                 .addKeyValue("error", Errors.of(failure).getMessage())
-                                .log("failed to register again; trying on");
+                                .log("failed to register again; retrying");
                         over.complete(null);
                     }
                 });

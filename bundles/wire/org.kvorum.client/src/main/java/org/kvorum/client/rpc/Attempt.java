@@ -69,7 +69,7 @@ final class Attempt implements RequestStream, ResponseStream {
     private static KvorumException loginFailure(Throwable failure) {
         return new KvorumException(
                 ErrorCode.UNREACHABLE,
-                "the login has failed: " + Errors.of(failure).getMessage());
+                "authentication failed: " + Errors.of(failure).getMessage());
     }
 
     static Map<String, String> with(Map<String, String> metadata, String name, String value) {

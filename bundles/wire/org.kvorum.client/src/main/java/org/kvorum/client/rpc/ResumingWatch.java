@@ -201,8 +201,8 @@ public final class ResumingWatch implements AutoCloseable {
                                         Errors.of(failure).getMessage())
                                 : Errors.status(failure));
             } else if (revision < seen) {
-                serial.execute(() -> endForAnotherHistory("the cluster has gone back from revision " + seen + " to "
-                        + revision + ", as after a restore"));
+                serial.execute(() -> endForAnotherHistory("the cluster's revision decreased from " + seen + " to "
+                        + revision + ", for example after a restore"));
             }
         });
     }
@@ -263,7 +263,7 @@ public final class ResumingWatch implements AutoCloseable {
 
         @Override
         public void complete() {
-            fail(new RpcException(StatusCode.UNAVAILABLE, "the server has ended the stream"));
+            fail(new RpcException(StatusCode.UNAVAILABLE, "the server closed the stream"));
         }
 
         @Override

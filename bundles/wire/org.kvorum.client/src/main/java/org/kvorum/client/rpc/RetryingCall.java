@@ -176,7 +176,7 @@ final class RetryingCall implements ResponseStream {
     public void complete() {
         serial.execute(() -> {
             if (response == null) {
-                failed(new KvorumException(StatusCode.INTERNAL, "the server has ended the call without a response"));
+                failed(new KvorumException(StatusCode.INTERNAL, "the server ended the call without a response"));
             } else {
                 attempt = null;
                 result.complete(response);

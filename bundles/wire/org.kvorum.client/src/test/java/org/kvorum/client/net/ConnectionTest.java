@@ -165,7 +165,7 @@ final class ConnectionTest {
             00000000ff             | received message larger than max (255 vs. 100)
             00ffffffff             | received message larger than max (4294967295 vs. 100)
             0100000000             | compressed
-            000000000261           | within a message
+            000000000261           | in the middle of a message
             ''                     | without a response
             """)
     void aBadAnswerEndsOnlyItsCall(String data, String reason) throws Exception {

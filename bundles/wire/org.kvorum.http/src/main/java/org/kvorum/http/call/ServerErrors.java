@@ -14,14 +14,14 @@ public record ServerErrors(String prefix) {
     public RpcException noMemory() {
         return new RpcException(
                 StatusCode.RESOURCE_EXHAUSTED,
-                prefix + "too many requests are unfinished, or too many answers unread: try again later");
+                prefix + "too many requests in progress, or too many unread responses: try again later");
     }
 
     /** Returns the error when the memory for long responses is used up. */
     public RpcException noMemoryForLongAnswers() {
         return new RpcException(
                 StatusCode.RESOURCE_EXHAUSTED,
-                prefix + "too many large answers are being read: read fewer at once, or in parts, with a limit");
+                prefix + "too many large responses are being sent: reduce the concurrency, or paginate with a limit");
     }
 
     /** Returns the error when the server stops. */

@@ -208,6 +208,6 @@ public abstract class CallContext implements RpcContext {
 
     /** Logs the cause of an error for the client if it is a bug of the server. */
     public static void logDefect(RpcException error) {
-        UnexpectedErrors.log("a request has failed by an error in the server", error.getCause());
+        UnexpectedErrors.log("request failed with an internal server error", error.getCause());
     }
 }

@@ -61,10 +61,10 @@ abstract sealed class GrpcCall extends CallContext implements CallEvents permits
     }
 
     static RpcException secondRequest() {
-        return new RpcException(StatusCode.INTERNAL, "grpc: more than one request came");
+        return new RpcException(StatusCode.INTERNAL, "grpc: received more than one request message");
     }
 
     static RpcException noRequest() {
-        return new RpcException(StatusCode.INTERNAL, "grpc: no request came before the end of the stream");
+        return new RpcException(StatusCode.INTERNAL, "grpc: received no request message before the end of the stream");
     }
 }

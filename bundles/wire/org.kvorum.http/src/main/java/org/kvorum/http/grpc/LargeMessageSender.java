@@ -108,7 +108,7 @@ public final class LargeMessageSender implements AutoCloseable {
             sink.fail(new RpcException(
                     StatusCode.RESOURCE_EXHAUSTED,
                     "trying to send message larger than max (" + message.length() + " vs. " + Integer.MAX_VALUE
-                            + "): read the keys in parts, with a limit"));
+                            + "): paginate with a limit"));
             return;
         }
         // Decides between sending and rejecting: only one of them can complete it.

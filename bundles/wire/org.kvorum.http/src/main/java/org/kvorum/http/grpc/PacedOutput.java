@@ -100,7 +100,7 @@ public final class PacedOutput extends OutputStream {
                 return;
             }
             if (polls >= POLLS_MAX || (polls >= POLLS_MAX_IF_CONTENDED && contended.getAsBoolean())) {
-                throw new IOException("the client has read nothing for too long");
+                throw new IOException("timed out waiting for the client to read");
             }
             try {
                 wait(POLL_MILLIS);

@@ -91,7 +91,7 @@ final class FrameReader {
         if (!hasPreface) {
             for (int i = 0; i < Math.min(in.remaining(), Frames.PREFACE.length); i++) {
                 if ((byte) in.u8(in.position() + i) != Frames.PREFACE[i]) {
-                    throw protocolError("the connection does not begin as HTTP/2 demands");
+                    throw protocolError("invalid HTTP/2 connection preface");
                 }
             }
             if (in.remaining() < Frames.PREFACE.length) {
@@ -121,7 +121,7 @@ final class FrameReader {
             throw protocolError("headers are interrupted by another frame");
         }
         if (!hasSettings && type != Frames.SETTINGS) {
-            throw protocolError("the first frame must have the settings");
+            throw protocolError("the first frame must be a SETTINGS frame");
         }
         switch (type) {
             case Frames.DATA -> data(in, length, flags, stream);
@@ -134,7 +134,7 @@ final class FrameReader {
 
     private void control(FrameInput in, int length, int type, int flags, int stream) throws Http2Error {
         if (stream != 0 && (type == Frames.SETTINGS || type == Frames.PING || type == Frames.GOAWAY)) {
-            throw protocolError("a frame for the whole connection names a stream");
+            throw protocolError("a connection-level frame has a stream ID");
         }
         switch (type) {
             case Frames.RST_STREAM -> {
@@ -188,7 +188,7 @@ final class FrameReader {
     private void continuation(FrameInput in, int length, int flags) throws Http2Error {
         var block = headBlock;
         if (block == null) {
-            throw protocolError("headers are continued that have not begun");
+            throw protocolError("CONTINUATION frame without a HEADERS frame");
         }
         block.add(in, length);
         if (block.remaining() > HEAD_BYTES_MAX || (length == 0 && (flags & Frames.END_HEADERS) == 0)) {
@@ -214,7 +214,7 @@ final class FrameReader {
                 case Frames.SETTING_TABLE_BYTES -> writer.heads.tableSize(value);
                 case Frames.SETTING_PUSH -> {
                     if (value > 1) {
-                        throw protocolError("the setting for push is neither 0 nor 1");
+                        throw protocolError("SETTINGS_ENABLE_PUSH is neither 0 nor 1");
                     }
                 }
                 case Frames.SETTING_WINDOW_BYTES -> {
@@ -225,7 +225,7 @@ final class FrameReader {
                 }
                 case Frames.SETTING_FRAME_BYTES_MAX -> {
                     if (value < Frames.DEFAULT_FRAME_BYTES_MAX || value > Frames.FRAME_BYTES_MAX) {
-                        throw protocolError("the largest frame cannot have " + value + " bytes");
+                        throw protocolError("invalid SETTINGS_MAX_FRAME_SIZE " + value);
                     }
                     writer.frameBytesMax(value);
                 }
@@ -255,7 +255,7 @@ final class FrameReader {
         checkLength(length, 4);
         int bytes = in.i32() & Integer.MAX_VALUE;
         if (bytes == 0) {
-            throw protocolError("a window grows by nothing");
+            throw protocolError("WINDOW_UPDATE with an increment of 0");
         }
         if (stream == 0) {
             writer.growWindow(bytes);

@@ -229,7 +229,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        UnexpectedErrors.log("a connection of a client is closed after an error", cause);
+        UnexpectedErrors.log("closing a client connection after an error", cause);
         var unused = ctx.close();
     }
 
@@ -323,7 +323,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
             return;
         }
         if (!call.data(in, content, length)) {
-            throw new Http2Error(Http2Error.FLOW_CONTROL, "a stream has more data than allowed");
+            throw new Http2Error(Http2Error.FLOW_CONTROL, "a stream exceeded its flow-control window");
         }
         if (ends) {
             call.clientDone();

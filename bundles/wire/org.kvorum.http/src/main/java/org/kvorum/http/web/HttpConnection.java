@@ -164,7 +164,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
         // The connection is broken or contains invalid data: no response is possible.
-        UnexpectedErrors.log("a connection of a client is closed after an error", cause);
+        UnexpectedErrors.log("closing a client connection after an error", cause);
         close(ctx);
     }
 

@@ -47,7 +47,7 @@ final class PageBody {
     }
 
     private static void fail(HttpExchange exchange, Throwable failure) {
-        LOG.atError().addKeyValue("path", exchange.path()).setCause(failure).log("page of a bundle failed");
+        LOG.atError().addKeyValue("path", exchange.path()).setCause(failure).log("an HTTP handler of a bundle failed");
         exchange.text(500, "Internal Server Error\n");
     }
 

@@ -41,7 +41,7 @@ public final class Profiles implements AutoCloseable {
 
     /** Creates the pages, with an event loop for the commands, which block. */
     public Profiles(Environment environment) {
-        this.loop = environment.newEventLoop("profiles", failure -> LOG.error("profiles failed", failure));
+        this.loop = environment.newEventLoop("profiles", failure -> LOG.error("profiling failed", failure));
     }
 
     /** Returns whether the path is one of these pages. */
@@ -70,7 +70,7 @@ public final class Profiles implements AutoCloseable {
             try {
                 exchange.text(200, execute(name));
             } catch (JMException | RuntimeException e) {
-                exchange.text(500, "the virtual machine refuses it: " + e + "\n");
+                exchange.text(500, "the JVM rejected the request: " + e + "\n");
             }
         });
     }
@@ -116,7 +116,7 @@ public final class Profiles implements AutoCloseable {
                 Files.delete(file);
             }
         } catch (JMException | IOException | RuntimeException e) {
-            exchange.text(500, "cannot end the recording: " + e + "\n");
+            exchange.text(500, "cannot stop the recording: " + e + "\n");
         } finally {
             recording.set(false);
         }

@@ -34,7 +34,7 @@ final class LongAnswersWaitTest {
         for (int i = 0; i < 100; i++) {
             last = send("a");
         }
-        assertThat(last.refused.get()).hasMessageContaining("too many large answers");
+        assertThat(last.refused.get()).hasMessageContaining("too many large responses");
         last.released.await();
 
         reads = true;

@@ -31,7 +31,9 @@ final class UnaryCallTest {
         events.onHalfClose();
 
         assertThat(handled).isEmpty();
-        assertThat(call.ends).extracting(RpcException::text).containsExactly("grpc: more than one request came");
+        assertThat(call.ends)
+                .extracting(RpcException::text)
+                .containsExactly("grpc: received more than one request message");
     }
 
     @Test

@@ -235,7 +235,7 @@ final class Http2ConnectionTest {
         assertThat(call(0).events).containsExactly("message", "message");
 
         client.send(Client.message(1, new byte[1 << 20], 0));
-        assertThat(sent()).containsExactly("leave after 1 for 3 a stream has more data than allowed");
+        assertThat(sent()).containsExactly("leave after 1 for 3 a stream exceeded its flow-control window");
         assertThat(call(0).events).endsWith("cancel");
     }
 
@@ -476,17 +476,17 @@ final class Http2ConnectionTest {
                 "2 0 3 0 0 0 1 5 | 0 |",
                 "2 0 3 0 0 0 3 5 | 1 | a stream cannot depend on itself",
                 "2 0 3 5 | 6 | a frame has 1 bytes instead of 5",
-                "6 0 1 0 0 0 0 0 0 0 0 | 1 | a frame for the whole connection names a stream",
+                "6 0 1 0 0 0 0 0 0 0 0 | 1 | a connection-level frame has a stream ID",
                 "8 0 1 0 0 0 1 | 1 | a frame is for stream 1, which does not exist",
                 "3 0 1 0 0 0 0 | 1 | a frame is for stream 1, which does not exist",
                 "4 0 0 1 | 6 | a frame has 1 bytes instead of 0",
                 "4 0 0 0 4 255 255 255 255 | 3 | the initial window is too large",
-                "4 0 0 0 5 0 0 0 1 | 1 | the largest frame cannot have 1 bytes",
+                "4 0 0 0 5 0 0 0 1 | 1 | invalid SETTINGS_MAX_FRAME_SIZE 1",
                 "5 0 1 | 1 | a client cannot push",
                 "6 0 0 1 | 6 | a frame has 1 bytes instead of 8",
-                "8 0 0 0 0 0 0 | 1 | a window grows by nothing",
+                "8 0 0 0 0 0 0 | 1 | WINDOW_UPDATE with an increment of 0",
                 "8 0 0 127 255 255 255 | 3 | the window is too large",
-                "9 0 1 | 1 | headers are continued that have not begun",
+                "9 0 1 | 1 | CONTINUATION frame without a HEADERS frame",
                 "0 8 1 | 1 | a frame is shorter than its padding",
                 "20 0 0 1 2 3 | 0 |"
             })

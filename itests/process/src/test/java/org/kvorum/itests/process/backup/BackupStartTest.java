@@ -44,7 +44,7 @@ final class BackupStartTest {
         var options = Map.of("KVORUM_JAVA_OPTS", "-XX:TieredStopAtLevel=1 -Xlog:class+load:file=" + classes);
         try (var member = member(options, "--backup-to=" + backup.toUri(), "--backup-log-interval=1h")) {
             member.start();
-            member.awaitLine("saved a snapshot in the backup", TIMEOUT);
+            member.awaitLine("saved a snapshot to the backup", TIMEOUT);
             put();
             long revision = put();
             member.terminate();
@@ -84,7 +84,7 @@ final class BackupStartTest {
         try (var s3 = new S3Server(directory);
                 var member = member(variables, "--backup-to=" + s3.url("p"), "--isolate-bundles=" + isolated)) {
             member.start();
-            member.awaitLine("saved a snapshot in the backup", TIMEOUT);
+            member.awaitLine("saved a snapshot to the backup", TIMEOUT);
             long revision = put();
             await("the backup", () -> Optional.of(revision)
                     .filter(wanted -> StoredChunk.reach(s3.directory("p"), wanted)));

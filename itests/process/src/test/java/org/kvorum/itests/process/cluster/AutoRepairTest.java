@@ -28,7 +28,7 @@ import org.kvorum.itests.process.MemberProcess;
 class AutoRepairTest {
     private static final String BALANCE = "balance=100";
     private static final String READY = "ready to serve client requests";
-    private static final String WAITS = "this member waits before it starts";
+    private static final String WAITS = "startup of this member is delayed";
     private static final String STORE_REBUILT = "rebuild-store";
 
     /** Several rounds of a member that waits for its repair. */

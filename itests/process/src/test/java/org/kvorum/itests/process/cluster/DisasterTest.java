@@ -214,7 +214,7 @@ class DisasterTest {
                 .noneMatch(name -> name.startsWith(old.get(0).timeline().getFileName()));
         assertThat(utl(PREFIX, List.of("backup", "verify", "--scratch-dir=" + directory))
                         .success())
-                .contains("is verified")
+                .contains("Backup verified")
                 .doesNotContain("timeline " + old.get(0).timeline().getFileName());
     }
 
@@ -235,7 +235,7 @@ class DisasterTest {
 
         assertThat(utl(corruption.name(), List.of("restore", "--latest", "--data-dir=" + data))
                         .failure())
-                .contains("The last moment that can be reached is revision " + reachable + " at ");
+                .contains("The closest earlier recovery point is revision " + reachable + " at ");
 
         assertThat(data.resolve("member")).doesNotExist();
         // Once is enough: each run starts a JVM and the SDK.

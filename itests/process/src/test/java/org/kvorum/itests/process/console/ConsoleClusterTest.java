@@ -134,7 +134,7 @@ final class ConsoleClusterTest {
         long before = System.currentTimeMillis();
         PageClient.json(page.act("lead?target=" + id(other)));
         assertThat(cluster.awaitLeader()).isSameAs(other);
-        assertThat(awaitEvent(page, other.name() + " became the leader", before))
+        assertThat(awaitEvent(page, other.name() + " was elected leader", before))
                 .hasSize(1);
 
         assertThat(page.data("slow?member=" + id(other)).keySet()).containsExactlyInAnyOrder("answers", "requests");
@@ -180,7 +180,7 @@ final class ConsoleClusterTest {
         assertThat(numbers(written, "write p50")).isNotEmpty().allMatch(millis -> millis > 0);
         assertThat(numbers(read, "read p50")).isNotEmpty();
         assertThat(numbers(read, "write p50")).isEmpty();
-        for (var series : List.of("log sync p99", "store commit p99", "apply p99", "memory", "heap", "open files")) {
+        for (var series : List.of("WAL fsync p99", "backend commit p99", "apply p99", "memory", "heap", "open files")) {
             assertThat(numbers(written, series)).as(series).isNotEmpty().allMatch(value -> value > 0);
         }
         assertThat(numbers(written, "watches")).containsOnly(0.0);
@@ -268,7 +268,7 @@ final class ConsoleClusterTest {
         assertThat(eve.read("slow?member=" + id(other)).statusCode()).isEqualTo(403);
         for (var action : List.of("defragment?member=", "engine?name=memory&member=", "lead?target=")) {
             assertThat(stranger.act(action + id(other)).statusCode()).isEqualTo(401);
-            assertThat(eve.act(action + id(other)).body()).startsWith("You have no permission");
+            assertThat(eve.act(action + id(other)).body()).startsWith("Permission denied");
         }
         PageClient.json(root.act("lead?target=" + id(asking)));
         awaitAudit(leader, "root", "Lead");
@@ -282,7 +282,7 @@ final class ConsoleClusterTest {
         var first = cluster.member(1);
         first.process().freeze();
         assertThat(page.act("defragment?member=" + id(first)).body())
-                .contains("m2 does not answer, so nothing was done");
+                .contains("m2 is unreachable, so nothing was done");
         first.kill();
         assertThat(page.data("history?member=" + id(first)).get("answers").getAsBoolean())
                 .isFalse();

@@ -393,7 +393,7 @@ final class ConsoleContentTest {
                         "undo/created delete -",
                         "undo/deleted restore -",
                         "undo/later revert -",
-                        "undo/leased skip its lease is gone");
+                        "undo/leased skip its lease no longer exists");
         assertThat(contents("undo/")).isEqualTo(corrupt);
 
         put("undo/later", "newer", 0);
@@ -401,7 +401,7 @@ final class ConsoleContentTest {
         get(client.getKVClient().compact(put("undo/unseen", "newer", 0)));
         var done = root.ask(confirmed("undo/", preview));
         assertThat(counts(done)).isEqualTo("1 1 1 2 -");
-        assertThat(changes(done)).startsWith("undo/later skip somebody has changed it meanwhile");
+        assertThat(changes(done)).startsWith("undo/later skip it was modified concurrently");
         assertThat(contents("undo/"))
                 .containsExactly(
                         "undo/changed=value",
@@ -409,7 +409,7 @@ final class ConsoleContentTest {
                         "undo/later=newer",
                         "undo/same=newer",
                         "undo/unseen=newer");
-        assertThat(fields(root.ask(confirmed("undo/", preview)), "refused")).contains("Make a new one.");
+        assertThat(fields(root.ask(confirmed("undo/", preview)), "refused")).contains("Create a new one.");
     }
 
     @Test
@@ -428,7 +428,7 @@ final class ConsoleContentTest {
 
         permit("hers/", "hers0", Permission.Type.READWRITE);
         var ofOthers = root.ask(undo("foreign", "revision=" + good));
-        assertThat(fields(eve.ask(confirmed("hers/", ofOthers)), "refused")).contains("Make a new one.");
+        assertThat(fields(eve.ask(confirmed("hers/", ofOthers)), "refused")).contains("Create a new one.");
         // A put with a lease needs the permission for the other keys of that lease.
         var done = eve.ask(confirmed("hers/", eve.ask(request)));
         assertThat(counts(done)).isEqualTo("1 0 0 1 -");

@@ -109,7 +109,7 @@ class ConsoleLoginTest {
             });
             var unused = browser.errors();
             var console = new ConsolePages(browser);
-            browser.find(".hero", "it can count on 1 of 1 voter");
+            browser.find(".hero", "1 of 1 voter available");
 
             console.go("users");
             addAdministrator(console, "root");
@@ -128,7 +128,7 @@ class ConsoleLoginTest {
             browser.click("#save", "");
             browser.find(".toasts", "Saved");
             console.go("");
-            browser.find(".hero", "it can count on 1 of 1 voter");
+            browser.find(".hero", "1 of 1 voter available");
             assertThat(browser.errors()).isEmpty();
         }
     }

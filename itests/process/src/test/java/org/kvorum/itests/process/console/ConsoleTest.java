@@ -120,7 +120,7 @@ final class ConsoleTest {
 
         leader.kill();
         browser.find(part(leader), "Down");
-        browser.find("#verdict", "The cluster works, but needs attention.");
+        browser.find("#verdict", "The cluster is available, but needs attention.");
         browser.find("[data-tile='Failures tolerated'] .large", "0");
         browser.find(".notice", leader.name());
         var next = cluster.awaitLeader();
@@ -431,7 +431,7 @@ final class ConsoleTest {
         browser.click("button", "Undo 3 keys");
         console.confirm();
         browser.find(".notice", "/undo/raced has stayed");
-        browser.find(".notice", "To take this back, undo to revision " + last);
+        browser.find(".notice", "To revert this, undo to revision " + last);
         assertThat(value("/undo/raced")).containsExactly("3");
         assertThat(value("/undo/lost")).containsExactly("1");
         assertThat(value("/undo/changed")).containsExactly("2");

@@ -28,25 +28,22 @@ public final class AuthCommand {
     /** Returns the command. */
     public static Subcommand command() {
         return Subcommand.family(
-                Manual.of("auth", "", "Turn authentication on and off"),
+                Manual.of("auth", "", "Enable and disable authentication"),
                 Subcommand.of(
-                        Manual.of("enable", "", "Require a user for every request")
+                        Manual.of("enable", "", "Enable authentication")
                                 .details(
-                                        "There must be a user 'root'. It gets the role 'root' if it does not have it yet.")
+                                        "The user 'root' must exist. It is granted the role 'root' if it does not have it yet.")
                                 .examples("""
                                         kvorumctl auth enable
                                         kvorumctl user add root:secret && kvorumctl auth enable
                                         """),
                         AuthCommand::enable),
-                Subcommand.of(
-                        Manual.of("disable", "", "Let everybody read and write everything")
-                                .examples("""
+                Subcommand.of(Manual.of("disable", "", "Disable authentication").examples("""
                                 kvorumctl --user root:secret auth disable
-                                kvorumctl --user root auth disable          # asks for the password
-                                """),
-                        AuthCommand::disable),
+                                kvorumctl --user root auth disable          # prompts for the password
+                                """), AuthCommand::disable),
                 Subcommand.of(
-                        Manual.of("status", "", "Show whether authentication is on")
+                        Manual.of("status", "", "Show whether authentication is enabled")
                                 .examples("""
                                 kvorumctl auth status
                                 kvorumctl auth status -w json

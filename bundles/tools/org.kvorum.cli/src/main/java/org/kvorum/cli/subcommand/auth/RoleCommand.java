@@ -35,22 +35,22 @@ import org.kvorum.proto.etcdserverpb.AuthRoleRevokePermissionResponse;
 
 /** {@code role}. */
 public final class RoleCommand {
-    private static final Flag PREFIX = flag("prefix", "all keys that begin with KEY");
-    private static final Flag FROM_KEY = flag("from-key", "KEY and all keys behind it");
+    private static final Flag PREFIX = flag("prefix", "all keys with the prefix KEY");
+    private static final Flag FROM_KEY = flag("from-key", "all keys greater than or equal to KEY");
 
     private RoleCommand() {}
 
     /** Returns the command. */
     public static Subcommand command() {
         return Subcommand.family(
-                Manual.of("role", "", "Create roles, and grant them keys"),
+                Manual.of("role", "", "Manage roles and their permissions"),
                 Subcommand.of(
                         Manual.of("add", "ROLE", "Create a role").examples("kvorumctl role add ops"), RoleCommand::add),
                 Subcommand.of(
                         Manual.of(
                                         "grant-permission",
                                         "ROLE read|write|readwrite KEY [RANGE_END]",
-                                        "Let a role use keys")
+                                        "Grant a role permission on keys")
                                 .examples("""
                                         kvorumctl role grant-permission ops readwrite conf/ --prefix
                                         kvorumctl role grant-permission guest read greeting
@@ -59,8 +59,8 @@ public final class RoleCommand {
                         PREFIX,
                         FROM_KEY),
                 Subcommand.of(
-                        Manual.of("revoke-permission", "ROLE KEY [RANGE_END]", "Take keys from a role")
-                                .details("KEY and RANGE_END have to be those that were granted.")
+                        Manual.of("revoke-permission", "ROLE KEY [RANGE_END]", "Revoke a permission from a role")
+                                .details("KEY and RANGE_END must match the granted permission.")
                                 .examples("""
                                         kvorumctl role revoke-permission ops conf/ --prefix
                                         kvorumctl role revoke-permission guest greeting
@@ -154,7 +154,7 @@ public final class RoleCommand {
             case "READWRITE" -> Permission.Type.READWRITE;
             default ->
                 throw CommandFailure.badArguments(
-                        "a permission is read, write or readwrite, not " + GoQuote.quote(word));
+                        "the permission must be read, write or readwrite, not " + GoQuote.quote(word));
         };
     }
 
@@ -191,7 +191,7 @@ public final class RoleCommand {
         boolean prefix = flags.is("prefix");
         boolean fromKey = flags.is("from-key");
         if (prefix && fromKey && (words.size() == 1 || words.get(0).isEmpty())) {
-            throw CommandFailure.badArguments("--prefix and --from-key exclude each other");
+            throw CommandFailure.badArguments("--prefix and --from-key are mutually exclusive");
         }
         ByteString key = Utf8.bytes(words.get(0));
         if (key.isEmpty()) {
@@ -200,7 +200,7 @@ public final class RoleCommand {
         if (words.size() > 1) {
             if (prefix || fromKey) {
                 throw CommandFailure.badArguments(
-                        "RANGE_END and --" + (prefix ? "prefix" : "from-key") + " exclude each other");
+                        "RANGE_END and --" + (prefix ? "prefix" : "from-key") + " are mutually exclusive");
             }
             return new KeySpan(key, Utf8.bytes(words.get(1)));
         }

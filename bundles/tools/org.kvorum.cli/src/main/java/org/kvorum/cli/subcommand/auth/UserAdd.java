@@ -56,7 +56,7 @@ final class UserAdd implements CommandHandler {
             throw CommandFailure.badArguments("the password is empty");
         }
         if (!ask(call, "Type password of " + name + " again for confirmation: ").equals(password)) {
-            throw CommandFailure.badArguments("the passwords differ");
+            throw CommandFailure.badArguments("the passwords do not match");
         }
         return password;
     }
@@ -64,8 +64,8 @@ final class UserAdd implements CommandHandler {
     private static String ask(Invocation call, String prompt) {
         CommandHost host = call.execution().host();
         return host.askPassword(prompt)
-                .orElseThrow(
-                        () -> CommandFailure.badArguments(
-                                "no terminal to ask for the password: use NAME:PASSWORD, or --interactive=false to read standard input"));
+                .orElseThrow(() -> CommandFailure.badArguments(
+                        "no terminal to prompt for the password: use NAME:PASSWORD, or --interactive=false to read"
+                                + " standard input"));
     }
 }

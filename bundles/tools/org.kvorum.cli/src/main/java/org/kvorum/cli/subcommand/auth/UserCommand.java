@@ -30,17 +30,17 @@ import org.kvorum.proto.etcdserverpb.AuthUserRevokeRoleResponse;
 /** {@code user}. */
 public final class UserCommand {
     private static final Flag INTERACTIVE =
-            Flag.of("interactive", Kind.SWITCH, "true", "ask at the terminal; false: read standard input");
+            Flag.of("interactive", Kind.SWITCH, "true", "prompt on the terminal; false: read standard input");
 
     private UserCommand() {}
 
     /** Returns the command. */
     public static Subcommand command() {
         return Subcommand.family(
-                Manual.of("user", "", "Create users, and grant them roles"),
+                Manual.of("user", "", "Manage users and their roles"),
                 Subcommand.of(
                         Manual.of("add", "NAME[:PASSWORD]", "Create a user").examples("""
-                                kvorumctl user add alice              # asks for the password
+                                kvorumctl user add alice              # prompts for the password
                                 kvorumctl user add bob:secret
                                 kvorumctl user add ci --no-password   # for clients with a certificate
                                 """),
@@ -50,11 +50,11 @@ public final class UserCommand {
                         flag("no-password", "allow only a client certificate with this common name"),
                         INTERACTIVE),
                 Subcommand.of(
-                        Manual.of("grant-role", "USER ROLE", "Give a role to a user")
+                        Manual.of("grant-role", "USER ROLE", "Grant a role to a user")
                                 .examples("kvorumctl user grant-role alice ops"),
                         UserCommand::grant),
                 Subcommand.of(
-                        Manual.of("revoke-role", "USER ROLE", "Take a role from a user")
+                        Manual.of("revoke-role", "USER ROLE", "Revoke a role from a user")
                                 .examples("kvorumctl user revoke-role alice ops"),
                         UserCommand::revoke),
                 Subcommand.of(

@@ -25,7 +25,9 @@ public final class CheckCommand {
     /** Returns the command. */
     public static Subcommand command() {
         return Subcommand.family(
-                Manual.of("check", "", "Measure speed and memory"), CheckPerf.command(), CheckDatascale.command());
+                Manual.of("check", "", "Check performance and memory usage"),
+                CheckPerf.command(),
+                CheckDatascale.command());
     }
 
     /**
@@ -36,7 +38,7 @@ public final class CheckCommand {
     static Flag[] flags(String prefix) {
         return Stream.of(
                         text("load", "s", "small, medium, large or extra large").taking("s|m|l|xl"),
-                        text("prefix", prefix, "write below this key, which must be empty")
+                        text("prefix", prefix, "key prefix for the test data; must contain no keys")
                                 .taking("KEY"),
                         flag("auto-compact", "compact the history afterwards"),
                         flag("auto-defrag", "defragment the endpoints afterwards"))
@@ -48,7 +50,7 @@ public final class CheckCommand {
         T load = loads.get(ALIASES.getOrDefault(name, name));
         if (load == null) {
             throw new CommandFailure(
-                    CommandFailure.BAD_FEATURE, "--load takes s, m, l or xl, not " + GoQuote.quote(name));
+                    CommandFailure.BAD_FEATURE, "--load must be s, m, l or xl, not " + GoQuote.quote(name));
         }
         return load;
     }

@@ -42,7 +42,7 @@ final class CheckDatascale implements CommandHandler {
 
     static Subcommand command() {
         return Subcommand.of(
-                Manual.of("datascale", "", "Measure the memory that keys take")
+                Manual.of("datascale", "", "Measure memory usage for a number of keys")
                         .details("""
                                 Writes 10,000 keys of 1 KiB (m: 100,000, l: 1,000,000, xl: 3,000,000), compares the memory
                                 of the first endpoint before and after, and deletes them.

@@ -82,7 +82,8 @@ final class CheckKeys {
         if (found.getKvsCount() > 0) {
             throw new CommandFailure(
                     CommandFailure.INVALID_INPUT,
-                    "there are keys below " + GoQuote.quote(prefix) + ": delete them, or choose another --prefix");
+                    "keys with the prefix " + GoQuote.quote(prefix)
+                            + " exist: delete them, or choose another --prefix");
         }
     }
 

@@ -57,9 +57,9 @@ final class CheckPerf implements CommandHandler {
 
     static Subcommand command() {
         return Subcommand.of(
-                Manual.of("perf", "", "Measure the speed of writes")
+                Manual.of("perf", "", "Measure write throughput and latency")
                         .details("""
-                                Writes 150 keys a second for a minute (m: 1,000, l: 8,000, xl: 15,000) and deletes them.
+                                Writes 150 keys per second for a minute (m: 1,000, l: 8,000, xl: 15,000) and deletes them.
                                 Passes if 90 % of that rate was reached, no write took longer than 500 ms, and the
                                 standard deviation is at most 100 ms.
                                 """)

@@ -29,17 +29,17 @@ public final class ElectCommand implements CommandHandler {
     /** Returns the command. */
     public static Subcommand command() {
         return Subcommand.of(
-                Manual.of("elect", "ELECTION [PROPOSAL]", "Take part in an election, or follow it")
+                Manual.of("elect", "ELECTION [PROPOSAL]", "Campaign in a leader election, or observe it")
                         .details("""
-                                Waits until this client is elected, prints the key of its PROPOSAL, and leads until it is
+                                Waits until this client is elected, prints the key of its PROPOSAL, and stays leader until
                                 interrupted. With --listen it prints the proposal of each leader instead.
                                 """)
                         .examples("""
                                 kvorumctl elect primary node1      # become the leader 'node1'
-                                kvorumctl elect primary --listen   # who leads?
+                                kvorumctl elect primary --listen   # observe the leader
                                 """),
                 new ElectCommand(),
-                flag("listen", "follow the election instead of taking part").or('l'));
+                flag("listen", "observe the election instead of campaigning").or('l'));
     }
 
     @Override

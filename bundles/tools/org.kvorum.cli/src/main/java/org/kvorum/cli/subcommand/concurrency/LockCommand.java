@@ -24,10 +24,13 @@ public final class LockCommand implements CommandHandler {
     /** Returns the command. */
     public static Subcommand command() {
         return Subcommand.of(
-                Manual.of("lock", "LOCK [-- PROGRAM ARGUMENT...]", "Hold a lock, perhaps while a program runs")
+                Manual.of(
+                                "lock",
+                                "LOCK [-- COMMAND ARGUMENT...]",
+                                "Acquire a lock, and optionally run a command while holding it")
                         .details("""
-                                Waits for the lock, prints its key, and holds it until interrupted. With a PROGRAM it holds the
-                                lock while the program runs, and exits with its status. The program finds the key of the lock
+                                Waits for the lock, prints its key, and holds it until interrupted. With a COMMAND it holds the
+                                lock while the command runs, and exits with its exit code. The command finds the key of the lock
                                 in ETCD_LOCK_KEY and its revision in ETCD_LOCK_REV.
                                 """)
                         .examples("""
@@ -35,7 +38,7 @@ public final class LockCommand implements CommandHandler {
                                 kvorumctl lock nightly -- ./backup.sh --full   # never on two machines at once
                                 """),
                 new LockCommand(),
-                number("ttl", 10, "release the lock this long after the client has crashed")
+                number("ttl", 10, "session TTL: the lock is released this long after the client crashes")
                         .taking("SECONDS"));
     }
 

@@ -34,25 +34,25 @@ public final class DoctorCommand {
     /** Returns the command. */
     public static Subcommand command() {
         return Subcommand.of(
-                Manual.of("doctor", "", "Say what is wrong with the cluster, and what to do")
+                Manual.of("doctor", "", "Diagnose the cluster and recommend actions")
                         .details("""
-                                Asks every member, also without a majority, and changes nothing. Checks members,
+                                Queries every member, even without a quorum, and changes nothing. Checks members,
                                 repairs, disks, network, clocks, certificates, versions and space.
 
-                                Exit codes: 0 healthy, 10 works but needs attention, 11 cannot take writes, 12 the
-                                majority is lost, 2 no endpoint has told the members.
+                                Exit codes: 0 healthy, 10 works but needs attention, 11 cannot accept writes,
+                                12 quorum is lost, 2 no endpoint returned the member list.
 
-                                If the majority is lost for good, --recover names the survivor with the most data,
-                                asks for your yes, saves a snapshot, prints the steps, and checks the result. It is
-                                refused while a majority answers.
+                                After permanent quorum loss, --recover selects the member with the most recent data,
+                                asks for confirmation, saves a snapshot, prints the steps, and checks the result. It is
+                                refused while a quorum is reachable.
                                 """)
                         .examples("""
                                 kvorumctl doctor
                                 kvorumctl doctor --hashes -w json
                                 """),
                 DoctorCommand::run,
-                Flag.flag("hashes", "also compare the data of the voters; each reads all of it"),
-                Flag.flag("recover", "lead through the recovery from a lost majority"),
+                Flag.flag("hashes", "also compare the hashes of the voters; each reads its entire database"),
+                Flag.flag("recover", "guide through disaster recovery after quorum loss"),
                 Flag.text("snapshot", "", "where --recover saves the snapshot (default: survivor-ID-REVISION.db)")
                         .taking("FILE"));
     }
@@ -61,10 +61,10 @@ public final class DoctorCommand {
         call.refuseArguments();
         boolean recover = call.values().is("recover");
         if (!recover && call.values().isGiven("snapshot")) {
-            throw CommandFailure.badArguments("--snapshot needs --recover");
+            throw CommandFailure.badArguments("--snapshot requires --recover");
         }
         if (recover && call.format() != OutputFormat.SIMPLE) {
-            throw CommandFailure.badArguments("--recover talks to a person, and takes no -w");
+            throw CommandFailure.badArguments("--recover is interactive and does not support -w");
         }
         var start = call.execution().host().now();
         long startNanos = call.nanoTime();

@@ -32,7 +32,7 @@ record QuorumRecovery(Invocation call, Doctor doctor) {
         var current = Diagnosis.of(doctor.examine(false));
         var survivor = survivorOf(current);
         if (survivor.member().id() != proposed.member().id()) {
-            throw refusal("the survivor with the most data is now "
+            throw refusal("the member with the most recent data is now "
                     + survivor.member().name() + "; run the command again");
         }
         var others = others(current, survivor);
@@ -40,7 +40,7 @@ record QuorumRecovery(Invocation call, Doctor doctor) {
         if (call.isInShell()) {
             say(
                     "",
-                    "This shell ends with its member. After the start, check with 'doctor' that "
+                    "This shell exits when its member stops. After the restart, check with 'doctor' that "
                             + survivor.member().name() + " is healthy and the only member. Then:");
         } else {
             verify(survivor, awaitLeader(survivor));
@@ -50,15 +50,15 @@ record QuorumRecovery(Invocation call, Doctor doctor) {
 
     private static SurvivingMember survivorOf(Diagnosis diagnosis) {
         return switch (diagnosis.verdict()) {
-            case HEALTHY, DEGRADED, UNAVAILABLE -> throw refusal("a majority answers, or a member knows a leader");
-            case UNKNOWN -> throw refusal("the members are not known");
+            case HEALTHY, DEGRADED, UNAVAILABLE -> throw refusal("a quorum is reachable, or a member has a leader");
+            case UNKNOWN -> throw refusal("the member list is unknown");
             case MAJORITY_LOST ->
-                diagnosis.survivor().orElseThrow(() -> refusal("no member that answers can be used; restore a backup"));
+                diagnosis.survivor().orElseThrow(() -> refusal("no reachable member is usable; restore a backup"));
         };
     }
 
     private static CommandFailure refusal(String reason) {
-        return new CommandFailure(CommandFailure.ERROR, "no recovery: " + reason);
+        return new CommandFailure(CommandFailure.ERROR, "recovery refused: " + reason);
     }
 
     private static String others(Diagnosis diagnosis, SurvivingMember survivor) {
@@ -72,16 +72,16 @@ record QuorumRecovery(Invocation call, Doctor doctor) {
         say("", "");
         say(
                 "",
-                "The recovery makes " + survivor.member().name() + " a cluster of its own, and removes " + others
-                        + " for good. The writes that it lacks are lost. Go on only"
-                        + " if the missing members cannot come back: if"
-                        + " they are just cut off from here, they may still serve"
-                        + " clients, and there would be two clusters.");
-        call.output().text("Type yes to go on: ").flush();
+                "The recovery turns " + survivor.member().name() + " into a one-member cluster and permanently removes "
+                        + others
+                        + ". Writes that it does not have are lost. Continue only if the missing members cannot come"
+                        + " back: if they are only separated by a network partition, they may still serve clients,"
+                        + " and there would be two clusters (split brain).");
+        call.output().text("Type yes to continue: ").flush();
         var answer = new Lines(call.input()).last().strip();
         say("", "");
         if (!answer.equals("yes")) {
-            throw refusal("the answer was not yes");
+            throw refusal("not confirmed with yes");
         }
     }
 
@@ -90,7 +90,7 @@ record QuorumRecovery(Invocation call, Doctor doctor) {
         var seen = survivor.observation();
         if (!seen.refusal().isEmpty()
                 || !seen.inspection().map(Inspection::joined).orElse(true)) {
-            say("", "No snapshot was saved: " + survivor.member().name() + " serves none until it has a majority.");
+            say("", "No snapshot was saved: " + survivor.member().name() + " cannot serve one without a quorum.");
             return false;
         }
         var given = call.values().text("snapshot");
@@ -100,7 +100,7 @@ record QuorumRecovery(Invocation call, Doctor doctor) {
                 : given;
         try {
             var unused = new SnapshotDownload(call, file).from(seen.endpoint());
-            say("", "A snapshot of " + survivor.member().name() + " is in " + file + ".");
+            say("", "Saved a snapshot of " + survivor.member().name() + " to " + file + ".");
             return true;
         } catch (CommandFailure failure) {
             if (call.stopped()) {
@@ -115,19 +115,19 @@ record QuorumRecovery(Invocation call, Doctor doctor) {
         say("", "Now do this:");
         say(
                 "  1. ",
-                "Stop " + others + " where they still run, and see that nothing starts them again. Move their data"
-                        + " directories aside: they must never run on that data again.");
+                "Stop " + others
+                        + " if still running, and make sure that nothing restarts them. Move their data directories"
+                        + " elsewhere: they must never run on that data again.");
         say("  2. ", "Stop " + name + (saved ? "." : ", and copy its data directory to a safe place."));
         say(
                 "  3. ",
-                "Start " + name
-                        + " with its usual flags and --force-new-cluster (as a"
-                        + " variable: ETCD_FORCE_NEW_CLUSTER=true).");
+                "Start " + name + " with its usual flags and --force-new-cluster (environment variable:"
+                        + " ETCD_FORCE_NEW_CLUSTER=true).");
     }
 
     private Observation awaitLeader(SurvivingMember survivor) {
         var endpoint = survivor.observation().endpoint();
-        say("", "Waiting for " + survivor.member().name() + " at " + endpoint + ". Ctrl-C ends only the waiting.");
+        say("", "Waiting for " + survivor.member().name() + " at " + endpoint + ". Ctrl-C only stops waiting.");
         while (!call.stop(POLL_INTERVAL)) {
             var seen = doctor.observe(endpoint)
                     .filter(now -> now.hasLeader()
@@ -159,20 +159,21 @@ record QuorumRecovery(Invocation call, Doctor doctor) {
         say("", "");
         say(
                 "",
-                "Recovered: " + name + " leads a cluster of its own, at revision "
+                "Recovered: " + name + " is the leader of a one-member cluster, at revision "
                         + now.status().revision() + ". Next:");
     }
 
     private void printNextSteps(String name) {
         say(
                 "  4. ",
-                "Take --force-new-cluster out of the flags of " + name
-                        + " now. At a later start it would remove the other members again.");
+                "Remove --force-new-cluster from the flags of " + name
+                        + " now. Otherwise the next restart removes the other members again.");
         say(
                 "  5. ",
-                "Bring back one member at a time: run 'member add NAME --peer-urls URL --learner', start it with an"
-                        + " empty data directory and the flags that this prints, and run 'member promote ID'. Even with"
-                        + " --auto-repair, an empty member joins by itself only if --members-file names it.");
+                "Add one member at a time: run 'member add NAME --peer-urls URL --learner', start it with"
+                        + " an empty data directory and the flags that this prints, and run 'member promote ID'."
+                        + " Even with --auto-repair, an empty member joins automatically only if --members-file"
+                        + " lists it.");
         say("  6. ", "Restart the clients that watch or cache keys: they may have seen revisions that are lost.");
     }
 

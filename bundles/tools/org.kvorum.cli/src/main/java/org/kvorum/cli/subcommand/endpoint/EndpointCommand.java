@@ -38,8 +38,8 @@ public final class EndpointCommand {
                                 Manual.of("status", "", "Show version, database size, leader and Raft state")
                                         .details("""
                                                 Without -w it prints one line for each server: endpoint, ID, version, storage version,
-                                                database size, size in use, share not in use, quota, whether it leads, whether it is a
-                                                learner, Raft term, Raft index, applied index, errors, and the state of a downgrade.
+                                                database size, size in use, percentage not in use, quota, is leader, is
+                                                learner, Raft term, Raft index, applied index, errors, and the downgrade state.
                                                 """)
                                         .examples("""
                                                 kvorumctl endpoint status -w table

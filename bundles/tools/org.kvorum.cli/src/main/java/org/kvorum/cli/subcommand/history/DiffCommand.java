@@ -20,8 +20,8 @@ public final class DiffCommand {
         return Subcommand.of(
                 Manual.of("diff", "REV1 [REV2]", "Show how the keys differ between two revisions")
                         .details("""
-                                Prints each key that was created, changed or deleted, and the difference of text or
-                                JSON. Without REV2, compares with the current revision. A compacted revision is read
+                                Prints each key that was created, changed or deleted, with a diff of text or JSON
+                                values. Without REV2, compares with the current revision. A compacted revision is read
                                 from the member's backup, if it has one.
                                 """)
                         .examples("""
@@ -29,8 +29,8 @@ public final class DiffCommand {
                                 kvorumctl diff 3 --brief   # the names of all keys that differ since revision 3
                                 """),
                 HistorySupport.of(DiffCommand::run),
-                Flag.text("prefix", "", "only keys that begin with this").taking("KEY"),
-                Flag.flag("brief", "print no values"));
+                Flag.text("prefix", "", "only keys with this prefix").taking("KEY"),
+                Flag.flag("brief", "do not print values"));
     }
 
     private static int run(Invocation call) {

@@ -38,15 +38,15 @@ public final class HistoryCommand {
                 Manual.of("history", "KEY", "Show how a key has changed")
                         .details("""
                                 Prints each change since the last compaction, oldest first: its revision, its time, the
-                                size of the value, and the difference of text or JSON. etcd tells no times.
+                                size of the value, and a diff of text or JSON values. etcd provides no timestamps.
                                 """)
                         .examples("""
                                 kvorumctl history greeting
                                 kvorumctl history greeting --brief -w json   # one line for each change
                                 """),
                 HistorySupport.of(HistoryCommand::run),
-                Flag.number("rev", 1, "begin with the value at this revision").taking("REVISION"),
-                Flag.flag("brief", "print no values"));
+                Flag.number("rev", 1, "start with the value at this revision").taking("REVISION"),
+                Flag.flag("brief", "do not print values"));
     }
 
     private static int run(Invocation call) {

@@ -48,7 +48,7 @@ final class HistorySupport {
     /** Returns a revision of the command line. A request would take 0 as the current one, so it is refused. */
     static long revision(String name, long given) {
         if (given < 1) {
-            throw CommandFailure.badArguments(name + " must be 1 or more");
+            throw CommandFailure.badArguments(name + " must be at least 1");
         }
         return given;
     }

@@ -53,30 +53,30 @@ public final class UndoCommand {
     /** Returns the command. */
     public static Subcommand command() {
         return Subcommand.of(
-                Manual.of("undo", "", "Bring the keys of a prefix back to an earlier moment")
+                Manual.of("undo", "", "Revert the keys of a prefix to an earlier point in time")
                         .details("""
-                                Lists the keys to put back, to change and to delete, asks, and writes them as new
-                                revisions. A key that somebody changes meanwhile is not written: the exit code is 10.
+                                Lists the keys to restore, change and delete, asks for confirmation, and writes new
+                                revisions. A key that is modified concurrently is not written: the exit code is 10.
                                 A compacted revision is read from the member's backup, if it has one.
 
                                 TIME is like 2026-03-01T14:05:00Z, a local time like '2026-03-01 14:05', or 10m for
-                                ten minutes ago. A key gets its old lease; if that is gone, the key is skipped.
+                                ten minutes ago. A key gets its old lease; if that has expired, the key is skipped.
                                 """)
                         .examples("""
                                 kvorumctl undo --prefix conf/ --to-revision 3 --dry-run
                                 kvorumctl undo --prefix conf/ --to-revision 3 --only-deleted --yes
                                 """),
                 HistorySupport.of(UndoCommand::run),
-                Flag.text("prefix", "", "the keys that begin with this").taking("KEY"),
-                Flag.flag("all-keys", "every key, in the place of --prefix"),
-                Flag.text("to", "", "go back to this time").taking("TIME"),
-                Flag.number("to-revision", 0, "go back to this revision").taking("REVISION"),
-                Flag.number("unchanged-since", 0, "leave keys that were written after this revision")
+                Flag.text("prefix", "", "the keys with this prefix").taking("KEY"),
+                Flag.flag("all-keys", "all keys, instead of --prefix"),
+                Flag.text("to", "", "revert to this point in time").taking("TIME"),
+                Flag.number("to-revision", 0, "revert to this revision").taking("REVISION"),
+                Flag.number("unchanged-since", 0, "skip keys that were modified after this revision")
                         .taking("REVISION"),
-                Flag.flag("only-deleted", "only put back deleted keys; change and delete none"),
-                Flag.flag("without-lease", "write keys whose lease is gone; they never expire"),
+                Flag.flag("only-deleted", "only restore deleted keys; do not change or delete any"),
+                Flag.flag("without-lease", "write keys whose lease no longer exists; they never expire"),
                 Flag.flag("dry-run", "list all keys, and write nothing"),
-                Flag.flag("yes", "do not ask"));
+                Flag.flag("yes", "do not ask for confirmation"));
     }
 
     private static int run(Invocation call) {
@@ -84,15 +84,15 @@ public final class UndoCommand {
         var flags = call.values();
         // An empty prefix is more often a variable without a value than a wish.
         if (flags.text("prefix").isEmpty() != flags.is("all-keys")) {
-            throw CommandFailure.badArguments("give either a --prefix that is not empty, or --all-keys");
+            throw CommandFailure.badArguments("specify either a non-empty --prefix or --all-keys");
         }
         if (flags.isGiven("to") == flags.isGiven("to-revision")) {
-            throw CommandFailure.badArguments("give either --to or --to-revision");
+            throw CommandFailure.badArguments("specify either --to or --to-revision");
         }
         Optional<Instant> time = flags.isGiven("to") ? Optional.of(time(call)) : Optional.empty();
         long revision = time.isPresent() ? 0 : HistorySupport.revision("--to-revision", flags.number("to-revision"));
         if (call.format() != OutputFormat.SIMPLE) {
-            throw CommandFailure.badArguments("undo talks to a person, and takes no -w; diff takes -w json");
+            throw CommandFailure.badArguments("undo is interactive and does not support -w; diff supports -w json");
         }
         new UndoCommand(call).undo(time, revision);
         return 0;
@@ -137,7 +137,7 @@ public final class UndoCommand {
             var fresh = call.values().isGiven("unchanged-since") ? again + " and no --unchanged-since" : again;
             throw new CommandFailure(
                     INCOMPLETE,
-                    "not written: " + ValueFormatter.keys(report.unwritten()) + "; to decide again, " + fresh);
+                    "not written: " + ValueFormatter.keys(report.unwritten()) + "; to review them again, " + fresh);
         }
     }
 
@@ -149,7 +149,7 @@ public final class UndoCommand {
             var answer = new Lines(call.input()).last().strip();
             report.say("");
             if (!answer.equals("yes")) {
-                throw new CommandFailure(CommandFailure.ERROR, "nothing was written: the answer was not yes");
+                throw new CommandFailure(CommandFailure.ERROR, "nothing was written: not confirmed with yes");
             }
         }
     }
@@ -170,8 +170,8 @@ public final class UndoCommand {
             throw stopped(failure.text(), again);
         }
         report.say("Undone: " + ValueFormatter.keys(report.count(Outcome.DONE)) + ".");
-        before.ifPresent(revision -> report.say(
-                "To take this back, undo with --to-revision " + revision + "; later changes of others go back too."));
+        before.ifPresent(revision -> report.say("To revert this, undo with --to-revision " + revision
+                + "; that also reverts later changes by other clients."));
     }
 
     /** The transaction that was on its way may have been written too. */

@@ -38,9 +38,11 @@ final class UndoReport {
         if (planned.merge(step.action(), 1L, Long::sum) <= LISTED_MAX || listsAll) {
             var facts = ValueFormatter.facts(
                     step.difference().second(), step.difference().first());
-            var lease = step.action() == Action.SKIP ? ", which is gone" : ", which is gone: written without it";
+            var lease = step.action() == Action.SKIP
+                    ? ", which no longer exists"
+                    : ", which no longer exists: written without it";
             var note = step.action() == Action.CONFLICT
-                    ? "somebody has changed it after --unchanged-since"
+                    ? "it was modified after --unchanged-since"
                     : facts + (step.lostLease() ? lease : "");
             line(step.action().words(), step, note);
         }
@@ -61,14 +63,14 @@ final class UndoReport {
         say(
                 writes() + count(Action.CONFLICT) == 0
                         ? "Nothing to undo."
-                        : "To put back: " + count(Action.PUT_BACK) + ". To change: " + count(Action.CHANGE)
+                        : "To restore: " + count(Action.PUT_BACK) + ". To change: " + count(Action.CHANGE)
                                 + ". To delete: " + count(Action.DELETE) + ".");
         if (0 < count(Action.SKIP)) {
             say("Skipping " + ValueFormatter.keys(count(Action.SKIP))
-                    + " whose lease is gone; --without-lease writes such keys.");
+                    + " whose lease no longer exists; --without-lease writes such keys.");
         }
         if (0 < count(Action.CHANGE) + count(Action.DELETE)) {
-            say("To change and to delete takes back newer writes; --only-deleted keeps them.");
+            say("Changing and deleting keys reverts newer writes; --only-deleted keeps them.");
         }
     }
 

@@ -20,17 +20,17 @@ public final class CompactionCommand implements CommandHandler {
     /** Returns the command. */
     public static Subcommand command() {
         return Subcommand.of(
-                Manual.of("compaction", "REVISION", "Forget the history before a revision")
+                Manual.of("compaction", "REVISION", "Compact the history before a revision")
                         .details("""
                                 The current values stay; reads and watches at an older revision fail from then on.
-                                Disk space is free for new data afterwards, and 'defrag' makes the files smaller.
+                                The freed space is reused for new data; 'defrag' returns it to the file system.
                                 """)
                         .examples("""
                                 kvorumctl compaction 4
                                 kvorumctl compaction 5 --physical
                                 """),
                 new CompactionCommand(),
-                flag("physical", "wait until the old values are deleted from the storage"));
+                flag("physical", "wait until the old revisions are physically removed"));
     }
 
     @Override
@@ -52,7 +52,7 @@ public final class CompactionCommand implements CommandHandler {
         try {
             return GoNumber.parseInt(text, 10);
         } catch (GoSyntaxException wrong) {
-            throw new CommandFailure(CommandFailure.ERROR, "REVISION is a whole number, not " + GoQuote.quote(text));
+            throw new CommandFailure(CommandFailure.ERROR, "REVISION must be an integer, not " + GoQuote.quote(text));
         }
     }
 }

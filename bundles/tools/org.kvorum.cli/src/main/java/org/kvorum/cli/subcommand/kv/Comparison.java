@@ -11,7 +11,7 @@ import org.kvorum.proto.etcdserverpb.Compare;
 
 /** Parses a condition of a transaction: {@code mod("key") > "0"}. */
 final class Comparison {
-    private static final String SYNTAX = "write it like value(\"key\") = \"text\"";
+    private static final String SYNTAX = "expected a condition such as value(\"key\") = \"text\"";
 
     private final String line;
     private final String target;
@@ -114,7 +114,7 @@ final class Comparison {
         try {
             return GoNumber.parseInt(value, base);
         } catch (GoSyntaxException wrong) {
-            throw invalid(line, GoQuote.quote(value) + " is no number");
+            throw invalid(line, GoQuote.quote(value) + " is not a number");
         }
     }
 

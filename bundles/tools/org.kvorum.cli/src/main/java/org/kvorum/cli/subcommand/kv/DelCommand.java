@@ -33,8 +33,8 @@ public final class DelCommand implements CommandHandler {
                                 kvorumctl del a c --range                # a, a1, b, but not c
                                 """),
                 new DelCommand(),
-                flag("prefix", "all keys that begin with KEY"),
-                flag("from-key", "KEY and all keys behind it"),
+                flag("prefix", "all keys with the prefix KEY"),
+                flag("from-key", "all keys greater than or equal to KEY"),
                 flag("range", "do not wait two seconds before a range is deleted"),
                 flag("prev-kv", "print the deleted keys and values"));
     }
@@ -52,9 +52,9 @@ public final class DelCommand implements CommandHandler {
         DeleteRangeRequest request = request(arguments, flags);
         if (arguments.size() > 1 && !flags.is("range")) {
             call.errors()
-                    .line("Warning: deletes all keys from " + GoQuote.quote(arguments.get(0)) + " to "
+                    .line("Warning: deleting all keys from " + GoQuote.quote(arguments.get(0)) + " to "
                             + GoQuote.quote(arguments.get(1))
-                            + " in 2 seconds. Interrupt it to keep them; --range leaves out this warning.")
+                            + " in 2 seconds. Press Ctrl-C to cancel; --range suppresses this warning.")
                     .flush();
             if (call.stop(TIME_TO_CANCEL)) {
                 throw new CommandFailure(CommandFailure.INTERRUPTED, "nothing was deleted");
@@ -66,7 +66,7 @@ public final class DelCommand implements CommandHandler {
     private static DeleteRangeRequest request(List<String> arguments, Values flags) {
         if (arguments.isEmpty() || arguments.size() > 2) {
             throw CommandFailure.badArguments(
-                    arguments.isEmpty() ? "KEY is missing" : "a range has two ends, not more");
+                    arguments.isEmpty() ? "KEY is missing" : "expected at most two arguments, KEY and RANGE_END");
         }
         KeySpan.check(flags);
         KeySpan span = KeySpan.of(arguments, flags);

@@ -39,16 +39,16 @@ public final class GetCommand implements CommandHandler {
                                 kvorumctl get greeting --rev 3 -w json     # as it was at revision 3
                                 """),
                 new GetCommand(),
-                flag("prefix", "all keys that begin with KEY"),
-                flag("from-key", "KEY and all keys behind it"),
+                flag("prefix", "all keys with the prefix KEY"),
+                flag("from-key", "all keys greater than or equal to KEY"),
                 number("limit", 0, "print at most N keys (0: all)"),
                 number("rev", 0, "read at this revision (0: the latest)").taking("REVISION"),
-                flag("keys-only", "print no values"),
-                flag("print-value-only", "print no keys"),
-                flag("count-only", "print only the number of keys; needs -w fields"),
+                flag("keys-only", "do not print values"),
+                flag("print-value-only", "do not print keys"),
+                flag("count-only", "print only the number of keys; requires -w fields"),
                 text("sort-by", "", "CREATE, KEY, MODIFY, VALUE or VERSION").taking("FIELD"),
                 text("order", "", "ASCEND or DESCEND").taking("ORDER"),
-                text("consistency", "l", "l: linearizable; s: serializable, faster but perhaps out of date")
+                text("consistency", "l", "l: linearizable; s: serializable, faster but possibly stale")
                         .taking("l|s"),
                 number("min-create-rev", 0, "only keys created at this revision or later")
                         .taking("REVISION"),
@@ -58,7 +58,7 @@ public final class GetCommand implements CommandHandler {
                         .taking("REVISION"),
                 number("max-mod-rev", 0, "only keys last changed at this revision or before")
                         .taking("REVISION"),
-                flag("stream", "receive a large range in parts; the server must know RangeStream"));
+                flag("stream", "stream a large range in chunks; the server must support RangeStream"));
     }
 
     @Override
@@ -70,10 +70,10 @@ public final class GetCommand implements CommandHandler {
                 ? inParts(call.client(), request)
                 : call.client().ask(ApiMethod.RANGE, RangeResponse.parser(), request);
         if (flags.is("count-only") && call.format() != OutputFormat.FIELDS) {
-            throw CommandFailure.badArguments("--count-only needs -w fields");
+            throw CommandFailure.badArguments("--count-only requires -w fields");
         }
         if (flags.is("print-value-only") && call.format() != OutputFormat.SIMPLE) {
-            throw CommandFailure.badArguments("--print-value-only needs -w simple");
+            throw CommandFailure.badArguments("--print-value-only requires -w simple");
         }
         call.show(new GetReply(response), flags.is("print-value-only"));
         return 0;
@@ -99,7 +99,7 @@ public final class GetCommand implements CommandHandler {
         }
         KeySpan.check(flags);
         if (flags.is("keys-only") && flags.is("count-only")) {
-            throw CommandFailure.badArguments("--keys-only and --count-only exclude each other");
+            throw CommandFailure.badArguments("--keys-only and --count-only are mutually exclusive");
         }
         var request = RangeRequest.newBuilder().setSerializable(Consistency.serializable(flags));
         KeySpan span = KeySpan.of(arguments, flags);
@@ -124,7 +124,7 @@ public final class GetCommand implements CommandHandler {
                     default ->
                         throw new CommandFailure(
                                 CommandFailure.BAD_FEATURE,
-                                "--order takes ASCEND or DESCEND, not " + GoQuote.quote(order));
+                                "--order must be ASCEND or DESCEND, not " + GoQuote.quote(order));
                 };
         String by = flags.text("sort-by");
         RangeRequest.SortTarget target =
@@ -137,7 +137,7 @@ public final class GetCommand implements CommandHandler {
                     default ->
                         throw new CommandFailure(
                                 CommandFailure.BAD_FEATURE,
-                                "--sort-by takes CREATE, KEY, MODIFY, VALUE or VERSION, not " + GoQuote.quote(by));
+                                "--sort-by must be CREATE, KEY, MODIFY, VALUE or VERSION, not " + GoQuote.quote(by));
                 };
         // the server returns keys in ascending order by default
         boolean byDefault = target == RangeRequest.SortTarget.KEY && sortOrder == RangeRequest.SortOrder.ASCEND;

@@ -29,11 +29,11 @@ public final class PutCommand implements CommandHandler {
     public static Subcommand command() {
         return Subcommand.of(
                 Manual.of("put", "KEY [VALUE]", "Write a key")
-                        .details("Without VALUE it writes all that it reads from standard input.")
+                        .details("Without VALUE, the value is read from standard input.")
                         .examples("""
                                 kvorumctl put greeting hello
                                 date | kvorumctl put now
-                                kvorumctl put -- offset -5     # behind -- nothing is a flag
+                                kvorumctl put -- offset -5     # arguments after -- are not flags
                                 """),
                 new PutCommand(),
                 text("lease", "0", "delete the key when this lease expires").taking("ID"),
@@ -56,7 +56,7 @@ public final class PutCommand implements CommandHandler {
         }
         boolean ignoreValue = flags.is("ignore-value");
         if (ignoreValue && arguments.size() > 1) {
-            throw CommandFailure.badArguments("--ignore-value and VALUE exclude each other");
+            throw CommandFailure.badArguments("--ignore-value and VALUE are mutually exclusive");
         }
         return PutRequest.newBuilder()
                 .setKey(Utf8.bytes(arguments.get(0)))

@@ -18,7 +18,7 @@ public final class TxnCommand implements CommandHandler {
     /** Returns the command. */
     public static Subcommand command() {
         return Subcommand.of(
-                Manual.of("txn", "", "Run several operations at once, depending on conditions")
+                Manual.of("txn", "", "Run several operations atomically in a conditional transaction")
                         .details("""
                                 Reads three lists from standard input, with an empty line after each:
 
@@ -33,7 +33,7 @@ public final class TxnCommand implements CommandHandler {
                                 printf 'version("c") = "0"\\n\\nput c 1\\n\\nget c\\n\\n' | kvorumctl txn   # only if c is new
                                 """),
                 new TxnCommand(),
-                flag("interactive", "ask for each list").or('i'));
+                flag("interactive", "prompt for each list").or('i'));
     }
 
     @Override

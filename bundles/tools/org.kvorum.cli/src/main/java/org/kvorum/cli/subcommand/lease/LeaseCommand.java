@@ -45,7 +45,7 @@ public final class LeaseCommand {
                         LeaseCommand::grant),
                 LeaseKeepAlive.command(),
                 Subcommand.of(
-                        Manual.of("timetolive", "ID", "Show the remaining time of a lease")
+                        Manual.of("timetolive", "ID", "Show the remaining TTL of a lease")
                                 .examples("""
                                 kvorumctl lease timetolive 694d9b1f4c2a0d17
                                 kvorumctl lease timetolive 694d9b1f4c2a0d17 --keys
@@ -80,7 +80,7 @@ public final class LeaseCommand {
         try {
             return GoNumber.parseInt(text, 10);
         } catch (GoSyntaxException wrong) {
-            throw CommandFailure.badArguments("SECONDS is a whole number, not " + GoQuote.quote(text));
+            throw CommandFailure.badArguments("SECONDS must be an integer, not " + GoQuote.quote(text));
         }
     }
 

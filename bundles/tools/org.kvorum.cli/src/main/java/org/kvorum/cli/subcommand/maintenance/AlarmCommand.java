@@ -19,7 +19,7 @@ public final class AlarmCommand {
         return Subcommand.family(
                 Manual.of("alarm", "", "Show and clear alarms").details("""
                         A member raises NOSPACE when its storage is full, and CORRUPT when its data differs from that
-                        of the others. Until the alarm is cleared, the cluster refuses writes.
+                        of the others. Until the alarm is cleared, the cluster rejects writes.
                         """),
                 Subcommand.of(Manual.of("list", "", "List the active alarms").examples("""
                                 kvorumctl alarm list            # prints nothing if there is none

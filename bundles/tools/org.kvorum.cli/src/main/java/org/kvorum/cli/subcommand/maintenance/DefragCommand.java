@@ -20,10 +20,10 @@ public final class DefragCommand implements CommandHandler {
     /** Returns the command. */
     public static Subcommand command() {
         return Subcommand.of(
-                        Manual.of("defrag", "", "Make the files of the storage smaller")
+                        Manual.of("defrag", "", "Defragment the database of members")
                                 .details("""
-                                        Gives the space of deleted data back to the file system. An etcd answers no requests
-                                        meanwhile, a Kvorum does.
+                                        Returns the space of deleted data to the file system. etcd blocks requests during
+                                        defragmentation; Kvorum continues to serve them.
                                         """)
                                 .examples("""
                                         kvorumctl defrag             # the members of --endpoints

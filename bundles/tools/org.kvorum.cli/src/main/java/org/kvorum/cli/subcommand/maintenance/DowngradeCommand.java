@@ -18,28 +18,30 @@ public final class DowngradeCommand {
     /** Returns the command. */
     public static Subcommand command() {
         return Subcommand.family(
-                Manual.of("downgrade", "", "Prepare the cluster for an older version")
+                Manual.of("downgrade", "", "Downgrade the cluster to an older version")
                         .details("""
-                        A cluster can go back by one minor version: validate, enable, then replace the program of one
-                        member after the other.
+                        A cluster can be downgraded by one minor version: validate, enable, then replace the
+                        executable on one member at a time.
                         """),
                 Subcommand.of(
-                        Manual.of("validate", "VERSION", "Check whether the cluster can go back to a version")
+                        Manual.of("validate", "VERSION", "Check whether the cluster can be downgraded to a version")
                                 .examples("""
                                         kvorumctl downgrade validate 3.6
                                         kvorumctl downgrade validate 3.6 -w json
                                         """),
                         call -> run(call, DowngradeAction.VALIDATE, version(call))),
                 Subcommand.of(
-                        Manual.of("enable", "VERSION", "Let members of an older version join")
+                        Manual.of(
+                                        "enable",
+                                        "VERSION",
+                                        "Start a downgrade, so that members of the older version can join")
                                 .examples("""
                                 kvorumctl downgrade enable 3.6
                                 kvorumctl downgrade validate 3.6 && kvorumctl downgrade enable 3.6
                                 """),
                         call -> run(call, DowngradeAction.ENABLE, version(call))),
                 Subcommand.of(
-                        Manual.of("cancel", "", "Stay at the current version after all")
-                                .examples("kvorumctl downgrade cancel"),
+                        Manual.of("cancel", "", "Cancel a downgrade").examples("kvorumctl downgrade cancel"),
                         call -> run(call, DowngradeAction.CANCEL, "")));
     }
 

@@ -12,12 +12,12 @@ public final class SnapshotCommand {
     /** Returns the command. */
     public static Subcommand command() {
         return Subcommand.family(
-                Manual.of("snapshot", "", "Back up the data of a member"),
+                Manual.of("snapshot", "", "Save a snapshot of a member"),
                 Subcommand.of(
-                        Manual.of("save", "FILE", "Save the data of a member to a file")
+                        Manual.of("save", "FILE", "Save a snapshot of a member's database to a file")
                                 .details("""
-                                        Asks the one server that --endpoints names. The file appears when it is complete. 'kvorumutl
-                                        snapshot restore' makes a data directory of it.
+                                        Requires exactly one endpoint. The file appears only when it is complete. 'kvorumutl
+                                        snapshot restore' creates a data directory from it.
                                         """)
                                 .examples("""
                                         kvorumctl snapshot save backup.db

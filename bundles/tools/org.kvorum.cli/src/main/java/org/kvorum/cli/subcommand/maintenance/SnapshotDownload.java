@@ -51,7 +51,7 @@ public final class SnapshotDownload {
     String run() {
         List<String> endpoints = call.client().endpoints();
         if (endpoints.size() != 1) {
-            throw failure("a snapshot comes from one endpoint, not from " + endpoints.size());
+            throw failure("a snapshot requires exactly one endpoint, not " + endpoints.size());
         }
         return from(endpoints.get(0));
     }
@@ -85,7 +85,7 @@ public final class SnapshotDownload {
             }
             info("client", "completed snapshot read; closing");
             if (size % SECTOR_BYTES != CHECKSUM_BYTES) {
-                throw failure("the snapshot is incomplete: no checksum behind its " + size + " bytes");
+                throw failure("the snapshot is incomplete: no checksum after its " + size + " bytes");
             }
             target.force(true);
             info(

@@ -48,25 +48,23 @@ public final class MemberCommand {
                 Subcommand.of(
                         Manual.of("add", "NAME", "Add a member").details("""
                                         Prints the environment variables with which the new member has to be started. A learner has
-                                        no vote, so it cannot endanger the cluster while it catches up.
+                                        no vote, so it does not affect the quorum while it catches up.
                                         """).examples("""
                                         kvorumctl member add n4 --peer-urls http://10.0.0.4:2380 --learner
                                         kvorumctl member add n5 --peer-urls http://10.0.0.5:2380
                                         """),
                         new MemberAdd(),
-                        text("peer-urls", "", "where the other members reach it")
-                                .taking("URL,..."),
-                        flag("learner", "add it without a vote")),
+                        text("peer-urls", "", "peer URLs of the member").taking("URL,..."),
+                        flag("learner", "add it as a non-voting learner")),
                 Subcommand.of(
-                        Manual.of("promote", "ID", "Give a learner its vote")
+                        Manual.of("promote", "ID", "Promote a learner to a voting member")
                                 .examples("kvorumctl member promote 8e9e05c52164694d"),
                         MemberCommand::promote),
                 Subcommand.of(
                         Manual.of("update", "ID", "Change the peer URLs of a member")
                                 .examples("kvorumctl member update 8e9e05c52164694d --peer-urls http://10.0.0.9:2380"),
                         MemberCommand::update,
-                        text("peer-urls", "", "where the other members reach it")
-                                .taking("URL,...")),
+                        text("peer-urls", "", "peer URLs of the member").taking("URL,...")),
                 Subcommand.of(
                         Manual.of("remove", "ID", "Remove a member")
                                 .examples("kvorumctl member remove 8e9e05c52164694d"),

@@ -22,7 +22,7 @@ public final class MoveLeaderCommand implements CommandHandler {
     /** Returns the command. */
     public static Subcommand command() {
         return Subcommand.of(
-                Manual.of("move-leader", "ID", "Make another member the leader")
+                Manual.of("move-leader", "ID", "Transfer leadership to another member")
                         .details("One of the --endpoints has to be the current leader.")
                         .examples("""
                                 kvorumctl move-leader 8e9e05c52164694d

@@ -57,7 +57,7 @@ public final class MakeMirrorCommand implements CommandHandler {
     /** Returns the command. */
     public static Subcommand command() {
         return Subcommand.of(
-                Manual.of("make-mirror", "DESTINATION", "Copy keys to another cluster, and follow their changes")
+                Manual.of("make-mirror", "DESTINATION", "Mirror keys to another cluster continuously")
                         .details("""
                                 DESTINATION is an endpoint of the other cluster. Runs until interrupted, and prints every 30
                                 seconds how many keys it has written.
@@ -67,24 +67,25 @@ public final class MakeMirrorCommand implements CommandHandler {
                                 kvorumctl make-mirror backup.example:2379 --prefix conf/ --dest-prefix site1/
                                 """),
                 new MakeMirrorCommand(BETWEEN_COUNTS),
-                text("prefix", "", "copy only keys that begin with this").taking("KEY"),
-                text("dest-prefix", "", "put this in the place of --prefix").taking("KEY"),
-                flag("no-dest-prefix", "leave --prefix away at the destination"),
-                number("rev", 0, "follow from this revision, without a copy at first")
+                text("prefix", "", "mirror only keys with this prefix").taking("KEY"),
+                text("dest-prefix", "", "replace --prefix with this prefix at the destination")
+                        .taking("KEY"),
+                flag("no-dest-prefix", "remove --prefix from the keys at the destination"),
+                number("rev", 0, "start from this revision, without an initial copy")
                         .taking("REVISION"),
-                Flag.of("max-txn-ops", Kind.COUNT, "128", "most changes in one transaction"),
+                Flag.of("max-txn-ops", Kind.COUNT, "128", "maximum number of operations in one transaction"),
                 text("dest-user", "", "user at the destination").taking("NAME[:PASSWORD]"),
                 text("dest-password", "", "password of --dest-user"),
-                text("dest-cacert", "", "CA certificates to check the destination's with")
+                text("dest-cacert", "", "CA certificates that verify the destination's certificate")
                         .taking("FILE"),
-                text("dest-cert", "", "certificate of this client for the destination")
+                text("dest-cert", "", "TLS client certificate for the destination")
                         .taking("FILE"),
                 text("dest-key", "", "private key of --dest-cert").taking("FILE"),
                 Flag.of(
                         "dest-insecure-transport",
                         Kind.SWITCH,
                         "true",
-                        "connect without TLS unless a flag or URL asks for it"));
+                        "connect without TLS unless a flag or URL requires it"));
     }
 
     @Override
@@ -103,7 +104,7 @@ public final class MakeMirrorCommand implements CommandHandler {
         boolean toRoot = flags.is("no-dest-prefix");
         String other = flags.text("dest-prefix");
         if (toRoot && !other.isEmpty()) {
-            throw CommandFailure.badArguments("--dest-prefix and --no-dest-prefix exclude each other");
+            throw CommandFailure.badArguments("--dest-prefix and --no-dest-prefix are mutually exclusive");
         }
         String prefix = flags.text("prefix");
         return new Renaming(Utf8.bytes(prefix), Utf8.bytes(toRoot || !other.isEmpty() ? other : prefix));
@@ -180,6 +181,6 @@ public final class MakeMirrorCommand implements CommandHandler {
                 .askPassword("Destination Password: ")
                 .orElseThrow(() -> new CommandFailure(
                         CommandFailure.ERROR,
-                        "no terminal to ask for the password: use --dest-password, or --dest-user NAME:PASSWORD"));
+                        "no terminal to prompt for the password: use --dest-password, or --dest-user NAME:PASSWORD"));
     }
 }

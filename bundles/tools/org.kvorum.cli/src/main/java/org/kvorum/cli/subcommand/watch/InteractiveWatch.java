@@ -39,7 +39,7 @@ final class InteractiveWatch {
             for (Optional<String> line = lines.next(); line.isPresent(); line = lines.next()) {
                 line(line.get(), Lines.words(line.get()));
             }
-            throw new CommandFailure(CommandFailure.INVALID_INPUT, "the input has ended");
+            throw new CommandFailure(CommandFailure.INVALID_INPUT, "end of input");
         } catch (CommandFailure end) {
             throw first(end);
         } finally {
@@ -80,11 +80,11 @@ final class InteractiveWatch {
     private void line(String line, List<String> words) {
         String subcommand = words.isEmpty() ? "" : words.get(0);
         switch (subcommand) {
-            case "" -> complain("Invalid command: there are 'watch KEY' and 'progress'");
+            case "" -> complain("Invalid command: expected 'watch KEY' or 'progress'");
             case "watch" -> watch(line, words.subList(1, words.size()));
             case "progress" -> streams.forEach(BlockingWatch::requestProgress);
             default ->
-                complain("Invalid command " + GoQuote.quote(subcommand) + ": there are 'watch KEY' and 'progress'");
+                complain("Invalid command " + GoQuote.quote(subcommand) + ": expected 'watch KEY' or 'progress'");
         }
     }
 

@@ -22,27 +22,26 @@ import org.kvorum.proto.etcdserverpb.WatchCreateRequest;
 public final class WatchCommand implements CommandHandler {
     /** The flags, also of the lines of an interactive watch. */
     static final List<Flag> FLAGS = List.of(
-            flag("prefix", "all keys that begin with KEY"),
-            number("rev", 0, "begin with the changes of this revision (0: the next)")
-                    .taking("REVISION"),
+            flag("prefix", "all keys with the prefix KEY"),
+            number("rev", 0, "start at this revision (0: the next)").taking("REVISION"),
             flag("prev-kv", "print the value before each change as well"),
-            flag("progress-notify", "print the current revision now and then while nothing changes"),
+            flag("progress-notify", "print periodic progress notifications while nothing changes"),
             flag("interactive", "read commands from standard input: 'watch KEY' and 'progress'")
                     .or('i'));
 
     /** Returns the command. */
     public static Subcommand command() {
         return Subcommand.of(
-                Manual.of("watch", "KEY [RANGE_END] [-- PROGRAM ARGUMENT...]", "Print changes of keys as they happen")
+                Manual.of("watch", "KEY [RANGE_END] [-- COMMAND ARGUMENT...]", "Watch keys and print their changes")
                         .details("""
-                                Runs until interrupted. A PROGRAM is run for each change, with ETCD_WATCH_KEY, ETCD_WATCH_VALUE,
+                                Runs until interrupted. A COMMAND is run for each change, with ETCD_WATCH_KEY, ETCD_WATCH_VALUE,
                                 ETCD_WATCH_EVENT_TYPE and ETCD_WATCH_REVISION. KEY and RANGE_END may come from the environment
                                 variables ETCDCTL_WATCH_KEY and ETCDCTL_WATCH_RANGE_END.
                                 """)
                         .examples("""
                                 kvorumctl watch greeting
                                 kvorumctl watch conf/ --prefix --rev 2            # all changes since revision 2
-                                kvorumctl watch conf/ --prefix -- ./reload.sh     # run a program for each change
+                                kvorumctl watch conf/ --prefix -- ./reload.sh     # run a command for each change
                                 """),
                 new WatchCommand(),
                 FLAGS.toArray(Flag[]::new));
@@ -73,7 +72,7 @@ public final class WatchCommand implements CommandHandler {
             throw CommandFailure.badArguments(WatchWords.NO_KEY);
         }
         if (keys.size() == 2 && flags.is("prefix")) {
-            throw CommandFailure.badArguments("RANGE_END and --prefix exclude each other");
+            throw CommandFailure.badArguments("RANGE_END and --prefix are mutually exclusive");
         }
         ByteString key = Utf8.bytes(keys.get(0));
         KeySpan span = flags.is("prefix")

@@ -27,7 +27,7 @@ record WatchWords(List<String> keys, List<String> program) {
             String key = variables.getOrDefault(KEY, "");
             String end = variables.getOrDefault(END, "");
             if (key.isEmpty() && !end.isEmpty()) {
-                throw CommandFailure.badArguments("ETCDCTL_WATCH_RANGE_END needs ETCDCTL_WATCH_KEY");
+                throw CommandFailure.badArguments("ETCDCTL_WATCH_RANGE_END requires ETCDCTL_WATCH_KEY");
             }
             return new Variables(key, end);
         }
@@ -43,7 +43,7 @@ record WatchWords(List<String> keys, List<String> program) {
         int separator = raw.indexOf(SEPARATOR);
         List<String> program = separator < 0 ? List.of() : raw.subList(separator + 1, raw.size());
         if (separator >= 0 && program.isEmpty()) {
-            throw CommandFailure.badArguments("PROGRAM is missing behind --");
+            throw CommandFailure.badArguments("COMMAND is missing after --");
         }
         if (raw.isEmpty() && variables.key().isEmpty()) {
             throw CommandFailure.badArguments(NO_KEY);
@@ -51,7 +51,7 @@ record WatchWords(List<String> keys, List<String> program) {
         List<String> keys = new ArrayList<>(arguments.subList(0, arguments.size() - program.size()));
         if (!variables.key().isEmpty()) {
             if (!keys.isEmpty()) {
-                throw CommandFailure.badArguments("KEY and ETCDCTL_WATCH_KEY exclude each other");
+                throw CommandFailure.badArguments("KEY and ETCDCTL_WATCH_KEY are mutually exclusive");
             }
             keys.add(variables.key());
             if (!variables.end().isEmpty()) {

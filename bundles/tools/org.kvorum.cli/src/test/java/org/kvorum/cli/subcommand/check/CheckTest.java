@@ -71,7 +71,8 @@ class CheckTest {
             CommandRun run = run("--prefix", "mine/");
             assertThat(run.run(CheckPerf.command(), subcommand)).isEqualTo(3);
             assertThat(run.errors())
-                    .isEqualTo("Error: there are keys below \"mine/\": delete them, or choose another --prefix\n");
+                    .isEqualTo(
+                            "Error: keys with the prefix \"mine/\" exist: delete them, or choose another --prefix\n");
         }
         assertThat(member.keys("mine/")).containsExactly("mine/1");
     }
@@ -80,7 +81,7 @@ class CheckTest {
     void unknownLoadIsRefused() {
         CommandRun run = run("--load", "xxl");
         assertThat(run.run(CheckPerf.command(), PERF)).isEqualTo(4);
-        assertThat(run.errors()).isEqualTo("Error: --load takes s, m, l or xl, not \"xxl\"\n");
+        assertThat(run.errors()).isEqualTo("Error: --load must be s, m, l or xl, not \"xxl\"\n");
         assertThat(run("--load", "small", "--prefix", "small/").run(CheckPerf.command(), PERF))
                 .isLessThan(2);
     }

@@ -79,15 +79,15 @@ final class DoctorOfEtcdTest {
     void findsAnAlarmAndALostMajority(Path program) throws Exception {
         var ctl = new Ctl(start(program));
         ctl.runUntil("OK", "put", "kept", "yes");
-        ctl.runUntil("It tolerates 1 failure now", "doctor", "--hashes");
+        ctl.runUntil("Failure tolerance: 1 (", "doctor", "--hashes");
         assertThat(ctl.output()).doesNotContain("CRITICAL", "auto-repair", "(access", "(clock");
 
         ctl.runUntil("database space exceeded", "put", "large", "x".repeat(200_000));
-        assertThat(ctl.runUntil("The alarm NOSPACE of e0 is active", "doctor")).isEqualTo(11);
+        assertThat(ctl.runUntil("The NOSPACE alarm is active for e0", "doctor")).isEqualTo(11);
 
         processes.get(1).destroyForcibly();
         processes.get(2).destroyForcibly();
-        assertThat(ctl.runUntil("The survivor with the most data is e0", "doctor"))
+        assertThat(ctl.runUntil("The surviving member with the most recent data is e0", "doctor"))
                 .isEqualTo(12);
     }
 }

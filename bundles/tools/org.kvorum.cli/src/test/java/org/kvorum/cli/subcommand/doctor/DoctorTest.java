@@ -25,7 +25,7 @@ import org.kvorum.embed.KvorumServer;
 /** With real members. A busy machine has slow disks, so a cluster with all its members may still need attention. */
 @Timeout(value = 3, unit = TimeUnit.MINUTES)
 final class DoctorTest {
-    private static final String LOST = "The cluster has lost its majority";
+    private static final String LOST = "The cluster has lost quorum";
 
     private final List<KvorumServer> servers = new ArrayList<>();
 
@@ -59,20 +59,22 @@ final class DoctorTest {
         assertThat(ctl.output()).contains("--auto-repair is off on m1, m2, m3").doesNotContain("critical");
 
         servers.get(2).kill();
-        assertThat(ctl.runUntil("but needs attention. It tolerates no failure", "doctor"))
+        assertThat(ctl.runUntil("but needs attention. Failure tolerance: 0 (", "doctor"))
                 .isEqualTo(10);
-        assertThat(ctl.output()).contains("WARNING (member, m3) It does not answer");
+        assertThat(ctl.output()).contains("WARNING (member, m3) Unreachable");
         assertThat(ctl.run("yes\n", "doctor", "--recover")).isOne();
-        assertThat(ctl.output()).contains("no recovery: a majority answers").doesNotContain("Type yes");
+        assertThat(ctl.output())
+                .contains("recovery refused: a quorum is reachable")
+                .doesNotContain("Type yes");
 
         servers.get(1).kill();
         assertThat(ctl.runUntil(LOST, "doctor")).isEqualTo(12);
-        assertThat(ctl.output()).contains("The survivor with the most data is m1");
+        assertThat(ctl.output()).contains("The surviving member with the most recent data is m1");
         var snapshot = directory.resolve("saved.db");
         String[] recover = {"doctor", "--recover", "--snapshot", snapshot.toString()};
         for (var answer : List.of("", "y\n")) {
             assertThat(ctl.run(answer, recover)).isOne();
-            assertThat(ctl.output()).contains("the answer was not yes").doesNotContain("Now do this");
+            assertThat(ctl.output()).contains("not confirmed with yes").doesNotContain("Now do this");
         }
 
         var recovery = CompletableFuture.supplyAsync(() -> ctl.run("yes\n", recover), task -> new Thread(task).start());
@@ -82,7 +84,8 @@ final class DoctorTest {
         servers.get(0).close();
         servers.add(KvorumServer.start(survivor.flag("force-new-cluster", "true")));
         assertThat(recovery.get(1, TimeUnit.MINUTES)).as(ctl::output).isZero();
-        assertThat(ctl.output()).contains("Stop m2, m3", "Recovered: m1 leads a cluster of its own, at revision 2");
+        assertThat(ctl.output())
+                .contains("Stop m2, m3", "Recovered: m1 is the leader of a one-member cluster, at revision 2");
         assertThat(snapshot).isNotEmptyFile();
     }
 
@@ -99,7 +102,8 @@ final class DoctorTest {
                 .contains(
                         "It has 1 of 2 voters",
                         "Only its metrics",
-                        "the most data is " + Long.toHexString(servers.get(0).memberId()));
+                        "the most recent data is "
+                                + Long.toHexString(servers.get(0).memberId()));
     }
 
     @Test
@@ -109,7 +113,7 @@ final class DoctorTest {
         servers.forEach(KvorumServer::kill);
         servers.add(KvorumServer.launch(servers.get(0).config().clientUrls(url)));
 
-        assertThat(new Ctl(url).runUntil("The survivor with the most data is m1", "doctor"))
+        assertThat(new Ctl(url).runUntil("The surviving member with the most recent data is m1", "doctor"))
                 .isEqualTo(12);
     }
 

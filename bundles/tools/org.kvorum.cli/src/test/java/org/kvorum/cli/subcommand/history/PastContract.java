@@ -41,14 +41,14 @@ abstract class PastContract {
                   change    a/changed (2 B -> 1 B)
                   delete    a/created (1 B)
                   put back  a/deleted (1 B)
-                To put back: 1. To change: 1. To delete: 1.
-                To change and to delete takes back newer writes; --only-deleted keeps them.
+                To restore: 1. To change: 1. To delete: 1.
+                Changing and deleting keys reverts newer writes; --only-deleted keeps them.
                 """.formatted(then + 5, then));
         assertThat(ctl.answering(() -> "y\n").fails(1, undo)).contains("nothing was written");
         assertThat(ctl.revision()).isEqualTo(then + 5);
 
         assertThat(ctl.answering(() -> "yes\n").ok(undo))
-                .contains("Undone: 3 keys.\nTo take this back, undo with --to-revision " + (then + 5));
+                .contains("Undone: 3 keys.\nTo revert this, undo with --to-revision " + (then + 5));
         assertThat(ctl.state("a")).isEqualTo("a/changed 1 a/deleted 1 a/same 1 a0 outside");
         assertThat(ctl.ok(undo)).contains("Nothing to undo.");
 
@@ -69,7 +69,8 @@ abstract class PastContract {
 
         assertThat(ctl.fails(10, "undo --prefix b/ --to-revision " + then))
                 .contains("conflict  b/1", "conflict  b/3", "conflict  b/4", "Undone: 2 keys", "not written: 3 keys")
-                .contains("undo with --to-revision " + (ctl.revision() - 1) + "; later changes of others go back too");
+                .contains("undo with --to-revision " + (ctl.revision() - 1)
+                        + "; that also reverts later changes by other clients");
         assertThat(ctl.state("b/")).isEqualTo("b/1 theirs b/2 old b/3 theirs b/4 theirs b/6 theirs");
     }
 
@@ -118,7 +119,7 @@ abstract class PastContract {
         });
 
         assertThat(ctl.ok(undo))
-                .contains("skip      c/gone (1 B, lease " + gone + ", which is gone)", "skipped   c/ending");
+                .contains("skip      c/gone (1 B, lease " + gone + ", which no longer exists)", "skipped   c/ending");
         assertThat(ctl.state("c/")).isEqualTo("c/living v");
         assertThat(ctl.ok("lease timetolive --keys " + living)).contains("c/living");
 
@@ -227,6 +228,6 @@ abstract class PastContract {
                 .contains("\"change\":\"created\",\"size\":5", "\"difference\":[\"+three\"]");
         assertThat(ctl.ok("history never")).endsWith("The key has no history.\n");
         assertThat(ctl.fails(1, "undo --prefix h --yes --to-revision " + first))
-                .contains("has no backup", "the oldest revision that is still there is " + (first + 2));
+                .contains("has no backup", "the oldest revision available is " + (first + 2));
     }
 }

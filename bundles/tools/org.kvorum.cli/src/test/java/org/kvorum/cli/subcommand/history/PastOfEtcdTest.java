@@ -73,6 +73,7 @@ final class PastOfEtcdTest extends PastContract {
 
     @Test
     void aTimeIsRefusedWithAdvice() {
-        assertThat(ctl().fails(1, "undo --prefix a --to 10m")).contains("keeps no times", "--to-revision");
+        assertThat(ctl().fails(1, "undo --prefix a --to 10m"))
+                .contains("does not record revision timestamps", "--to-revision");
     }
 }

@@ -69,9 +69,10 @@ final class PastOfMemberTest extends PastContract {
 
         assertThat(ctl().ok("undo --prefix t/ --yes --to " + time))
                 .contains("Undone: 1 key.")
-                .doesNotContain("not exact");
+                .doesNotContain("is ambiguous");
         assertThat(ctl().ok("history t/a")).containsPattern("revision \\d+ at 2\\S+Z: deleted");
-        assertThat(ctl().fails(1, "undo --prefix t/ --to 2001-01-01T00:00:00Z")).contains("knows no revision as old");
+        assertThat(ctl().fails(1, "undo --prefix t/ --to 2001-01-01T00:00:00Z"))
+                .contains("has no revision timestamp as old");
     }
 
     @Test
@@ -96,8 +97,8 @@ final class PastOfMemberTest extends PastContract {
         try (var third = KvorumServer.start(config(directory))) {
             var ctl = ctl(third, Credentials.NONE);
             assertThat(ctl.fails(1, "undo --all-keys --yes --to " + late))
-                    .contains("the time is not exact: revisions 4 to 5", "'diff 3 5'");
-            assertThat(ctl.ok("undo --prefix untouched/ --to " + late)).doesNotContain("not exact");
+                    .contains("the time is ambiguous: revisions 4 to 5", "'diff 3 5'");
+            assertThat(ctl.ok("undo --prefix untouched/ --to " + late)).doesNotContain("is ambiguous");
             assertThat(ctl.ok("history k --rev 5")).startsWith("revision 5 between ");
         }
     }
@@ -124,7 +125,7 @@ final class PastOfMemberTest extends PastContract {
 
             assertThat(ctl.ok("diff 2 3 --brief")).endsWith("\nchanged k/0 (1 B -> 7 B)\n");
             assertThat(ctl.ok("undo --prefix k/ --dry-run --to " + time))
-                    .contains("Revision 2 is compacted.", "To put back: 100.");
+                    .contains("Revision 2 is compacted.", "To restore: 100.");
             anotherMomentWaitsForTheLastPage(first);
         }
         Files.delete(directory.resolve("data/member/kvorum/times"));
@@ -194,7 +195,7 @@ final class PastOfMemberTest extends PastContract {
             }
 
             root.ok("compaction 5");
-            assertThat(eve.fails(1, "diff 4 --prefix read/")).contains("still there is 5");
+            assertThat(eve.fails(1, "diff 4 --prefix read/")).contains("available is 5");
             var secret = new BackupRange(KeyRange.prefix(Bytes.utf8("secret/")), 0, new RecoveryTarget.Revision(4));
             var caller = Caller.user("eve", own.member().users().auth().revision(), "");
             assertThatThrownBy(() ->

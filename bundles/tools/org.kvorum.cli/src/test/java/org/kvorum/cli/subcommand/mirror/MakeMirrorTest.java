@@ -245,7 +245,7 @@ class MakeMirrorTest {
         var both = new CommandRun(source.endpoint(), "--dest-prefix", "a", "--no-dest-prefix", "there:2379");
         assertThat(both.run(MakeMirrorCommand.command(), new MakeMirrorCommand(NEVER)))
                 .isEqualTo(128);
-        assertThat(both.errors()).isEqualTo("Error: --dest-prefix and --no-dest-prefix exclude each other\n");
+        assertThat(both.errors()).isEqualTo("Error: --dest-prefix and --no-dest-prefix are mutually exclusive\n");
         var secret = new CommandRun(source.endpoint(), "--dest-user", "alice", "there:2379");
         assertThat(secret.run(MakeMirrorCommand.command(), new MakeMirrorCommand(NEVER)))
                 .isEqualTo(1);
