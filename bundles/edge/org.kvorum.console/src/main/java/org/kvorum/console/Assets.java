@@ -28,7 +28,7 @@ import org.kvorum.console.request.RequestGuard;
  * The files of the pages, compressed and kept in memory after their first request. The libraries are files of their own
  * jars; an import map tells the browser where the modules are, and icons and fonts have fixed addresses.
  *
- * <p>Thread-safe. The first request for a large library takes some 50 ms, so no thread of the network should make it.
+ * <p>Thread-safe. The first request for a large library takes some 50 ms, so it should not run on an event loop.
  */
 final class Assets {
     private static final Pattern NAME = Pattern.compile("/[A-Za-z0-9@._/-]*");

@@ -62,7 +62,7 @@ final class Console implements WebPages, AutoCloseable {
     private final ConsoleSessions sessions;
     private final UndoAction undo;
     private final ConsoleRouter router;
-    /** The answering of other members. */
+    /** The registration of the handler for queries of other members. */
     private final List<Cancellable> topics;
 
     Console(KvorumMember member, Environment environment, ConsoleServices services) {

@@ -6,7 +6,7 @@ import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.client.StatusCode;
 import org.kvorum.client.rpc.RpcClient;
 
-/** Translates the errors of calls into the texts of etcd's Go client. */
+/** Translates the errors of calls into the strings of etcd's Go client. */
 public final class GoStatus {
     /** The text for a call that a stop or an interrupt has ended. */
     public static final String CANCELED = "context canceled";
@@ -16,7 +16,7 @@ public final class GoStatus {
 
     private GoStatus() {}
 
-    /** Returns the error of a call whose time is over. */
+    /** Returns the error of a call whose deadline has passed. */
     public static KvorumException expired(RpcClient client) {
         String problem = client.problem();
         return problem.isEmpty()

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The continuous backup. {@code format} has the objects and their names, {@code write} the work of a member,
- * {@code read} the restore, and {@code file} the target for directories.
+ * The continuous backup and point-in-time recovery (PITR). {@code format} defines the objects and their names,
+ * {@code write} is the backup of a running member, {@code read} the restore, and {@code file} the target for
+ * directories.
  */
 @NullMarked
 package org.kvorum.backup;

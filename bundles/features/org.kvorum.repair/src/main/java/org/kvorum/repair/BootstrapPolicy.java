@@ -14,16 +14,15 @@ import org.kvorum.api.member.RepairReport.State;
 import org.kvorum.api.repair.RecoveryOutcome;
 
 /**
- * Decides whether an empty member may found its cluster. Pure.
+ * Decides whether an empty member may bootstrap its cluster. Pure.
  *
  * <p>An empty directory does not show whether it was always empty. But if no other initial member has an entry of a
  * leader, nothing was ever committed; and a vote that this member may have forgotten is in a term that one of them has
- * reached. So all of them must answer: a majority of empty members could start a second history beside one that is
- * down.
+ * reached. So all of them must respond: a quorum of empty members could start a second history beside one that is down.
  *
- * <p>All volumes may be missing at once. So each bootstrap gets a cluster ID of its own, and never mixes with the data
- * on those volumes. The member with the first name chooses it, unless one without {@code --auto-repair} already runs
- * with the ID that etcd computes.
+ * <p>All volumes may be missing at the same time. So each bootstrap gets a cluster ID of its own, and never mixes with
+ * the data on those volumes. The member with the first name chooses it, unless one without {@code --auto-repair}
+ * already runs with the ID that etcd computes.
  *
  * <p>A member with {@code --restore-if-empty} is not blank until it has seen that the target has no backup, so nobody
  * bootstraps an empty cluster before that. If there is a backup, only the initial member with the first name restores
@@ -36,7 +35,7 @@ final class BootstrapPolicy {
 
     private BootstrapPolicy() {}
 
-    /** Returns the next step; empty if this member is no initial member, or if the cluster has a history. */
+    /** Returns the next step; empty if this member is not an initial member, or if the cluster has a history. */
     static Optional<RecoveryStep> decide(RecoveryInput facts) {
         if (facts.progress().phase() instanceof Phase.Bootstrapping agreed
                 && facts.clusterIds().stream().allMatch(id -> id == agreed.clusterId())) {

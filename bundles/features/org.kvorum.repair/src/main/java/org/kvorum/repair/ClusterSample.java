@@ -10,7 +10,7 @@ import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.member.RepairStatus;
 
 /**
- * The cluster at one moment, as a running member knows it.
+ * The cluster at one point in time, as a running member knows it.
  *
  * @param nanos the monotonic time
  * @param status its own state
@@ -36,7 +36,7 @@ record ClusterSample(
         return members.stream().filter(member -> !member.learner()).toList();
     }
 
-    /** Returns the number of voters that are a majority. */
+    /** Returns the number of voters that are a quorum. */
     int quorum() {
         return voters().size() / 2 + 1;
     }
@@ -47,7 +47,7 @@ record ClusterSample(
         return connected.contains(id) && (report == null || report.state() == RepairReport.State.HEALTHY);
     }
 
-    /** Returns whether the healthy voters are a majority without this member. */
+    /** Returns whether the healthy voters are a quorum without this member. */
     boolean othersHaveQuorum() {
         return quorum()
                 <= voters().stream()

@@ -6,12 +6,12 @@ import java.util.Optional;
 import org.kvorum.api.member.RepairReport;
 
 /**
- * Decides when a defragmentation pays, and whose turn it is. Immutable.
+ * Decides when a defragmentation is worthwhile, and which member goes next. Immutable.
  *
  * @param steadyBytes the unused bytes when they last changed much
  * @param steadySinceNanos when that was
  * @param lastNanos when the last defragmentation ended
- * @param futile how many in a row have freed next to nothing, or failed
+ * @param futile how many in a row have freed almost nothing, or failed
  * @param futileBytes the unused bytes after the last one
  */
 record DefragmentationPolicy(long steadyBytes, long steadySinceNanos, long lastNanos, int futile, long futileBytes) {
@@ -25,7 +25,7 @@ record DefragmentationPolicy(long steadyBytes, long steadySinceNanos, long lastN
     private static final Duration URGENT_REST = Duration.ofSeconds(2);
     private static final Duration FIRST_BACK_OFF = Duration.ofSeconds(15);
 
-    /** The longest back-off is about an hour. */
+    /** The longest backoff is about an hour. */
     private static final int DOUBLINGS_MAX = 8;
 
     /** Returns the policy of a member that has just started. */
@@ -33,7 +33,7 @@ record DefragmentationPolicy(long steadyBytes, long steadySinceNanos, long lastN
         return new DefragmentationPolicy(0, nanos, nanos - REST.toNanos(), 0, 0);
     }
 
-    /** Returns the policy after a look at the sizes. */
+    /** Returns the policy after a new measurement of the sizes. */
     DefragmentationPolicy seeing(SpaceUsage room, long nanos) {
         return Math.abs(room.unused() - steadyBytes) <= steadyBytes / 50
                 ? this
@@ -47,7 +47,7 @@ record DefragmentationPolicy(long steadyBytes, long steadySinceNanos, long lastN
         return new DefragmentationPolicy(after.unused(), nanos, nanos, freed ? 0 : futile + 1, after.unused());
     }
 
-    /** Returns why a defragmentation pays now; empty if it does not. */
+    /** Returns why a defragmentation is worthwhile now; empty if it is not. */
     Optional<String> reason(SpaceUsage room, long nanos) {
         // Large values may be copied to the end of the file first, and a full disk stops the member.
         if (room.diskFree() < room.inUse() || isBackingOff(room, nanos)) {
@@ -69,7 +69,7 @@ record DefragmentationPolicy(long steadyBytes, long steadySinceNanos, long lastN
         return Math.max(URGENT_BYTES_MIN, room.size() / 16);
     }
 
-    /** The back-off ends early when a compaction has freed more. */
+    /** The backoff ends early when a compaction has freed more. */
     private boolean isBackingOff(SpaceUsage room, long nanos) {
         return 0 < futile
                 && nanos - lastNanos < (FIRST_BACK_OFF.toNanos() << Math.min(futile - 1, DOUBLINGS_MAX))
@@ -78,7 +78,7 @@ record DefragmentationPolicy(long steadyBytes, long steadySinceNanos, long lastN
 
     /**
      * Returns whether this member is the next one: followers go by their ids, and the leader last. While a member is
-     * not healthy, all wait, unless the cluster refuses writes anyway.
+     * not healthy, all wait, unless the cluster rejects writes anyway.
      */
     static boolean isNext(ClusterSample now) {
         boolean healthy = now.members().stream().allMatch(member -> now.isHealthy(member.id()));

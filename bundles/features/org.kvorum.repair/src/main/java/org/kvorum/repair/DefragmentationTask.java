@@ -11,13 +11,13 @@ import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.repair.SupervisedMember;
 
 /**
- * Defragments the database when that pays, one member at a time.
+ * Defragments the database when that is worthwhile, one member at a time.
  *
- * <p>The reports of a round may be old. So a member first reports that it is active, then asks all others again, and
- * begins only if none of them is active. Of two members that do this at once, at least one sees the other.
+ * <p>The reports of a round may be old. So a member first reports that it is active, then polls all others again, and
+ * begins only if none of them is active. Of two members that do this at the same time, at least one sees the other.
  */
 final class DefragmentationTask implements MaintenanceTask {
-    /** A member waits this long, so that the others can say that they wait, too. */
+    /** A member waits this long, so that the others can report that they wait, too. */
     private static final Duration NOTICE = Duration.ofMillis(1500);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(2);

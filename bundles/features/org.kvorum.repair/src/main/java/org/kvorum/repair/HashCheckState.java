@@ -13,7 +13,7 @@ sealed interface HashCheckState {
     record Unverified(int unknown) implements HashCheckState {}
 
     /**
-     * Nothing speaks against the store.
+     * No mismatch is known.
      *
      * @param confirmed whether a quorum had its hash at the last comparison
      * @param unknown the number of comparisons without a result since the last one that had one
@@ -23,7 +23,7 @@ sealed interface HashCheckState {
     /**
      * Another member differs, and no quorum has confirmed this one at that revision or later.
      *
-     * @param triedRevision an older revision, of a member that is behind, at which the dispute could not be decided
+     * @param triedRevision an older revision, of a member that is behind, at which the mismatch could not be resolved
      */
     record Disputed(long revision, long sinceNanos, long triedRevision) implements HashCheckState {}
 

@@ -10,7 +10,7 @@ import org.kvorum.api.member.Corruption;
 import org.kvorum.api.member.MemberInfo;
 
 /**
- * Decides whether a recovering member belongs to the cluster that it sees. Pure. An address proves nothing: it may have
+ * Decides whether a recovering member belongs to the cluster that it sees. Pure. An address is not enough: it may have
  * been reused. A member with data is identified by the cluster ID in it; a member without data by its name and flags.
  */
 final class IdentityPolicy {
@@ -20,7 +20,7 @@ final class IdentityPolicy {
 
     private IdentityPolicy() {}
 
-    /** Returns why no cluster may be chosen: between two histories, only an operator chooses. */
+    /** Returns why no cluster may be chosen: between two histories, an operator must choose. */
     static Optional<String> conflict(RecoveryInput facts) {
         var corruption = facts.self().corruption();
         if (corruption != null && corruption.part() == Corruption.Part.HISTORY) {

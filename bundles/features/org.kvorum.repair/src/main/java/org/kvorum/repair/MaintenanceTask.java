@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.repair;
 
-/** One thing that a running member looks after. Called on the loop of the repair. */
+/** A maintenance task of a running member. Called on the loop of the repair. */
 interface MaintenanceTask {
-    /** Looks at the cluster, and begins an action if one is due. Called about twice a second; must not wait for it. */
+    /** Checks the cluster, and begins an action if one is due. Called about twice a second; must not wait for it. */
     void round(ClusterSample now);
 }

@@ -19,13 +19,13 @@ import org.kvorum.api.transport.PeerClient;
  *
  * @param report {@code null} for etcd, and for a member without {@code --auto-repair}
  * @param list its member list; {@code null} if it does not run
- * @param current whether a majority has confirmed, just before the list was read, that it has all committed entries
+ * @param current whether a quorum has confirmed, just before the list was read, that it has all committed entries
  */
 record PeerObservation(
         List<String> urls, @Nullable RepairReport report, PeerClient.@Nullable MemberList list, boolean current) {
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-    /** Asks with requests that etcd answers too. Empty or failed if there is no response. */
+    /** Queries the peer with requests that etcd also serves. Empty or failed if there is no response. */
     static CompletionStage<Optional<PeerObservation>> ask(PeerClient client, List<String> urls) {
         return client.repairReport(urls, TIMEOUT).thenCompose(told -> {
             var report = told.orElse(null);
@@ -49,7 +49,7 @@ record PeerObservation(
         return report != null && report.state() == state;
     }
 
-    /** Returns whether it says that its cluster has no history. etcd shows only whether a member has started. */
+    /** Returns whether it reports that its cluster has no history. etcd shows only whether a member has started. */
     boolean isBlank() {
         return report != null ? report.blank() : members().stream().noneMatch(PeerObservation::hasStarted);
     }

@@ -19,7 +19,7 @@ import org.kvorum.api.transport.PeerCall;
 import org.kvorum.concurrent.Futures;
 import org.kvorum.settings.Setting;
 
-/** Finds the other members for a recovering member, and asks them in rounds. Loop of the recovery. */
+/** Finds the other members for a recovering member, and polls them in rounds. Loop of the recovery. */
 final class PeerPoller {
     /** Running members try to connect at least once a second. */
     private static final Duration LISTENING = Duration.ofMillis(1500);
@@ -36,7 +36,7 @@ final class PeerPoller {
     private @Nullable InitialCluster initialMembers;
     private @Nullable Throwable undiscovered;
 
-    /** Creates the survey; {@code failure} is called if the discovery fails and no member calls. */
+    /** Creates the poller; {@code failure} is called if the discovery fails and no peer connects. */
     PeerPoller(RepairContext context, RecoveringMember member, Consumer<Throwable> failure) {
         this.context = context;
         this.member = member;
@@ -60,7 +60,7 @@ final class PeerPoller {
         return List.copyOf(calls.keySet());
     }
 
-    /** Asks all addresses that are known so far, and those of the listed members; completes on the loop. */
+    /** Polls all addresses that are known so far, and those of the listed members; completes on the loop. */
     CompletableFuture<List<PeerObservation>> ask(List<MemberInfo> listed) {
         var callers = calls();
         discover(callers.isEmpty());

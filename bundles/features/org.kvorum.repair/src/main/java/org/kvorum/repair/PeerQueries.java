@@ -11,13 +11,13 @@ import java.util.function.Function;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks several members at once. */
+/** Queries several members in parallel. */
 final class PeerQueries {
     private static final Logger LOG = LoggerFactory.getLogger(PeerQueries.class);
 
     private PeerQueries() {}
 
-    /** Completes when all have answered or failed, with the responses in the order of the members. Never fails. */
+    /** Completes when all have responded or failed, with the responses in the order of the members. Never fails. */
     static <K, T> CompletableFuture<Map<K, T>> of(
             Collection<K> asked, Function<K, ? extends CompletionStage<Optional<T>>> question) {
         var pending = new LinkedHashMap<K, CompletableFuture<Optional<T>>>();

@@ -2,8 +2,8 @@
 package org.kvorum.repair;
 
 /**
- * The states of a {@link RecoveryDriver}. Only one member is repaired at a time: a member first claims the turn, and
- * takes it after it has seen that no other one has.
+ * The states of a {@link RecoveryDriver}. Only one member is repaired at a time: a member first announces that it wants
+ * to repair, and starts after it has seen that no other member is repairing.
  *
  * <pre>
  * Bootstrapping ◄──► Waiting ──► Claiming ──► Repairing ──► Announced
@@ -17,10 +17,10 @@ sealed interface Phase {
     /** All initial members were seen without data. It waits until they have learned the cluster ID. */
     record Bootstrapping(long term, long clusterId, long sinceNanos) implements Phase {}
 
-    /** It has told the others that it wants the turn. */
+    /** It has announced to its peers that it wants to repair next. */
     record Claiming() implements Phase {}
 
-    /** It has the turn. */
+    /** It is the member that repairs now. */
     record Repairing() implements Phase {}
 
     /** It has proposed to record its start under an unused ID. No other process can take that ID now. */
@@ -43,7 +43,7 @@ sealed interface Phase {
         if (step instanceof RecoveryStep.Compare || step instanceof RecoveryStep.Change) {
             return new Repairing();
         }
-        // A member that waits gives up its turn: it may wait for one that waits for the turn.
+        // A member that waits withdraws its claim: otherwise two members could wait for each other.
         return this instanceof Announced ? this : new Waiting();
     }
 }

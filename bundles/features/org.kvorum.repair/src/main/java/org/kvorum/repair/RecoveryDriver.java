@@ -26,9 +26,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Leads a recovering member to its start. Each round queries the other members, reads the data directory again, lets
- * the {@link RecoveryPolicy} decide, and takes that step. Its states are the {@link Phase}s; what must survive a
- * restart is in the {@link RepairState}.
+ * Drives the recovery of a member until it can start. Each round queries the other members, reads the data directory
+ * again, lets the {@link RecoveryPolicy} decide, and takes that step. Its states are the {@link Phase}s; what must
+ * survive a restart is in the {@link RepairState}.
  */
 final class RecoveryDriver {
     private static final Logger LOG = LoggerFactory.getLogger(RecoveryDriver.class);
@@ -77,7 +77,7 @@ final class RecoveryDriver {
         this.survey = new PeerPoller(context, member, recovered::completeExceptionally);
         this.hashes = new PeerHashes(context, member);
         this.selfRestore = new AutoRestore(context, member);
-        // A directory that has been part of a cluster is never taken for a new one.
+        // A directory that has been part of a cluster is never mistaken for a new one.
         this.corruption = member.corruption()
                 .orElse(
                         state.clusterId() == 0
@@ -106,7 +106,7 @@ final class RecoveryDriver {
         return recovered;
     }
 
-    /** Returns what this member tells the others. Any thread. */
+    /** Returns what this member reports to its peers. Any thread. */
     RepairReport report() {
         var now = status;
         return new RepairReport(
@@ -267,7 +267,7 @@ final class RecoveryDriver {
             long clusterId = add.majority().clusterId();
             context.state().update(state -> state.replacing(clusterId, add.mark()));
             journal.accept("add-learner", "adding a learner at " + String.join(",", add.urls()));
-            // If an earlier attempt succeeds after all, this one is refused for its URLs.
+            // If an earlier attempt succeeds after all, this one is rejected for its URLs.
             var learner =
                     new MemberInfo(context.environment().random().nextLong() | 1, "", add.urls(), List.of(), true);
             return member.proposeLearner(through(add.majority()), clusterId, learner, add.mark());
@@ -307,7 +307,7 @@ final class RecoveryDriver {
         status = new Status(state, detail + " (" + cause + ")", isBlank(), announced);
     }
 
-    /** Returns whether this member has nothing against an empty cluster. */
+    /** Returns whether this member allows bootstrapping an empty cluster. */
     private boolean isBlank() {
         return corruption == null
                 && context.state().get().clusterId() == 0

@@ -22,7 +22,7 @@ import org.kvorum.api.transport.PeerCall;
  *
  * @param initialMembers {@code null} until the discovery has found them
  * @param calls the recent attempts of other members to connect to this one
- * @param peers the processes that have answered in this round
+ * @param peers the processes that have responded in this round
  * @param now the time of the wall clock
  * @param waited the time since the recovery began
  */
@@ -72,7 +72,7 @@ record RecoveryInput(
      *
      * @param nanos the monotonic time
      * @param salt for the cluster ID, if this member chooses it
-     * @param agreeing the members that have the hash of the majority; {@code null} if there is no recent comparison
+     * @param agreeing the members that have the hash of the quorum; {@code null} if there is no recent comparison
      * @param backup what it has last seen in the target
      */
     record Progress(
@@ -82,7 +82,7 @@ record RecoveryInput(
     enum Backup {
         /** The member has no {@code --restore-if-empty}, or its target has no timeline. */
         NONE,
-        /** The member has not seen its target lately. */
+        /** The member has not seen its target recently. */
         UNKNOWN,
         FOUND
     }

@@ -16,16 +16,16 @@ import org.kvorum.api.repair.RecoveryOutcome;
 
 /**
  * Decides the next step of a member that is empty or corrupt. Pure. Each decision follows from what the cluster shows
- * now, so a repair goes on after a crash at any point.
+ * now, so a repair continues after a crash at any point.
  *
  * <p>The rules, with their reasons in docs/internals/decisions/0013:
  *
  * <ol>
- *   <li>The member must prove that it belongs to the cluster: {@link IdentityPolicy}.
- *   <li>Nothing is changed unless a majority of the voters, without this one, is healthy and has the same hash.
- *   <li>A member touches an id only if that majority calls this very process under it.
+ *   <li>The member must show that it belongs to the cluster: {@link IdentityPolicy}.
+ *   <li>Nothing is changed unless a quorum of the voters, without this one, is healthy and has the same hash.
+ *   <li>A member touches an id only if that quorum is connecting to this process under that id.
  *   <li>A member without its log takes only an id that has never started, and records its start first.
- *   <li>One member at a time, and with growing pauses.
+ *   <li>One member at a time, and with exponential backoff.
  * </ol>
  */
 final class RecoveryPolicy {
@@ -116,7 +116,7 @@ final class RecoveryPolicy {
                     : waitFor(facts, "waiting for a quorum to confirm the removal of this member");
         }
         if (isOwnId && self.data().keepsId() && state.vainRebuilds() < VAIN_REBUILDS_MAX) {
-            // Only the leader can keep the entries that follow its database until this member asks for them.
+            // Only the leader can keep the entries that follow its database until this member requests them.
             var sender = agreeing()
                     .filter(member -> reportOf(member).isPresent())
                     .max(Comparator.comparing(
@@ -162,7 +162,7 @@ final class RecoveryPolicy {
     /**
      * Returns whether a candidate may still count a vote of this id. An initial member, which has its name from the
      * beginning, votes before the list shows its start. Only a member that follows a leader, or takes no part in Raft,
-     * is surely no candidate.
+     * is certainly not a candidate.
      */
     private boolean mayHaveAnOpenVote(MemberInfo listed) {
         return !listed.name().isEmpty()
@@ -174,7 +174,10 @@ final class RecoveryPolicy {
                                         .isEmpty());
     }
 
-    /** The address is not in the list: the member has left to be replaced, is wanted, or has no business here. */
+    /**
+     * The address is not in the list: the member has left to be replaced, is listed in the members file, or does not
+     * belong to this cluster.
+     */
     private RecoveryStep join() {
         var forced = IdentityPolicy.forcedOut(facts, source);
         if (forced.isPresent()) {
@@ -184,7 +187,7 @@ final class RecoveryPolicy {
                 .filter(gone -> !Collections.disjoint(gone.peerUrls(), self.urls()))
                 .findFirst();
         var state = self.data().state();
-        // Members of etcd keep no pending replacement.
+        // etcd members keep no pending replacement.
         var mark = pendingReplacement
                 .map(this::successorOf)
                 .or(() -> Optional.ofNullable(state.vacant() ? state.replacement() : null));
@@ -204,7 +207,7 @@ final class RecoveryPolicy {
     }
 
     /**
-     * Returns whether a member that was just added may start although the others are no majority without it, as when a
+     * Returns whether a member that was just added may start although the others are not a quorum without it, as when a
      * cluster grows from one voter to two. Every majority then includes the other voter, which remembers what this one
      * may have forgotten.
      */
@@ -212,7 +215,7 @@ final class RecoveryPolicy {
         return self.corruption() == null && !listed.learner() && voters() == 2 && callers(listed, otherVoters()) == 1;
     }
 
-    /** Returns the step that must come before any change; empty if the way is free. */
+    /** Returns the step that must come before any change; empty if there is none. */
     private Optional<RecoveryStep> obstacle(@Nullable MemberInfo listed, RepairBackoff streak, boolean asLearner) {
         return withoutMajority()
                 .or(() -> listed == null ? Optional.empty() : notCalled(listed))
@@ -271,7 +274,7 @@ final class RecoveryPolicy {
                                 + self.data().freeBytes() + " are available; free some space, or enlarge the volume"));
     }
 
-    /** Of two members that claim the turn at once, the one with the higher address gives way. */
+    /** Of two members that claim the next repair at the same time, the one with the higher address yields. */
     private Optional<RecoveryStep> withoutTurn() {
         var phase = facts.progress().phase();
         var rivals = facts.peers().stream()
@@ -302,7 +305,7 @@ final class RecoveryPolicy {
         var learners = members.stream()
                 .filter(member -> member.learner() && !member.equals(own))
                 .toList();
-        // A member in the middle of its replacement goes first, also if it has lost its turn by a restart.
+        // A member in the middle of its replacement goes first, also if it has lost its claim in a restart.
         var midway = Stream.concat(
                         own != null && !own.learner() ? pendingReplacements() : Stream.empty(),
                         learners.stream().filter(this::isToVote).filter(member -> own == null || !own.learner()))
@@ -363,7 +366,7 @@ final class RecoveryPolicy {
                 .count();
     }
 
-    /** Members of etcd keep no marks; the state file has that of this member, unless its disk was lost. */
+    /** etcd members keep no marks; the state file has that of this member, unless its disk was lost. */
     private Optional<Replacement> markOf(MemberInfo member) {
         var state = self.data().state();
         return facts.views(clusterId)

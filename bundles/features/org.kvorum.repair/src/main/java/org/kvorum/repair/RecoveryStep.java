@@ -13,10 +13,10 @@ sealed interface RecoveryStep {
     /** Nothing, for this reason. */
     record Wait(State state, String reason) implements RecoveryStep {}
 
-    /** Ends the start, because no repair will ever be possible. */
+    /** Aborts the start, because no repair will ever be possible. */
     record Refuse(String reason) implements RecoveryStep {}
 
-    /** Tells the other initial members that it is about to bootstrap the cluster with this ID. */
+    /** Notifies the other initial members that it is about to bootstrap the cluster with this ID. */
     record Convince(long term, long clusterId) implements RecoveryStep {}
 
     /** Finds out whether the target has a backup. */
@@ -25,10 +25,10 @@ sealed interface RecoveryStep {
     /** Restores the backup, and starts as the only member, with pending replacements for the other initial members. */
     record Restore(InitialCluster initialMembers) implements RecoveryStep {}
 
-    /** Tells the others that it wants the turn. */
+    /** Announces to its peers that it wants to repair next. */
     record Claim() implements RecoveryStep {}
 
-    /** Takes the turn, and compares the hashes of the healthy members. */
+    /** Begins the repair, and compares the hashes of the healthy members. */
     record Compare(Majority majority) implements RecoveryStep {}
 
     /** A step that changes files or members. */
@@ -58,7 +58,7 @@ sealed interface RecoveryStep {
     /**
      * The other voters that are healthy.
      *
-     * @param quorum how many voters are a majority of all
+     * @param quorum how many voters are a quorum of all
      * @param revision one that all of them have; 0 if that is unknown
      */
     record Majority(long clusterId, List<MemberInfo> healthy, int quorum, long revision) {}

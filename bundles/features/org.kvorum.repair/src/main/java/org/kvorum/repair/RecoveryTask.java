@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 final class RecoveryTask implements MaintenanceTask {
     private static final Logger LOG = LoggerFactory.getLogger(RecoveryTask.class);
 
-    /** A corrupt leader hands over by itself; it gets this many rounds for that. */
+    /** A corrupt leader transfers leadership by itself; it gets this many rounds for that. */
     private static final int HAND_OVER_ROUNDS = 6;
 
     /** A learner has caught up if it has all committed entries within this time. */
@@ -31,7 +31,7 @@ final class RecoveryTask implements MaintenanceTask {
 
     @Override
     public void round(ClusterSample now) {
-        // While the others are no majority, they need the vote of this member, and could not repair it.
+        // While the others are not a quorum, they need the vote of this member, and could not repair it.
         if (!now.othersHaveQuorum()) {
             return;
         }

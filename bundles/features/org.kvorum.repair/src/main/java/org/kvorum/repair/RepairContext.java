@@ -6,7 +6,7 @@ import org.kvorum.api.env.Environment;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.settings.MemberSettings;
 
-/** The things that all parts of a member's repair use. */
+/** The dependencies that all parts of a member's repair use. */
 record RepairContext(
         MemberSettings settings, Environment environment, Metrics metrics, Journal journal, RepairStateFile state) {
     /** Returns the monotonic time. */

@@ -40,7 +40,7 @@ record RepairState(
         return new RepairState(cluster, memberId, 0, rebuilds, vainRebuilds, mark, true);
     }
 
-    /** A member that takes an ID which it has not added itself is no replacement. */
+    /** A member that takes an ID which it has not added itself is not a replacement. */
     RepairState joining(long cluster) {
         return new RepairState(cluster, memberId, 0, rebuilds, vainRebuilds, vacant ? replacement : null, vacant);
     }
@@ -61,7 +61,9 @@ record RepairState(
                                 + " last-replacement=" + replacement.time());
     }
 
-    /** Parses a {@link #text}; throws {@link IllegalArgumentException} or {@link DateTimeException} if it is none. */
+    /**
+     * Parses a {@link #text}; throws {@link IllegalArgumentException} or {@link DateTimeException} if it is malformed.
+     */
     static RepairState parse(String text) {
         var fields = new HashMap<String, String>();
         for (var pair : text.split(" ", -1)) {

@@ -10,9 +10,9 @@ import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.repair.WriteLatency;
 
-/** Decides whether a slow leader hands over, and to whom. */
+/** Decides whether a slow leader transfers leadership, and to whom. */
 final class SlowLeaderPolicy {
-    /** The number of rounds in which a successor must have been faster. */
+    /** The number of rounds in which the transfer target must have been faster. */
     static final int ROUNDS = 4;
 
     private static final Duration SLOW_FOR = Duration.ofSeconds(2);
@@ -24,9 +24,9 @@ final class SlowLeaderPolicy {
 
     /**
      * Returns the fastest voter that was much faster in each round, and has kept up with the log; empty if the leader
-     * stays. Members without a report do not say how fast they are.
+     * stays. Members without a report do not report their latency.
      *
-     * @param pace that of this member
+     * @param pace the latency of this member
      * @param rounds the latest rounds, the oldest first
      */
     static Optional<Long> successor(WriteLatency pace, List<ClusterSample> rounds) {
@@ -63,10 +63,10 @@ final class SlowLeaderPolicy {
     }
 
     /**
-     * Returns how long a member that hands over is no successor. The time doubles while it keeps handing over, so that
-     * a load that slows down every leader does not pass the leadership round and round.
+     * Returns how long a member that has transferred leadership is excluded as a transfer target. The time doubles with
+     * each further transfer, so that a load that slows down every leader does not rotate the leadership forever.
      *
-     * @param last its last rest; zero if it has had none
+     * @param last its last cooldown; zero if it has had none
      * @param sinceLast the time since that one began
      */
     static Duration rest(Duration last, Duration sinceLast) {

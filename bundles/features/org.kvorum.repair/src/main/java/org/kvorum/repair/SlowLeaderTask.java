@@ -11,11 +11,11 @@ import org.kvorum.api.repair.WriteLatency;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Hands over the leadership if this member's disk or applier is far slower than those of another voter. */
+/** Transfers leadership if this member's disk or applier is far slower than those of another voter. */
 final class SlowLeaderTask implements MaintenanceTask {
     private static final Logger LOG = LoggerFactory.getLogger(SlowLeaderTask.class);
 
-    /** A transfer holds up writes, so one that has failed is not repeated at once. */
+    /** A transfer delays writes, so one that has failed is not retried immediately. */
     private static final Duration RETRY = Duration.ofSeconds(15);
 
     private final RepairContext context;

@@ -9,11 +9,12 @@ import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.RepairReport;
 
 /**
- * Decides when a member has room again after its alarm {@code NOSPACE}, and who clears which alarm. Immutable.
+ * Decides when a member has space again after its alarm {@code NOSPACE}, and who clears which alarm. Immutable.
  *
  * @param requestBytesMax the size of the largest request
- * @param leastLeft the least room below the quota since the alarm was raised; {@link Long#MAX_VALUE} without an alarm
- * @param tightNanos when the member last had no alarm, or too little room
+ * @param leastLeft the least free space below the quota since the alarm was raised; {@link Long#MAX_VALUE} without an
+ *     alarm
+ * @param tightNanos when the member last had no alarm, or too little free space
  * @param alarmNanos when it last had the alarm
  * @param relapses how often in a row the alarm has soon come back
  */
@@ -21,7 +22,7 @@ record SpaceAlarmPolicy(long requestBytesMax, long leastLeft, long tightNanos, l
     /** The margin is this part of a limit. */
     private static final int MARGIN_DIVISOR = 20;
 
-    /** The room must last this long; twice as long after each relapse, up to about a minute. */
+    /** The space must last this long; twice as long after each relapse, up to about a minute. */
     private static final Duration STEADY = Duration.ofSeconds(1);
 
     private static final int DOUBLINGS_MAX = 6;
@@ -33,7 +34,7 @@ record SpaceAlarmPolicy(long requestBytesMax, long leastLeft, long tightNanos, l
     }
 
     /**
-     * Returns the policy after a look at the sizes.
+     * Returns the policy after a new measurement of the sizes.
      *
      * @param heapUse the used part of the heap's share for data, 1 for all of it
      */
@@ -55,7 +56,7 @@ record SpaceAlarmPolicy(long requestBytesMax, long leastLeft, long tightNanos, l
         return new SpaceAlarmPolicy(requestBytesMax, Long.MAX_VALUE, nanos, alarmNanos, relapses);
     }
 
-    /** Below a small quota, the refused request may be larger than the margin. Then the room must have grown. */
+    /** Below a small quota, the rejected request may be larger than the margin. Then the space must have grown. */
     private boolean isRoomy(SpaceUsage room, long least) {
         long margin = room.quota() / MARGIN_DIVISOR;
         return margin <= room.left()
@@ -63,7 +64,7 @@ record SpaceAlarmPolicy(long requestBytesMax, long leastLeft, long tightNanos, l
                         || margin <= room.left() - least);
     }
 
-    /** Returns whether this member has the alarm, and has had enough room for long enough. */
+    /** Returns whether this member has the alarm, and has had enough space for long enough. */
     boolean hasRoom(long nanos) {
         return (STEADY.toNanos() << relapses) <= nanos - tightNanos;
     }

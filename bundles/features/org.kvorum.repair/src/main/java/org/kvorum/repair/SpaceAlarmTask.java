@@ -10,7 +10,7 @@ import org.kvorum.settings.Setting;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Clears the alarm {@code NOSPACE} of a member that has room again, or that was removed. It never compacts. */
+/** Clears the alarm {@code NOSPACE} of a member that has space again, or that was removed. It never compacts. */
 final class SpaceAlarmTask implements MaintenanceTask {
     private static final Logger LOG = LoggerFactory.getLogger(SpaceAlarmTask.class);
 

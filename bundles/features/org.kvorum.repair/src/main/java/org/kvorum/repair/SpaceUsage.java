@@ -35,7 +35,7 @@ record SpaceUsage(long size, long inUse, long quota, long diskFree, boolean alar
                 .toList();
     }
 
-    /** Returns the bytes of the free pages, which a defragmentation can give back. */
+    /** Returns the bytes of the free pages, which a defragmentation can reclaim. */
     long unused() {
         return size - inUse;
     }

@@ -26,7 +26,7 @@ import org.kvorum.api.telemetry.Metrics;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Collects the reports of the other members, and gives each task of a running member its turn. */
+/** Collects the reports of the other members, and runs each maintenance task of a running member in turn. */
 final class Supervisor {
     private static final Logger LOG = LoggerFactory.getLogger(Supervisor.class);
     private static final Duration QUARANTINE_INTERVAL = Duration.ofSeconds(2);
@@ -160,7 +160,8 @@ final class Supervisor {
                 }
             }
         }
-        // Nobody else calls a vacant address, and the member there may know of no other: it would found a cluster.
+        // No other peer connects to the address of a pending replacement. The member there may know no peer, and would
+        // bootstrap a cluster.
         supervised.membership().pendingReplacements().forEach(this::ask);
         others.keySet().retainAll(known.keySet());
         show(reports, 0, known);
@@ -173,7 +174,7 @@ final class Supervisor {
         }
     }
 
-    /** Does not hold up the round: a member that does not answer must not delay the tasks. */
+    /** Does not delay the round: a member that does not respond must not delay the tasks. */
     private void ask(MemberInfo other) {
         if (asked.add(other.id())) {
             var unused = PeerQueries.of(

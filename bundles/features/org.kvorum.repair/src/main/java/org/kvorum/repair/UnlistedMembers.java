@@ -53,7 +53,7 @@ final class UnlistedMembers implements MaintenanceTask {
                 .ifPresent(this::remove);
     }
 
-    /** Returns whether this member leads; or if the leader has no {@code --auto-repair}, has the lowest id. */
+    /** Returns whether this member is the leader; or if the leader has no {@code --auto-repair}, has the lowest id. */
     private static boolean isInCharge(ClusterSample now) {
         long leader = now.status().leader();
         return now.isLeader()

@@ -7,7 +7,7 @@
  * codec   frames of the two streams, pure
  * net     the loop, sockets, names, short requests
  * peer    one peer: what is sent to it, what is read from it
- * server  the peer port: access checks and answers
+ * server  the peer port: access checks and responses
  * </pre>
  */
 @NullMarked

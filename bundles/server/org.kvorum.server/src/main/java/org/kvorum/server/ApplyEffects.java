@@ -24,7 +24,7 @@ import org.kvorum.server.state.Persistence;
 import org.kvorum.server.state.StateMachine;
 import org.kvorum.server.times.RevisionClock;
 
-/** Tells the parts of the member which entries are applied. Apply loop. */
+/** Notifies the parts of the member which entries are applied. Apply loop. */
 record ApplyEffects(
         MemberRuntime runtime,
         long memberId,

@@ -11,15 +11,15 @@ import org.kvorum.server.runtime.Watchdog;
 import org.kvorum.server.state.StateFiles;
 
 /**
- * Touches the disk of the database, and looks whether the log and the store are still there. A deleted file that is
- * open goes on working, but nothing in it is durable. One thread.
+ * Probes the disk of the database, and checks that the log and the store are still there. A deleted file that is open
+ * continues working, but nothing in it is durable. One thread.
  */
 final class FilesProbe implements Watchdog.Probe {
     private final MemberRuntime runtime;
     private final WalFactory wals;
     private final StateFiles files;
 
-    /** A store may be missing for a moment, while the engine is switched. */
+    /** A store may be missing briefly, while the engine is switched. */
     private boolean storeWasMissing;
 
     FilesProbe(MemberRuntime runtime, WalFactory wals, StateFiles files) {

@@ -71,8 +71,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Creates the objects of one member, starts them and closes them. Each gets what it needs as arguments, so only earlier
- * ones. Two circles remain, and are closed at the end of the constructor: the consensus gets its output, and the peers
- * get their transport.
+ * ones. Two dependency cycles remain, and are closed at the end of the constructor: the consensus gets its output, and
+ * the peers get their transport.
  */
 final class MemberAssembly {
     private static final Logger LOG = LoggerFactory.getLogger(MemberAssembly.class);
@@ -97,7 +97,7 @@ final class MemberAssembly {
     final StatusReporter reporter;
     final Roles roles;
 
-    /** The roles that the member hands out. */
+    /** The roles that the member exposes. */
     record Roles(
             MemberKeys keys,
             MemberLeases leases,
@@ -123,7 +123,7 @@ final class MemberAssembly {
         var watchdog = new Watchdog(resources.newEventLoop("kvorum-watchdog", lifecycle::fail), options.stallTimeout());
         resources.wrapNewLoops(watchdog::watch);
         // Listen before anything else, like etcd. So another process at the same address is noticed early, and peers
-        // get a response at once.
+        // get a response immediately.
         var listener = resources.track(parts.listen(options));
         var loops = Loops.of(resources, listener, lifecycle::fail);
         runtime = new MemberRuntime(options, resources, parts.metrics(), parts.tracer(), loops, watchdog, lifecycle);
@@ -349,7 +349,7 @@ final class MemberAssembly {
 
     /**
      * Makes the changes to the data directory that the start needs, and starts the consensus. Call it after the last
-     * check that may refuse the start. Completes when the member has joined, or has tried that for five seconds.
+     * check that may reject the start. Completes when the member has joined, or has tried that for five seconds.
      */
     CompletableFuture<Void> start(KvorumMember member) {
         data.accept().run();

@@ -39,8 +39,9 @@ import org.kvorum.settings.Setting;
 import org.kvorum.text.FileFailure;
 
 /**
- * Starts a member, with OSGi and without: at once if it has a log, otherwise after the discovery of the initial members
- * of its cluster. With {@code --auto-repair}, a member that is empty or corrupt stays idle until it is recovered.
+ * Starts a member, with OSGi and without: immediately if it has a log, otherwise after the discovery of the initial
+ * members of its cluster. With {@code --auto-repair}, a member that is empty or corrupt serves only its peer port until
+ * it has recovered.
  */
 public final class MemberStart implements StartedMember {
     private final MemberParts parts;
@@ -78,8 +79,8 @@ public final class MemberStart implements StartedMember {
     /**
      * Starts a member; see {@link MemberFactory#start}.
      *
-     * @param discovery asked only if the member has no log, or a corrupt one; may throw
-     * @param repairs asked only with {@code --auto-repair}
+     * @param discovery called only if the member has no log, or a corrupt one; may throw
+     * @param repairs called only with {@code --auto-repair}
      */
     public static MemberStart begin(
             MemberParts parts,
@@ -190,7 +191,7 @@ public final class MemberStart implements StartedMember {
         LastBackup.requireNoneUnfinished(parts, new ServerSettings(config));
         try {
             refuseIfFound();
-            // The recovery has run the discovery before it lets a member found a cluster.
+            // The recovery has run the discovery before it lets a member bootstrap a cluster.
             run(how.recovered() instanceof RecoveryOutcome.Found ? discover().join() : config, how);
         } catch (NoDataException e) {
             recover(how.repair(), null);

@@ -21,7 +21,7 @@ import org.kvorum.server.log.SlowDisk;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Hands the output of the consensus to the parts of the member. Raft loop. */
+/** Passes the output of the consensus to the parts of the member. Raft loop. */
 record RaftOutput(
         long memberId,
         LogWriter logWriter,

@@ -140,7 +140,9 @@ public final class RunningMember implements KvorumMember, AutoCloseable {
         }
     }
 
-    /** Transfers the leadership, and declines it from now on. Completes when another member leads, or none can. */
+    /**
+     * Transfers the leadership, and declines it from now on. Completes when another member is the leader, or none can.
+     */
     public CompletableFuture<Void> resign() {
         return lifecycle.isStopped() ? CompletableFuture.completedFuture(null) : parts.cluster.stepDown.run();
     }

@@ -25,7 +25,7 @@ public final class CommandFailure extends RuntimeException {
 
     private final int code;
 
-    /** Creates a failure; an empty text prints nothing. */
+    /** Creates a failure; an empty string prints nothing. */
     public CommandFailure(int code, String text) {
         super(text);
         this.code = code;

@@ -18,7 +18,7 @@ public interface CommandHost {
     /** Returns a monotonic time in nanoseconds. */
     long nanoTime();
 
-    /** Returns the way to run programs; empty if commands must not run any. */
+    /** Returns the runner of external commands; empty if commands must not run any. */
     Optional<Programs> programs();
 
     /** Returns whether the output is a terminal, which can show a progress bar. */

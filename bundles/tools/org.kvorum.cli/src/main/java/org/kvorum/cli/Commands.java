@@ -23,7 +23,7 @@ import org.kvorum.cli.help.Program;
 import org.kvorum.cli.text.BufferedOutput;
 import org.kvorum.cli.text.Suggestions;
 
-/** All commands. Immutable and thread-safe: several command lines may run at once. */
+/** All commands. Immutable and thread-safe: several command lines may run concurrently. */
 public final class Commands {
     private final String program;
     private final Program commands;
@@ -37,13 +37,13 @@ public final class Commands {
         this.help = new Help(program, commands, global);
     }
 
-    /** Returns the commands of a program, which has global flags for its connections. */
+    /** Returns the commands of an executable, which has global flags for its connections. */
     public static Commands ofProgram(String name) {
         return of(name, CtlCommands.program(), GlobalFlags.ofProgram());
     }
 
     /**
-     * Returns the commands of another program.
+     * Returns the commands of another executable.
      *
      * @param global the flags that each of them takes
      */
@@ -62,7 +62,7 @@ public final class Commands {
     /**
      * Runs a command line and waits until it has ended.
      *
-     * @param words without the name of the program
+     * @param words without the name of the executable
      * @return the exit code, the same as etcdctl's; errors have been printed
      */
     public int run(List<String> words, Execution execution) {

@@ -10,7 +10,7 @@ import org.kvorum.api.env.Environment;
 /**
  * The host of a command that runs inside a member: it has the member's clocks, and no variables, programs or terminal.
  *
- * @param passwords asks for a password with a prompt; returns empty if nobody can be asked
+ * @param passwords prompts for a password; returns empty if there is no terminal
  */
 public record MemberHost(Environment environment, Function<String, Optional<String>> passwords) implements CommandHost {
     @Override

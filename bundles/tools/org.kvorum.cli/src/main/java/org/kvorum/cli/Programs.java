@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.Map;
 import org.osgi.annotation.versioning.ConsumerType;
 
-/** Runs programs of the operating system, for {@code watch} and {@code lock}. A shell inside a member runs none. */
+/** Runs external commands, for {@code watch} and {@code lock}. A shell inside a member runs none. */
 @ConsumerType
 @FunctionalInterface
 public interface Programs {
     /**
-     * Runs a program with the standard output and error of this process, and waits until it has ended.
+     * Runs an executable with the standard output and error of this process, and waits until it has ended.
      *
-     * @param words the program and its arguments
+     * @param words the executable and its arguments
      * @param variables added to the environment
      * @return its exit status
      * @throws IOException if it cannot be started

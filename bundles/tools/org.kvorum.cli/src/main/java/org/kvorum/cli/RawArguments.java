@@ -7,15 +7,15 @@ import java.util.List;
 import org.kvorum.cli.text.Utf8;
 
 /**
- * Reads the arguments of a program with all their bytes. Those that the JVM passes to a program lack the bytes that are
- * not valid UTF-8.
+ * Reads the arguments of the process with all their bytes. Those that the JVM passes to {@code main} lack the bytes
+ * that are not valid UTF-8.
  */
 public final class RawArguments {
     private static final char REPLACEMENT = '\ufffd';
 
     private RawArguments() {}
 
-    /** Returns bytes as a text that commands convert back to the same bytes, even if they are not valid UTF-8. */
+    /** Returns bytes as a string that commands convert back to the same bytes, even if they are not valid UTF-8. */
     public static String text(byte[] bytes) {
         return Utf8.text(ByteString.copyFrom(bytes));
     }

@@ -23,7 +23,7 @@ public final class Stop {
     /**
      * Creates a signal that the operating system may give as well.
      *
-     * @param arm called when the first listener registers; until then SIGINT may simply end the process
+     * @param arm called when the first listener registers; until then SIGINT may simply terminate the process
      */
     public Stop(Runnable arm) {
         this.arm = arm;
@@ -43,8 +43,8 @@ public final class Stop {
     }
 
     /**
-     * Registers a listener. It is called once by the thread that gives the signal, or at once if the signal was given
-     * before.
+     * Registers a listener. It is called once by the thread that gives the signal, or immediately if the signal was
+     * given before.
      */
     public void whenTold(Runnable listener) {
         if (armed.compareAndSet(false, true)) {

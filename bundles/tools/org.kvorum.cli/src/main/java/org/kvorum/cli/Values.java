@@ -38,7 +38,7 @@ public record Values(Map<String, Object> all, Set<String> given) {
         return (Long) of(name);
     }
 
-    /** Returns the value of a text. */
+    /** Returns the value of a string. */
     public String text(String name) {
         return (String) of(name);
     }

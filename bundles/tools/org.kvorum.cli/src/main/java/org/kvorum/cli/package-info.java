@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The commands of kvorumctl, which take the arguments and flags of etcdctl and print the same output. They run on any
- * {@link Connections}: in the program kvorumctl and in the shell of a member. A command runs, and may block, on the
+ * {@link Connections}: in the executable kvorumctl and in the shell of a member. A command runs, and may block, on the
  * thread of its caller.
  */
 @Export

@@ -22,7 +22,7 @@ public final class CtlMain {
 
     private CtlMain() {}
 
-    /** Runs one command line and ends the process with its exit code. */
+    /** Runs one command line and exits the process with its exit code. */
     public static void main(String[] words) throws IOException, GeneralSecurityException {
         // The client logs with SLF4J, which has no provider here and would say so on standard error.
         System.setProperty("slf4j.internal.verbosity", "ERROR");

@@ -10,9 +10,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/**
- * Runs a few commands against a server in this process, so that the JVM loads the classes for its class-data archive.
- */
+/** Runs a few commands against a server in this process, so that the JVM loads the classes for its class-data cache. */
 final class CtlTrainingRun {
     private static final List<List<String>> LINES = List.of(
             List.of("put", "key", "value"),

@@ -4,15 +4,15 @@ package org.kvorum.ctl;
 import java.util.concurrent.CountDownLatch;
 import org.kvorum.cli.Stop;
 
-/** Ends the process with the exit code of the command, after SIGINT and SIGTERM as well. */
+/** Exits the process with the exit code of the command, after SIGINT and SIGTERM as well. */
 final class Exit {
     private final CountDownLatch done = new CountDownLatch(1);
     private final Stop stop = new Stop(this::stopOnSignal);
     private volatile int code;
 
     /**
-     * Returns the signal for the command. Until a command registers a listener, SIGINT and SIGTERM end the process at
-     * once.
+     * Returns the signal for the command. Until a command registers a listener, SIGINT and SIGTERM terminate the
+     * process immediately.
      */
     Stop stop() {
         return stop;
@@ -34,7 +34,7 @@ final class Exit {
         }));
     }
 
-    /** Ends the process without shutdown hooks, since all streams are flushed and all connections closed. */
+    /** Exits the process without shutdown hooks, since all streams are flushed and all connections closed. */
     void with(int exitCode) {
         code = exitCode;
         done.countDown();

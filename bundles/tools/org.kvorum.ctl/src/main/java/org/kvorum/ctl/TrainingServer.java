@@ -31,7 +31,7 @@ import org.kvorum.proto.etcdserverpb.RangeResponse;
 import org.kvorum.proto.etcdserverpb.ResponseHeader;
 import org.kvorum.proto.mvccpb.KeyValue;
 
-/** A server on loopback that answers each gRPC call with the same message. It serves one connection at a time. */
+/** A server on loopback that responds to each gRPC call with the same message. It serves one connection at a time. */
 final class TrainingServer implements AutoCloseable {
     /** The type of the signature, ECDSA with SHA-256, in DER. */
     private static final String ALGORITHM = "300a06082a8648ce3d040302";
@@ -85,7 +85,7 @@ final class TrainingServer implements AutoCloseable {
         return new TrainingServer(listener);
     }
 
-    /** Encodes a certificate by hand: the JDK has no API for it, and Bouncy Castle is too large for this program. */
+    /** Encodes a certificate by hand: the JDK has no API for it, and Bouncy Castle is too large for this executable. */
     private static byte[] certificate(KeyPair pair) throws GeneralSecurityException {
         var hex = HexFormat.of();
         // version 3, serial number 1

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The program kvorumctl: runs one command of {@code org.kvorum.cli} over the network. */
+/** The executable kvorumctl: runs one command of {@code org.kvorum.cli} over the network. */
 @NullMarked
 package org.kvorum.ctl;
 

@@ -51,7 +51,7 @@ final class ClientPorts {
                 } catch (IOException e) {
                     return Optional.of("cannot listen on " + url + ": " + e.getMessage());
                 } catch (IllegalArgumentException e) {
-                    // without a host or a port: the member refuses this URL and says why
+                    // without a host or a port: the member rejects this URL and says why
                 }
             }
         }

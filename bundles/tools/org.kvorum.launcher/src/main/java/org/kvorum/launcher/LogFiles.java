@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 import org.kvorum.text.FileFailure;
 
-/** Checks the log files at the start, while the operator may still read the terminal. */
+/** Checks the log files at startup, while the operator may still read the terminal. */
 final class LogFiles {
     private static final Set<String> STREAMS = Set.of("", "default", "stderr", "stdout", "systemd/journal");
 

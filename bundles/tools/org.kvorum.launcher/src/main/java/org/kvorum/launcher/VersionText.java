@@ -6,7 +6,7 @@ import java.util.Locale;
 import java.util.Map;
 import org.kvorum.api.member.KvorumMember;
 
-/** The version texts. The start script prints the same text for {@code --version}. */
+/** The version strings. The start script prints the same text for {@code --version}. */
 final class VersionText {
     private static final String GIT_SHA = "Not provided (Kvorum)";
     private static final String GO = "none (Kvorum on a JVM)";

@@ -34,7 +34,7 @@ public final class Proxies {
     /**
      * Runs until the process is stopped.
      *
-     * @param words the words after the program's name
+     * @param words the words after the executable's name
      */
     public static void main(String[] words) {
         NetworkDefaults.apply();
@@ -53,7 +53,7 @@ public final class Proxies {
         return new CommandLine(command).registerConverter(Duration.class, GoDuration::parse);
     }
 
-    /** Moves {@code start} before its flags. Like etcd, this program accepts both orders. */
+    /** Moves {@code start} before its flags. Like etcd, this executable accepts both orders. */
     static String[] withCommandFirst(String... words) {
         var ordered = new ArrayList<>(List.of(words));
         int start = ordered.indexOf("start");

@@ -18,8 +18,8 @@ import org.kvorum.api.assembly.PartSource;
 import org.kvorum.api.telemetry.Metrics;
 
 /**
- * The parts on the class path, and those of plugins. They are loaded when they are asked for, and stay until the
- * process ends. Thread-safe.
+ * The parts on the class path, and those of plugins. They are loaded when they are first needed, and stay until the
+ * process exits. Thread-safe.
  */
 final class InstalledParts implements PartSource {
     private final List<Path> plugins = new ArrayList<>();

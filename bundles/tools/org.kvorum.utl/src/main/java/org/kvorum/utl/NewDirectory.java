@@ -55,7 +55,7 @@ final class NewDirectory implements Closeable {
         return directory.resolve("member");
     }
 
-    /** Returns the place for the database until it is restored. */
+    /** Returns the path for the database until it is restored. */
     Path database() {
         return directory.resolve(OfflineTools.RESTORING);
     }

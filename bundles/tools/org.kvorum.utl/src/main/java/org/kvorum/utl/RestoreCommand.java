@@ -25,7 +25,7 @@ import org.kvorum.text.GoDuration;
 import org.kvorum.text.HumanSize;
 import org.kvorum.text.TimeArguments;
 
-/** {@code restore}: any moment of a continuous backup. */
+/** {@code restore}: point-in-time recovery from a continuous backup. */
 final class RestoreCommand {
     private RestoreCommand() {}
 

@@ -38,7 +38,7 @@ final class Tools {
         int run(Invocation call, Tools tools) throws IOException;
     }
 
-    /** Work on files that a member may still have locked. It may be repeated. */
+    /** Work on files that a member may still have locked. It may be retried. */
     interface Work<T> {
         T run() throws IOException;
     }
@@ -62,7 +62,7 @@ final class Tools {
         this.parts = new InstalledParts(directories);
     }
 
-    /** Returns a subcommand that ends with a message and the exit code 1 if a file or a part fails. */
+    /** Returns a handler that exits with a message and the exit code 1 if a file or a part fails. */
     static CommandHandler subcommand(Action action) {
         return call -> {
             try {

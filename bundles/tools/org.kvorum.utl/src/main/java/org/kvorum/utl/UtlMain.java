@@ -18,7 +18,7 @@ import org.kvorum.cli.Stop;
 public final class UtlMain {
     private UtlMain() {}
 
-    /** Runs one command line and ends the process with its exit code. */
+    /** Runs one command line and exits the process with its exit code. */
     public static void main(String[] words) {
         var streams = new StandardStreams(
                 InputStream.nullInputStream(),

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The program kvorumutl: the commands of etcdutl, a check of stopped members, and the restore from a backup. */
+/** The executable kvorumutl: the commands of etcdutl, a check of stopped members, and the restore from a backup. */
 @NullMarked
 package org.kvorum.utl;
 

@@ -24,12 +24,12 @@ import org.kvorum.console.request.ConsoleException;
 import org.kvorum.console.request.MemberNames;
 import org.kvorum.settings.Setting;
 
-/** Shows the moments that an undo or a restore can reach, in the member's history and in its backup. Thread-safe. */
+/** Shows the recovery window of an undo or a restore, in the member's history and in its backup. Thread-safe. */
 public final class BackupView {
-    /** A list of the target is used for so long after it has arrived. To make one may take a hundred requests. */
+    /** How long a listing of the target is cached. One listing may take a hundred requests. */
     private static final long KEPT_NANOS = TimeUnit.SECONDS.toNanos(5);
 
-    /** A page waits so long for a list. Its next request finds the list that was begun. */
+    /** A page waits this long for a listing. Its next request finds the listing that is running. */
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private final KvorumMember member;
@@ -69,7 +69,7 @@ public final class BackupView {
         });
     }
 
-    /** Finds the writer of this member's target; completes with none if no member that answers writes it. */
+    /** Finds the writer of this member's target; completes with none if no member that responds writes it. */
     private CompletableFuture<Optional<Writer>> writer() {
         var target = member.diagnostics().backup().target();
         var members =

@@ -22,7 +22,7 @@ import org.kvorum.console.request.MemberNames;
 public final class ClusterView implements AutoCloseable {
     private static final Duration TICK = Duration.ofMillis(250);
 
-    /** The pause between two rounds of questions to the other members. */
+    /** The interval between two rounds of queries to the other members. */
     private static final long PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
 
     /** An older round is not used. */
@@ -43,7 +43,7 @@ public final class ClusterView implements AutoCloseable {
     /**
      * The responses of the members.
      *
-     * @param earlierCommit the highest commit index in the round before. Members do not answer at the same instant, so
+     * @param earlierCommit the highest commit index in the round before. Members do not respond at the same instant, so
      *     only an earlier index shows a lag under any load
      */
     record Round(long endNanos, List<MemberStatus> statuses, OptionalLong earlierCommit) {
@@ -173,7 +173,7 @@ public final class ClusterView implements AutoCloseable {
         return Long.toHexString(id);
     }
 
-    /** Answers all pages that still wait. */
+    /** Responds to all pages that still wait. */
     @Override
     public void close() {
         waiting.close();

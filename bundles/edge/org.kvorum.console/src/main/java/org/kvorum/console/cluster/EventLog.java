@@ -12,7 +12,7 @@ import org.kvorum.concurrent.EventLoop;
 import org.kvorum.console.request.MemberNames;
 
 /**
- * The events that this member has seen while they happened. It looks at its state once a second. After its start, and
+ * The events that this member has seen while they happened. It polls its state once a second. After its start, and
  * after a time without a leader, it first catches up: it does not know when those changes were made.
  */
 public final class EventLog {
@@ -94,7 +94,7 @@ public final class EventLog {
             last = state;
             lastNanos = nanos;
         } else {
-            // Another leader may have been elected long ago, while this member was cut off.
+            // Another leader may have been elected long ago, while this member was partitioned.
             if (hasLooked && state.term() > ledTerm && state.leader() == member.memberId()) {
                 add(List.of(state.election(time)));
             }
@@ -111,7 +111,7 @@ public final class EventLog {
                     .whenCompleteAsync(
                             (done, failure) -> {
                                 catchingUp = false;
-                                // After a failure, the next look tries again.
+                                // After a failure, the next poll tries again.
                                 last = failure == null ? state() : null;
                                 lastNanos = environment.ticker().nanos();
                             },

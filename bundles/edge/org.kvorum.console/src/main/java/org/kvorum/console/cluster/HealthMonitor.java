@@ -16,14 +16,14 @@ import org.kvorum.concurrent.EventLoop;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the examination of {@code doctor} while pages ask for it. All pages share one. Thread-safe. */
+/** Runs the health check of {@code doctor} while pages request it. All pages share one. Thread-safe. */
 public final class HealthMonitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(HealthMonitor.class);
 
-    /** A request for an older report starts the next examination. */
+    /** A request for an older report starts the next check. */
     private static final long FRESH_NANOS = Duration.ofSeconds(2).toNanos();
 
-    /** A request for an older report waits for the next examination. */
+    /** A request for an older report waits for the next check. */
     private static final long USABLE_NANOS = Duration.ofSeconds(6).toNanos();
 
     private final KvorumMember member;
@@ -31,7 +31,7 @@ public final class HealthMonitor implements AutoCloseable {
     private final StatusSource own;
 
     // the following state is guarded by this object
-    /** An examination blocks its thread. Created for the first one. */
+    /** A check blocks its thread. Created for the first one. */
     private @Nullable EventLoop examiner;
 
     private @Nullable CompletableFuture<HealthReport> running;
@@ -97,7 +97,7 @@ public final class HealthMonitor implements AutoCloseable {
         return report;
     }
 
-    /** Waits for a running examination. */
+    /** Waits for a running check. */
     @Override
     public void close() {
         EventLoop started;

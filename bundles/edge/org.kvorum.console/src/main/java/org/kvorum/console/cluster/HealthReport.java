@@ -23,12 +23,12 @@ import org.kvorum.api.member.SpaceStatus;
 import org.kvorum.console.request.ConsoleException;
 
 /**
- * The result of one examination.
+ * The result of one health check.
  *
  * @param timelines the events that each member has seen
  */
 record HealthReport(ClusterObservations facts, List<List<Event>> timelines) {
-    /** The automatic actions that are no sign of trouble. */
+    /** The automatic actions that are not a sign of trouble. */
     private static final Set<String> ROUTINE = Set.of("defragment", "promote", "clear-nospace");
 
     /** The inspection of a member with this name. */
@@ -111,7 +111,7 @@ record HealthReport(ClusterObservations facts, List<List<Event>> timelines) {
                 .max();
     }
 
-    /** Returns the limit that is reached first, or without growth the one with the least room. */
+    /** Returns the limit that is reached first, or without growth the one with the least free space. */
     private static Optional<JsonObject> space(List<Told> told) {
         var order = Comparator.comparingLong(SpaceStatus.Forecast::secondsUntilFull)
                 .thenComparingLong(SpaceStatus.Forecast::freeBytes);

@@ -55,7 +55,7 @@ final class LongPolls<S> implements AutoCloseable {
         page.answer().complete(data.apply(page.seen()));
     }
 
-    /** Answers the pages whose data are old. */
+    /** Responds to the pages whose data are old. */
     void answer(Predicate<S> isOld) {
         pages.removeIf(page -> {
             boolean old = isOld.test(page.seen());
@@ -66,7 +66,7 @@ final class LongPolls<S> implements AutoCloseable {
         });
     }
 
-    /** Answers all pages that still wait. */
+    /** Responds to all pages that still wait. */
     @Override
     public void close() {
         loop.execute(() -> {

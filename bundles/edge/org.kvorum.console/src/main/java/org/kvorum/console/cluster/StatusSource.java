@@ -23,23 +23,23 @@ import org.kvorum.console.request.Base64Text;
 import org.kvorum.console.request.ConsoleServices;
 
 /**
- * Tells the examination of the cluster about this member, wherever that runs. It only reads, and only these fixed
- * things. Thread-safe.
+ * Reports this member's status to the cluster health check, on whichever member that runs. It only reads, and only this
+ * fixed set of data. Thread-safe.
  */
 public record StatusSource(ConsoleServices services, EventLog timeline, Environment environment, EventLoop loop) {
-    /** The topic of these questions between members. */
+    /** The topic of these queries between members. */
     public static final String TOPIC = "console.examination";
 
     /** The time for a response. */
     static final Duration TIMEOUT = Duration.ofSeconds(4);
 
-    /** The question for the events, in JSON. */
+    /** The query for the events, in JSON. */
     static final String EVENTS = "events";
 
-    /** The question for the page of the metrics. */
+    /** The query for the page of the metrics. */
     static final String METRICS = "/metrics";
 
-    /** Answers one of the constants, or the path of a method with its response in base64. */
+    /** Serves one of the constants, or the path of a method with its response in base64. */
     public CompletionStage<String> answer(String question) {
         if (question.equals(EVENTS)) {
             return CompletableFuture.completedFuture(
@@ -53,14 +53,14 @@ public record StatusSource(ConsoleServices services, EventLog timeline, Environm
                 .orElseGet(() -> RequestException.failed(ErrorCode.UNKNOWN_METHOD));
     }
 
-    /** Returns the method with this path, if it is one of those that are answered. */
+    /** Returns the method with this path, if it is one of those that are served. */
     static Optional<ApiMethod> method(String path) {
         return Stream.of(ApiMethod.STATUS, ApiMethod.INSPECT)
                 .filter(method -> method.path().equals(path))
                 .findFirst();
     }
 
-    /** Most lines are those of gRPC, which the examination does not need. */
+    /** Most lines are those of gRPC, which the health check does not need. */
     private String metrics() {
         return services.metricsPage()
                 .lines()

@@ -18,10 +18,10 @@ import org.kvorum.concurrent.Futures;
 import org.kvorum.console.request.Base64Text;
 
 /**
- * The way of one examination to the {@link StatusSource} of each member. It leads over the peer port, because the ports
- * for clients may need credentials that a member does not have. Thread-safe.
+ * Connects one health check to the {@link StatusSource} of each member. It uses the peer port, because the client ports
+ * may need credentials that a member does not have. Thread-safe.
  *
- * @param members the member list at the beginning of the examination
+ * @param members the member list at the beginning of the check
  */
 record StatusSources(KvorumMember member, List<MemberInfo> members, StatusSource own) implements Doctor.Members {
     /** Returns an endpoint for each member. */
@@ -40,7 +40,7 @@ record StatusSources(KvorumMember member, List<MemberInfo> members, StatusSource
                 .orElse(Long.toHexString(info.id()));
     }
 
-    /** Returns the events of each member, those of this one first. A member that does not answer has none. */
+    /** Returns the events of each member, those of this one first. A member that does not respond has none. */
     List<CompletableFuture<List<Event>>> events() {
         return members.stream()
                 .sorted(Comparator.comparing(info -> info.id() != member.memberId()))
@@ -49,7 +49,7 @@ record StatusSources(KvorumMember member, List<MemberInfo> members, StatusSource
                 .toList();
     }
 
-    /** Returns what a member tells about itself. */
+    /** Returns what a member reports about itself. */
     CompletableFuture<Inspection> inspect(MemberInfo info) {
         return ask(endpoint(info), ApiMethod.INSPECT.path())
                 .thenApply(text -> Inspection.decode(Base64Text.decode(text)));

@@ -66,7 +66,7 @@ public record LeaseList(KvorumMember member) {
         return times;
     }
 
-    /** Returns the lease {@code id}. As in etcd, every user may ask for its times. */
+    /** Returns the lease {@code id}. As in etcd, every user may request its times. */
     public CompletableFuture<JsonObject> one(Query query) {
         long id = query.id("id");
         var visible = VisibleKeys.of(member, query, Bytes.EMPTY);

@@ -25,7 +25,7 @@ final class LeaseTimes {
     }
 
     /**
-     * Gives an object the {@code ttl} of a lease, and asks for {@code remaining}, both in seconds. Do not use the
+     * Gives an object the {@code ttl} of a lease, and requests {@code remaining}, both in seconds. Do not use the
      * object again before {@link #answer}.
      */
     void addTo(JsonObject shown, Lessor.LeaseInfo lease) {
@@ -46,7 +46,7 @@ final class LeaseTimes {
         }));
     }
 
-    /** Completes with the response when the leader has told all times, or has failed to. */
+    /** Completes with the response when the leader has returned all times, or has failed to. */
     CompletableFuture<JsonObject> answer() {
         return CompletableFuture.allOf(questions.toArray(CompletableFuture<?>[]::new))
                 .thenApply(all -> whole);

@@ -24,7 +24,7 @@ import org.kvorum.console.request.Query;
 /**
  * Finds locks and elections. Their clients create a key with the name of the lock, a slash and the id of their lease;
  * the oldest key is the holder, the others wait. A caller sees a lock if it may read all keys below its name, because
- * it could otherwise take a waiting client for the holder.
+ * it could otherwise mistake a waiting client for the holder.
  */
 public record LockList(KvorumMember member) {
     private static final int LOCKS_MAX = 500;
@@ -58,7 +58,7 @@ public record LockList(KvorumMember member) {
                             .add(key);
                 }
             }
-            // One more than is listed shows that the list is cut.
+            // One more than is listed shows that the list is truncated.
             while (LOCKS_MAX + 1 < locks.size()) {
                 locks.remove(locks.lastKey());
             }

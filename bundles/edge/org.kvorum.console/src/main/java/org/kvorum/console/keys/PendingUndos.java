@@ -11,7 +11,7 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.concurrent.Cancellable;
 import org.kvorum.concurrent.EventLoop;
 
-/** The plans that pages have shown, and may still confirm. The oldest ones give way to new ones. Thread-safe. */
+/** The plans that pages have shown, and may still confirm. The oldest ones are evicted by new ones. Thread-safe. */
 final class PendingUndos<P> {
     static final Duration KEPT = Duration.ofMinutes(15);
     static final int PLANS_MAX = 32;

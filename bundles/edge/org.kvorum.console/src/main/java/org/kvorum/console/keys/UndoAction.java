@@ -81,7 +81,9 @@ public final class UndoAction implements AutoCloseable {
         this.plans = new PendingUndos<>(loop, environment.random(), planBytesMax);
     }
 
-    /** Answers with the preview for {@code prefix} at {@code time} or {@code revision}, or carries out {@code plan}. */
+    /**
+     * Responds with the preview for {@code prefix} at {@code time} or {@code revision}, or carries out {@code plan}.
+     */
     public CompletableFuture<JsonObject> answer(Query query) {
         var prefix = query.bytes("prefix");
         if (prefix.isEmpty()) {

@@ -94,7 +94,7 @@ final class UndoPreview {
     /**
      * Compares the keys of a prefix with those of an earlier time or revision. Writes nothing.
      *
-     * @param heapBytesMax a plan that needs more memory is refused
+     * @param heapBytesMax a plan that needs more memory is rejected
      */
     UndoPreview(BlockingRpc calls, Bytes prefix, RecoveryTarget target, long heapBytesMax) {
         keys = KeyRange.prefix(prefix);

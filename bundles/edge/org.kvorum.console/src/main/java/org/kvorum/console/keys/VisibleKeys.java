@@ -21,9 +21,9 @@ import org.kvorum.command.RequestText;
 import org.kvorum.console.request.Query;
 
 /**
- * The keys of an interval that a caller may read.
+ * The keys in a range that a caller may read.
  *
- * @param asked the interval
+ * @param asked the requested range
  * @param ranges its readable parts, sorted, with a gap between any two; none is in the form of a single key
  */
 record VisibleKeys(KeyRange asked, List<KeyRange> ranges) {
@@ -45,7 +45,7 @@ record VisibleKeys(KeyRange asked, List<KeyRange> ranges) {
                 new AdmissionRequest(query.method(), touches, () -> RequestText.of(asked)), query.caller(), action);
     }
 
-    /** Returns whether the caller may not read the whole interval. */
+    /** Returns whether the caller may not read the whole range. */
     boolean partly() {
         return !covers(asked);
     }

@@ -12,7 +12,7 @@ import org.kvorum.console.request.Query;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells when this member has applied revisions. */
+/** Reports when this member has applied revisions. */
 public record WriteTimes(KvorumMember member) {
     private static final Logger LOG = LoggerFactory.getLogger(WriteTimes.class);
     private static final int REVISIONS_MAX = 500;
@@ -31,7 +31,7 @@ public record WriteTimes(KvorumMember member) {
         });
     }
 
-    /** Returns the table for a request that was admitted; an empty one without a majority, which the table needs. */
+    /** Returns the table for a request that was admitted; an empty one without a quorum, which the table needs. */
     public CompletableFuture<RevisionTimes> table() {
         if (member.leader() == 0) {
             return CompletableFuture.completedFuture(RevisionTimes.NONE);

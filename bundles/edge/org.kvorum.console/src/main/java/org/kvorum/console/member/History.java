@@ -18,7 +18,7 @@ import org.kvorum.api.member.Usage;
 import org.kvorum.api.telemetry.MetricsSnapshot;
 import org.kvorum.concurrent.EventLoop;
 
-/** The metrics of the last hours, in a ring of about 250 kB, so that no other program is needed to see them. */
+/** The metrics of the last hours, in a ring of about 250 kB, so that no external tool is needed to see them. */
 public final class History {
     static final Duration INTERVAL = Duration.ofSeconds(10);
     /** Four hours. */

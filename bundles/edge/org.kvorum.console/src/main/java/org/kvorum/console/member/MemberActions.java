@@ -11,7 +11,7 @@ import org.kvorum.concurrent.Futures;
 import org.kvorum.console.request.ConsoleException;
 import org.kvorum.console.request.Query;
 
-/** The actions on this member. Each answers when it has ended. */
+/** The actions on this member. Each responds when it has ended. */
 public record MemberActions(MemberMaintenance maintenance) {
     public CompletionStage<JsonElement> lead(Query query) {
         return done(maintenance.moveLeader(query.id("target"), query.caller()));

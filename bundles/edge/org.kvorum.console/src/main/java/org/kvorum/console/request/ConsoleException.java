@@ -9,7 +9,7 @@ import org.kvorum.api.member.RequestException;
 import org.kvorum.api.web.WebResponse;
 import org.kvorum.concurrent.Futures;
 
-/** A request that is not carried out. The message is for people: it says what is wrong, and what to do. */
+/** A request that is not carried out. The message is for humans: it says what is wrong, and what to do. */
 public final class ConsoleException extends RuntimeException {
     public static final int BAD_REQUEST = 400;
     /** The page then asks for a login. */
@@ -35,9 +35,9 @@ public final class ConsoleException extends RuntimeException {
     }
 
     /**
-     * Returns the refusal that a failure stands for.
+     * Returns the rejection that a failure stands for.
      *
-     * @throws CompletionException if it is a defect
+     * @throws CompletionException if it is a bug
      */
     public static ConsoleException of(Throwable failure) {
         var cause = Futures.unwrap(failure);

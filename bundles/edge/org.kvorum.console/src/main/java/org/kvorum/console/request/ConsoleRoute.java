@@ -35,7 +35,7 @@ public record ConsoleRoute(String path, MethodAccess access, Place place, boolea
         LEADER
     }
 
-    /** Answers a request. Called on event loops; must not block. */
+    /** Responds to a request. Called on event loops; must not block. */
     @FunctionalInterface
     public interface Handler {
         /**
@@ -44,17 +44,17 @@ public record ConsoleRoute(String path, MethodAccess access, Place place, boolea
         CompletionStage<? extends JsonElement> answer(Query query);
     }
 
-    /** Returns a route that this member answers. */
+    /** Returns a route that this member serves. */
     public static ConsoleRoute of(String path, MethodAccess access, Handler handler) {
         return new ConsoleRoute(path, access, Place.HERE, false, handler);
     }
 
-    /** Returns a route that any member answers. */
+    /** Returns a route that any member serves. */
     public static ConsoleRoute ofMember(String path, MethodAccess access, Handler handler) {
         return new ConsoleRoute(path, access, Place.NAMED, false, handler);
     }
 
-    /** Returns a route that the leader answers. */
+    /** Returns a route that the leader serves. */
     public static ConsoleRoute ofLeader(String path, MethodAccess access, Handler handler) {
         return new ConsoleRoute(path, access, Place.LEADER, false, handler);
     }
@@ -64,7 +64,7 @@ public record ConsoleRoute(String path, MethodAccess access, Place place, boolea
         return new ConsoleRoute(path, access, Place.HERE, true, handler);
     }
 
-    /** Returns a handler that answers at once. */
+    /** Returns a handler that responds immediately. */
     public static Handler atOnce(Function<Query, JsonElement> answer) {
         return query -> CompletableFuture.completedFuture(answer.apply(query));
     }

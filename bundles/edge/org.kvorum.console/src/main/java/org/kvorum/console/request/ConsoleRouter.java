@@ -35,7 +35,7 @@ public final class ConsoleRouter {
     }
 
     /**
-     * Answers a request of a page.
+     * Responds to a request of a page.
      *
      * @param path below {@code /console/}
      */
@@ -59,7 +59,7 @@ public final class ConsoleRouter {
                         : ConsoleException.of(failure).response());
     }
 
-    /** Answers a request that the console of another member has forwarded, after admitting it here too. */
+    /** Responds to a request that the console of another member has forwarded, after admitting it here too. */
     public CompletionStage<String> answerForwarded(String question) {
         var request = JsonParser.parseString(question).getAsJsonObject();
         var route = routes.get(Forwarding.path(request));

@@ -30,7 +30,7 @@ public record ConsoleSessions(KvorumMember member, ConsoleServices services) {
         if (!auth.isEnabled()) {
             return CompletableFuture.completedFuture(Caller.unknown().in(call));
         }
-        // A certificate that names no user is no login.
+        // A certificate that names no user does not authenticate.
         if (token.isEmpty() && certificate.flatMap(auth::rolesOf).isPresent()) {
             return CompletableFuture.completedFuture(
                     Caller.user(certificate.get(), auth.revision(), "").in(call));

@@ -19,7 +19,7 @@ import org.kvorum.concurrent.Futures;
 
 /** Carries a request with its caller to the console of another member, and the response back. Thread-safe. */
 public record Forwarding(KvorumMember member) {
-    /** The topic of these questions between members. */
+    /** The topic of these queries between members. */
     public static final String TOPIC = "console.request";
 
     private static final Duration DATA_TIMEOUT = Duration.ofSeconds(5);
@@ -63,7 +63,7 @@ public record Forwarding(KvorumMember member) {
         };
     }
 
-    /** Adds to data whether their member has answered. */
+    /** Adds to data whether their member has responded. */
     static JsonElement answers(boolean answers, JsonObject data) {
         data.addProperty("answers", answers);
         return data;

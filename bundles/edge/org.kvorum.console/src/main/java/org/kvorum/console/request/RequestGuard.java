@@ -25,7 +25,7 @@ public final class RequestGuard {
 
     private RequestGuard() {}
 
-    /** Returns the reason to refuse a request, or {@code null}. */
+    /** Returns the reason to reject a request, or {@code null}. */
     public static @Nullable WebResponse refusal(WebRequest request, MemberSettings settings, List<MemberInfo> members) {
         // A page of another site can send a POST, but it cannot add a header to it.
         if (!request.method().equals("GET") && request.header(OWN_HEADER).isEmpty()) {

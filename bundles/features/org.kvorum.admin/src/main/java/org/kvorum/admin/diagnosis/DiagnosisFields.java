@@ -12,7 +12,7 @@ public record DiagnosisFields(Diagnosis diagnosis) {
         if (member.info().learner()) {
             return "learner";
         }
-        // For one that works but cannot be asked, the others speak.
+        // If a member works but cannot be queried, its peers report its condition.
         boolean leads = member.observation()
                 .map(Observation::leads)
                 .orElseGet(() -> member.works()

@@ -16,10 +16,10 @@ import org.kvorum.proto.etcdserverpb.MemberListResponse;
 import org.kvorum.proto.etcdserverpb.StatusResponse;
 
 /**
- * The responses of one endpoint to all questions. None of them needs a majority.
+ * The responses of one endpoint to all queries. None of them needs a quorum.
  *
- * @param observation empty if the endpoint has said nothing
- * @param failure why it has not told its status
+ * @param observation empty if the endpoint has not responded
+ * @param failure why it has not returned its status
  */
 record EndpointProbe(
         String endpoint,
@@ -32,9 +32,9 @@ record EndpointProbe(
     private record Inspected(Inspection inspection, ClockOffset clock) {}
 
     /**
-     * Asks an endpoint, and waits for its responses.
+     * Queries an endpoint, and waits for its responses.
      *
-     * @param earlier the scrape of the last visit
+     * @param earlier the scrape of the last probe
      */
     static EndpointProbe of(ParallelRequests requests, String endpoint, Optional<Scrape> earlier) {
         var sent = requests.now();
@@ -53,7 +53,7 @@ record EndpointProbe(
         });
 
         var scraped = ProbeResult.of(page);
-        // A call waits for a connection until its deadline; the page fails at once. A shell needs no connection.
+        // A call waits for a connection until its deadline; the page fails immediately. A shell needs no connection.
         if (scraped.refusedConnection() && !requests.isLocal(endpoint)) {
             return new EndpointProbe(endpoint, Optional.empty(), Optional.empty(), scraped.failure());
         }
@@ -91,7 +91,7 @@ record EndpointProbe(
         return new EndpointProbe(endpoint, Optional.of(observation), scrape, Optional.empty());
     }
 
-    /** With authentication, nobody can log in while there is no majority. The pages still tell the most. */
+    /** With authentication, nobody can log in while there is no quorum. The HTTP pages still have most of the data. */
     private static Observation ofMetrics(
             ParallelRequests requests, String endpoint, Scrape scrape, Optional<Scrape> earlier, String refusal) {
         var health = ProbeResult.of(requests.page(endpoint, HEALTH));

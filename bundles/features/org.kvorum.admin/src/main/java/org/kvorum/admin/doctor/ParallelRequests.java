@@ -53,7 +53,7 @@ final class ParallelRequests implements AutoCloseable {
         return bounded(start(() -> members.page(endpoint, path)));
     }
 
-    /** Runs a task on a thread of its own, without a time limit. */
+    /** Runs a task on its own thread, without a time limit. */
     <T> CompletableFuture<T> start(Callable<T> task) {
         var result = new CompletableFuture<T>();
         threads.execute(() -> Futures.complete(result, task));

@@ -47,7 +47,7 @@ record ProbeResult<T>(Optional<T> value, Optional<Throwable> cause) {
                 thrown -> new ClusterObservations.Failure(text(thrown), !(thrown instanceof Doctor.NotAskedException)));
     }
 
-    /** Returns whether nothing listens at the endpoint. */
+    /** Returns whether nothing listens on the endpoint. */
     boolean refusedConnection() {
         return cause.filter(thrown -> thrown.getCause() instanceof ConnectException)
                 .isPresent();

@@ -16,7 +16,7 @@ import org.kvorum.api.member.MemberStatus;
 import org.kvorum.client.net.HttpGetResponse;
 
 /**
- * The metrics of a member at one time. They need neither a user nor a majority.
+ * The metrics of a member at one time. They need neither a user nor a quorum.
  *
  * @param clock by the header {@code Date}
  * @param certificateLeft by the handshake
@@ -80,7 +80,7 @@ record Scrape(MetricsPage metrics, Optional<ClockOffset> clock, Optional<Duratio
                 .toList();
     }
 
-    /** Judges the disk by the syncs since an earlier scrape, or else by all since the member's start. */
+    /** Measures the WAL fsync latency since an earlier scrape, or else since the member's start. */
     Measurements measurements(Optional<Scrape> earlier) {
         var syncTime = earlier.flatMap(before ->
                         metrics.since(before.metrics).exceeded(SYNCS, Map.of(), SLOWEST_SYNCS, RECENT_SYNCS_MIN))

@@ -46,7 +46,7 @@ final class Statuses {
                 alarms(status));
     }
 
-    /** The method for alarms needs a majority; the status does not. */
+    /** The method for alarms needs a quorum; the status does not. */
     private static List<AlarmRequest> alarms(StatusResponse status) {
         return status.getErrorsList().stream()
                 .map(ALARM::matcher)

@@ -33,7 +33,7 @@ import org.osgi.annotation.versioning.ConsumerType;
  * {@link KvorumException} for an error of the member, and an {@link AdminException} if a revision is not available.
  */
 public final class HistoryReader {
-    /** The first read of a moment restores it on the member. */
+    /** The first read of a point in time restores it on the member. */
     private static final Duration BACKUP_TIMEOUT = Duration.ofMinutes(30);
 
     private final BlockingRpc calls;
@@ -132,7 +132,7 @@ public final class HistoryReader {
         return ByteString.copyFrom(keys.rangeEnd().asByteBuffer());
     }
 
-    /** Returns whether a call was refused for the size of its request or of its response. */
+    /** Returns whether a call was rejected for the size of its request or of its response. */
     static boolean isTooLarge(KvorumException refusal) {
         return refusal.code() == ErrorCode.REQUEST_TOO_LARGE
                 || (refusal.code() == ErrorCode.OTHER && refusal.status() == StatusCode.RESOURCE_EXHAUSTED);
@@ -213,7 +213,7 @@ public final class HistoryReader {
         progress.accept(reason + " Looking for a backup; reading it may take minutes.");
     }
 
-    /** Returns the oldest revision that can be read, after a compaction. Only a watch tells it, also at etcd. */
+    /** Returns the oldest revision that can be read, after a compaction. Only a watch reports it, also with etcd. */
     long compactRevision() {
         try (var watch = watchFrom(1)) {
             return KeyChanges.next(watch).getCompactRevision();

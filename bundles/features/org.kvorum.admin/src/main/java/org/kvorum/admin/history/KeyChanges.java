@@ -12,7 +12,7 @@ import org.kvorum.proto.mvccpb.Event;
 
 /** Reads the changes of one key from a watch, which is the only way to learn of its deletions. */
 final class KeyChanges {
-    /** A server ignores a request for progress while the watch is behind, so the request is repeated. */
+    /** A server ignores a request for progress while the watch is behind, so the request is retried. */
     private static final Duration PROGRESS_INTERVAL = Duration.ofMillis(50);
 
     private KeyChanges() {}

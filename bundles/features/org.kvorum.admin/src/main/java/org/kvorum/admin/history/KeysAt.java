@@ -25,7 +25,8 @@ final class KeysAt implements Iterable<KeyValue> {
     private Source source;
 
     /**
-     * Where the pages come from. A member restores one moment at a time, so only one of two views may use the backup.
+     * Where the pages come from. A member restores one point in time at a time, so only one of two views may use the
+     * backup.
      */
     enum Source {
         /** The member's history; a compaction is an error. */

@@ -8,7 +8,7 @@ import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.proto.etcdserverpb.LeaseTimeToLiveRequest;
 import org.kvorum.proto.etcdserverpb.LeaseTimeToLiveResponse;
 
-/** Asks the cluster whether leases exist, and remembers a bounded number of responses. Not thread-safe. */
+/** Queries whether leases exist, and remembers a bounded number of responses. Not thread-safe. */
 final class LeaseLookup {
     private static final int ANSWERS_MAX = 100_000;
 
@@ -26,7 +26,7 @@ final class LeaseLookup {
         return answers.computeIfAbsent(lease, this::ask);
     }
 
-    /** Forgets that a lease lives, so that it is asked for again. */
+    /** Forgets that a lease exists, so that it is queried again. */
     void doubt(long lease) {
         answers.remove(lease, true);
     }

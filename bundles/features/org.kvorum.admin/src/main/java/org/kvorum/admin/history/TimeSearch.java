@@ -11,7 +11,7 @@ import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.member.RevisionTimes;
 
 /**
- * Finds the revision of a time for an undo. It fails if it cannot tell which keys existed at that time.
+ * Finds the revision of a time for an undo. It fails if it cannot determine which keys existed at that time.
  *
  * @param say prints a sentence
  */
@@ -60,7 +60,7 @@ record TimeSearch(HistoryReader past, RevisionTimes times, Consumer<String> say)
      * @param optional whether the caller has a better error if the backup cannot be read
      */
     private long inBackup(Instant time, boolean optional) {
-        // The backup cuts its times to milliseconds, so an entry in the same one may be later.
+        // The backup truncates its times to milliseconds, so an entry in the same one may be later.
         var moment = new RecoveryTarget.Time(time.minusMillis(1));
         try {
             return past.inBackup(moment, past.firstKey(), 1)

@@ -49,7 +49,7 @@ public final class Undo {
     }
 
     /**
-     * Refuses a time in the future.
+     * Rejects a time in the future.
      *
      * @throws AdminException if it is more than a few seconds after {@code now}
      */

@@ -11,7 +11,7 @@ import org.kvorum.admin.history.UndoStep.Action;
  * @param onlyDeleted whether to leave alone all keys that exist now
  * @param withoutLease whether to write a key whose lease is gone, without one
  * @param unchangedSince a key that was written after this revision is a conflict
- * @param leaseLives tells whether a lease still exists
+ * @param leaseLives returns whether a lease still exists
  */
 record UndoPolicy(boolean onlyDeleted, boolean withoutLease, long unchangedSince, LongPredicate leaseLives) {
     /** Returns the step for a difference from the old state to the current one; empty if there is nothing to do. */

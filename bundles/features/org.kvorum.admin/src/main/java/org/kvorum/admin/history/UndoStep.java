@@ -39,15 +39,15 @@ public record UndoStep(Action action, Difference difference, long lease) {
         }
     }
 
-    /** The ends of a step. */
+    /** The outcomes of a step. */
     public enum Outcome {
         /** The key is as it was. */
         DONE(""),
         /** Its lease has ended since it was shown. */
         LEASE_ENDED("its lease expired during the undo"),
-        /** Somebody has changed it since it was shown. */
+        /** Another client has changed it since it was shown. */
         CONFLICT("it was modified concurrently"),
-        /** The server refuses a request of its size. */
+        /** The server rejects a request of its size. */
         TOO_LARGE("too large for the member's --max-request-bytes"),
         /** The user may not write it with its lease. */
         DENIED("permission denied, for it or for another key of its lease");
@@ -58,7 +58,7 @@ public record UndoStep(Action action, Difference difference, long lease) {
             this.reason = reason;
         }
 
-        /** Returns why the key was not written, for people. */
+        /** Returns why the key was not written, for humans. */
         public String reason() {
             return reason;
         }

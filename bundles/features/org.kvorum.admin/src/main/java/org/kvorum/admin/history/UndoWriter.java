@@ -19,7 +19,7 @@ import org.kvorum.proto.etcdserverpb.TxnResponse;
 
 /**
  * Writes the steps of an undo in transactions. Each key is compared with the revision at which it was shown. A server
- * does not tell its limits for a transaction, so this begins with etcd's defaults and halves what is refused. Not
+ * does not report its limits for a transaction, so this begins with etcd's defaults and halves what is rejected. Not
  * thread-safe; methods throw a {@link KvorumException} for other errors.
  */
 public final class UndoWriter {
@@ -45,8 +45,8 @@ public final class UndoWriter {
     /**
      * Creates a writer.
      *
-     * @param leases those that the policy asks
-     * @param outcomes hears of each step once
+     * @param leases those that the policy uses
+     * @param outcomes is notified of each step once
      */
     UndoWriter(
             BlockingRpc client,
@@ -123,7 +123,7 @@ public final class UndoWriter {
         }
     }
 
-    /** If a compare fails, the other branch tells which ones. */
+    /** If a compare fails, the other branch shows which ones. */
     private static TxnRequest transaction(List<UndoStep> steps) {
         var txn = TxnRequest.newBuilder();
         for (var step : steps) {

@@ -12,7 +12,7 @@ import software.amazon.awssdk.http.HttpExecuteResponse;
 import software.amazon.awssdk.http.SdkHttpClient;
 import software.amazon.awssdk.http.SdkHttpMethod;
 
-/** An HTTP client whose running requests can be ended from another thread. Thread-safe. */
+/** An HTTP client whose running requests can be aborted from another thread. Thread-safe. */
 final class AbortableHttp implements SdkHttpClient {
     private final SdkHttpClient client;
     private final Set<ExecutableHttpRequest> running = ConcurrentHashMap.newKeySet();
@@ -58,12 +58,12 @@ final class AbortableHttp implements SdkHttpClient {
         return closed.get();
     }
 
-    /** Refuses later requests; returns whether this is the first call. */
+    /** Rejects later requests; returns whether this is the first call. */
     boolean refuseMore() {
         return !closed.getAndSet(true);
     }
 
-    /** Ends the running requests. May block. */
+    /** Aborts the running requests. May block. */
     @Override
     public void close() {
         running.forEach(ExecutableHttpRequest::abort);

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The meaning of {@code s3://BUCKET/PREFIX?endpoint=URL&region=NAME&path-style=BOOL}.
+ * The parsed form of {@code s3://BUCKET/PREFIX?endpoint=URL&region=NAME&path-style=BOOL}.
  *
  * @param prefix the beginning of all keys: empty, or with a {@code /} at its end
  * @param endpoint empty for that of AWS
@@ -82,7 +82,7 @@ record S3Location(String bucket, String prefix, String endpoint, String region, 
         }
     }
 
-    /** Returns the place of an object or a directory, for messages. */
+    /** Returns the location of an object or a directory, for messages. */
     String describe(String name) {
         return "s3://" + bucket + "/" + prefix + name + (endpoint.isEmpty() ? "" : " at " + endpoint);
     }

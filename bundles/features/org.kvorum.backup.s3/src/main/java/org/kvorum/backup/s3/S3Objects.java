@@ -77,7 +77,7 @@ final class S3Objects implements ObjectStore {
         this.client = builder.build();
     }
 
-    /** Creates the client. Sends no request to the store, but may ask the machine's metadata for the region. */
+    /** Creates the client. Sends no request to the store, but may query the instance metadata for the region. */
     static ObjectStore connect(S3Location location) throws IOException {
         try {
             return new S3Objects(location);
@@ -86,7 +86,7 @@ final class S3Objects implements ObjectStore {
         }
     }
 
-    /** The SDK needs an executor of its own kind. Its thread ends when it is idle, so it is never shut down. */
+    /** The SDK needs its own executor kind. Its thread ends when it is idle, so it is never shut down. */
     private static ScheduledExecutorService newTimer() {
         var timer = new ScheduledThreadPoolExecutor(1, task -> {
             var thread = new Thread(task, "kvorum-s3");
@@ -136,7 +136,7 @@ final class S3Objects implements ObjectStore {
                 var page = client.listObjectsV2(
                         request.maxKeys(countMax - found.size()).build());
                 for (var object : page.contents()) {
-                    // Some programs mark a directory with an object of its name.
+                    // Some tools mark a directory with an object of its name.
                     if (!object.key().endsWith("/")) {
                         found.add(new StoredObject(object.key().substring(prefix.length()), object.size()));
                     }
@@ -173,7 +173,7 @@ final class S3Objects implements ObjectStore {
         try {
             client.deleteObject(delete -> delete.bucket(location.bucket()).key(location.prefix() + name));
         } catch (SdkException | UncheckedIOException e) {
-            // Wrong credentials have the same status as a missing right, but other codes.
+            // Wrong credentials have the same status as a missing permission, but other codes.
             if (code(e).equals("AccessDenied")) {
                 throw new AccessDeniedException(location.describe(name), null, reason(e));
             }
@@ -220,7 +220,10 @@ final class S3Objects implements ObjectStore {
         return code(failure).isEmpty() ? message : code(failure) + ": " + message;
     }
 
-    /** The body of an object. A connection that ends early is an error, so that the object is not taken for cut. */
+    /**
+     * The body of an object. A connection that ends early is an error, so that the object is not mistaken for a
+     * truncated one.
+     */
     private final class Download extends InputStream {
         private final String name;
         private final ResponseInputStream<GetObjectResponse> body;

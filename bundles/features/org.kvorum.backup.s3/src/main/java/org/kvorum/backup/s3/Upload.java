@@ -21,7 +21,7 @@ import software.amazon.awssdk.services.s3.model.CompletedPart;
 
 /**
  * The stream into one new object. A small object is sent with one request; a large one in parts, of which one is in
- * memory. One thread at a time.
+ * memory. Not thread-safe.
  */
 final class Upload extends OutputStream {
     /** With the 10,000 parts that S3 allows, an object can have 78 GiB. */

@@ -30,7 +30,7 @@ import org.kvorum.text.FileFailure;
  * Only a put creates directories; a missing one is empty. Thread-safe.
  */
 final class FileObjects implements ObjectStore {
-    /** No part begins with a dot, so no name leads out of the root, or to the drafts. */
+    /** No part begins with a dot, so no name leads out of the root, or to the temporary files. */
     private static final Pattern NAME = Pattern.compile("[\\w-][\\w.-]*(/[\\w-][\\w.-]*)*");
 
     /** The JDK has a class only for EACCES; these are EPERM and EROFS. */

@@ -11,7 +11,7 @@ import org.kvorum.api.env.SmallFiles;
 import org.kvorum.settings.MemberSettings;
 
 /**
- * The file {@code member/kvorum/timeline}: where a new timeline of this member would come from. It proves that the
+ * The file {@code member/kvorum/timeline}: where a new timeline of this member would come from. It shows that the
  * member descends from that timeline. Whether it may continue the timeline is decided by its log.
  *
  * @param origin {@code RESTORED} after a restore, {@code FORKED} after {@code --force-new-cluster}, {@code CONTINUED}
@@ -19,7 +19,7 @@ import org.kvorum.settings.MemberSettings;
  * @param parent the id of that timeline
  * @param target the URL at which the member has seen that timeline; empty if it has not
  * @param object the name of that timeline in the target, with its own origin and parent; empty if it is not known
- * @param overlaps whether this member has run while the older history was still being written, as a drill does
+ * @param overlaps whether this member has run while the older history was still being written, as a restore test does
  */
 public record Ancestry(Timeline.Origin origin, String parent, String target, String object, boolean overlaps) {
     /** The ancestry of a member that has had no backup. */

@@ -8,7 +8,7 @@ import org.kvorum.raft.RaftCodec;
 
 /**
  * Identifies a log entry among all histories. Index and term are not enough: a restored cluster uses them again. The id
- * of a request has the start time of the member in it, and tells nothing of the data.
+ * of a request has the start time of the member in it, and reveals nothing about the data.
  *
  * @param requestId 0 for an entry that no request has made
  */

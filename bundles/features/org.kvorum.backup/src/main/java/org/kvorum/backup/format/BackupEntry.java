@@ -11,7 +11,7 @@ import org.kvorum.raft.EntryType;
 
 /**
  * A log entry in the backup. Its encoding is big-endian: the length of the data (4 bytes), the type (1), the term, the
- * revision and the time (8 each), and the data. Its index follows from its place.
+ * revision and the time (8 each), and the data. Its index follows from its position.
  *
  * @param revision the revision after the entry; 0 if it is not known
  * @param millis when the entry was proposed, or else applied, since 1970

@@ -92,8 +92,8 @@ public final class Catalog implements AutoCloseable {
     }
 
     /**
-     * Like {@link #timelines}, with those of which only the directory is left. A rule of the store deletes the oldest
-     * first.
+     * Like {@link #timelines}, with those of which only the directory is left. A lifecycle rule of the object store
+     * deletes the oldest first.
      */
     public List<TimelineName> timelinesAndDirectories() throws IOException {
         var all = new TreeMap<String, TimelineName>();
@@ -238,7 +238,7 @@ public final class Catalog implements AutoCloseable {
         store().delete(object);
     }
 
-    /** Drops the connections after a failure. The next call looks for the target again: its bundle may be new. */
+    /** Drops the connections after a failure. The next call looks up the target again: its bundle may be new. */
     public void reset() {
         var old = store.getAndSet(null);
         if (old != null) {

@@ -10,7 +10,7 @@ import java.util.HexFormat;
 import java.util.List;
 
 /**
- * A piece of the committed log. Its plain form is {@code KVLOG001}, the anchor of the entry before it (index, term and
+ * A chunk of the committed log. Its plain form is {@code KVLOG001}, the anchor of the entry before it (index, term and
  * request id, 8 bytes each), and the records.
  *
  * @param previous the entry before the first one; in the first chunk of a timeline, only its index is known

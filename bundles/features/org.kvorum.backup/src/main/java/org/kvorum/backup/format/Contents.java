@@ -11,7 +11,7 @@ import org.kvorum.api.backup.Position;
 import org.kvorum.api.backup.Timeline;
 
 /**
- * The objects of a timeline, and the moments that they reach. Pure.
+ * The objects of a timeline, and their recovery windows. Pure.
  *
  * @param snapshots oldest first
  * @param chunks by their last index. They may overlap, because two members may write at the same time
@@ -25,7 +25,7 @@ public record Contents(
         corrupt = List.copyOf(corrupt);
     }
 
-    /** Returns one sentence for each snapshot that is cut. */
+    /** Returns one sentence for each snapshot that is truncated. */
     public List<String> cutSnapshots() {
         return snapshots.stream()
                 .filter(StoredSnapshot::isCut)
@@ -33,7 +33,7 @@ public record Contents(
                 .toList();
     }
 
-    /** Returns the snapshots that are whole and lack the mark "do not use", oldest first. */
+    /** Returns the snapshots that are intact and lack the mark "do not use", oldest first. */
     public List<StoredSnapshot> usable() {
         return snapshots.stream().filter(StoredSnapshot::isUsable).toList();
     }
@@ -48,7 +48,7 @@ public record Contents(
         return chunks.isEmpty() ? Optional.empty() : Optional.of(chunks.get(chunks.size() - 1));
     }
 
-    /** Returns the last position that any object names, whether it can be reached or not. */
+    /** Returns the last position that any object names, whether it is recoverable or not. */
     public Optional<Position> end() {
         return Stream.concat(
                         snapshots.stream().map(StoredSnapshot::at),
@@ -82,7 +82,7 @@ public record Contents(
         return chain.isEmpty() ? snapshot.at() : chain.get(chain.size() - 1).end();
     }
 
-    /** Returns the moments that can be reached, oldest first. */
+    /** Returns the recovery windows, oldest first. */
     public List<Timeline.Span> spans() {
         var spans = new ArrayList<Timeline.Span>();
         long reached = -1;
@@ -96,7 +96,7 @@ public record Contents(
         return spans;
     }
 
-    /** Returns one sentence for each place where entries are missing between two chunks, or after the last snapshot. */
+    /** Returns one sentence for each gap where entries are missing between two chunks, or after the last snapshot. */
     public List<String> gaps() {
         var gaps = new ArrayList<String>();
         var all = Stream.concat(chunks.stream(), corrupt.stream())
@@ -156,7 +156,7 @@ public record Contents(
                 allBroken);
     }
 
-    /** Returns the timeline as the port describes it. */
+    /** Returns the timeline as the API describes it. */
     public Timeline describe() {
         var problems = new ArrayList<>(gaps());
         problems.addAll(cutSnapshots());

@@ -83,7 +83,7 @@ public record EncryptionKeys(List<String> recipients, String identityFile, Disk 
     /**
      * Begins to decrypt an object.
      *
-     * @throws BackupException if no key fits
+     * @throws BackupException if no key matches
      */
     InputStream decrypt(InputStream in, String object) throws IOException {
         if (identityFile.isEmpty()) {

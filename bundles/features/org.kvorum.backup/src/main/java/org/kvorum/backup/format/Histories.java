@@ -7,7 +7,7 @@ import java.util.Optional;
 import org.kvorum.api.backup.Timeline;
 
 /**
- * Finds the histories of a target that a restore could take for the current one. A <i>history</i> is a timeline with
+ * Finds the histories of a target that a restore could mistake for the current one. A <i>history</i> is a timeline with
  * those that continue it, and is named by its first timeline. It is <i>superseded</i> if it has not grown since a
  * descendant began, or since a writer found all its entries in its own log. No clock takes part in this. Pure.
  *
@@ -16,7 +16,7 @@ import org.kvorum.api.backup.Timeline;
  * @param merged see {@link Catalog#merged}
  */
 public record Histories(List<TimelineName> all, Map<TimelineName, Long> ends, Map<String, Long> merged) {
-    /** Returns the histories that are not superseded, oldest first. If there are several, only an operator chooses. */
+    /** Returns the histories that are not superseded, oldest first. If there are several, an operator must choose. */
     public List<TimelineName> current() {
         return all.stream()
                 .map(timeline -> timeline.first(all))

@@ -47,7 +47,7 @@ final class ObjectCodec {
         }
     }
 
-    /** Reads the content of an object. Tells a corrupt object from a target that fails. */
+    /** Reads the content of an object. Distinguishes a corrupt object from a target that fails. */
     static final class Unpacker implements Closeable {
         private final String object;
         private final Source source;
@@ -107,7 +107,10 @@ final class ObjectCodec {
             this.progress = progress;
         }
 
-        /** Fills the array unless the object ends: the library of age takes a short read of its header for the end. */
+        /**
+         * Fills the array unless the object ends: the age library treats a short read of its header as the end of the
+         * stream.
+         */
         @Override
         public int read(byte[] target, int offset, int length) throws IOException {
             failed = true;

@@ -37,7 +37,7 @@ public final class SnapshotCodec {
         return catalog.put(object, out -> ObjectCodec.pack(plain, keys, out));
     }
 
-    /** Reads only the beginning of a snapshot, which fails if no key fits. */
+    /** Reads only the beginning of a snapshot, which fails if no key matches. */
     public static void probe(Catalog catalog, StoredSnapshot snapshot, EncryptionKeys keys) throws IOException {
         try (var in = new ObjectCodec.Unpacker(snapshot.object(), catalog.get(snapshot.object()), keys, count -> {})) {
             in.read(new byte[1], 1);

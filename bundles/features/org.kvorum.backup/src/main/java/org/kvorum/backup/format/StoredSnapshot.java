@@ -65,7 +65,7 @@ public record StoredSnapshot(TimelineName timeline, SnapshotName name, long size
                 .toList();
     }
 
-    /** Returns the snapshot as the port describes it. */
+    /** Returns the snapshot as the API describes it. */
     public Timeline.Snapshot describe() {
         return new Timeline.Snapshot(object(), at(), sizeBytes, verified(), isUsable());
     }

@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 import org.kvorum.api.backup.Timeline;
 
 /**
- * The name of a timeline. The object itself has only a sentence for people.
+ * The name of a timeline. The object itself has only a sentence for humans.
  *
  * @param begun its beginning, later than that of all timelines that its first writer has seen
  * @param parent the id of the timeline that it comes from; empty if none is known

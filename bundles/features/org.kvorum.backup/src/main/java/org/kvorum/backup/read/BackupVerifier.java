@@ -14,10 +14,10 @@ import org.kvorum.backup.format.Contents;
 import org.kvorum.backup.format.CorruptObjectException;
 import org.kvorum.backup.format.SnapshotCodec;
 
-/** Proves the newest part of a timeline by a restore; see {@link BackupRepository#verify}. */
+/** Verifies the newest part of a timeline by a test restore; see {@link BackupRepository#verify}. */
 record BackupVerifier(Repository.Means means, Contents contents, TemporaryDatabase scratch, Progress progress) {
     /**
-     * Restores the latest moment, and the last snapshot also from the one before it.
+     * Restores the latest point in time, and the last snapshot also from the one before it.
      *
      * @throws CorruptObjectException if an object is the reason for a failed verification
      */

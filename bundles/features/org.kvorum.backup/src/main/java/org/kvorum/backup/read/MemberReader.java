@@ -32,8 +32,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Reads the backup inside its member, for verifications and for keys of the past. It has one loop and one scratch
- * directory, so there is never more than one copy of the database. While somebody reads that copy in pages, a request
+ * Reads the backup inside its member, for verifications and for historical reads. It has one loop and one temporary
+ * directory, so there is never more than one copy of the database. While a client reads that copy in pages, a request
  * that would replace it waits, because otherwise each page would need a restore. Thread-safe.
  */
 public final class MemberReader {
@@ -77,7 +77,7 @@ public final class MemberReader {
         loop.execute(this::forget);
     }
 
-    /** Proves the newest part of a timeline. Fails with {@link CorruptObjectException} if an object is the reason. */
+    /** Verifies the newest part of a timeline. Fails with {@link CorruptObjectException} if an object is the reason. */
     public CompletableFuture<Verification> verify(TimelineName timeline) {
         return run(kept -> false, () -> {
             forget();
@@ -99,7 +99,7 @@ public final class MemberReader {
         return run(kept -> true, repository::timelines);
     }
 
-    /** Reads keys at a moment of a timeline or of its ancestors; see {@link Backup#range}. */
+    /** Reads keys at a point in time of a timeline or of its ancestors; see {@link Backup#range}. */
     public CompletableFuture<RangeResult.Rows> range(
             TimelineName timeline, RecoveryTarget moment, RangeRequest request) {
         return run(kept -> kept.is(moment), () -> {

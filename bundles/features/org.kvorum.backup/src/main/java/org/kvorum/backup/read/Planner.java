@@ -15,8 +15,8 @@ import org.kvorum.backup.format.Contents;
 import org.kvorum.backup.format.StoredSnapshot;
 
 /**
- * Finds the route to a moment, or says which moments can be reached instead. It never gives another state than the one
- * that was asked for. Pure.
+ * Plans the restore to a recovery target, or reports the recovery window if the target is outside it. It never selects
+ * a state other than the requested one. Pure.
  *
  * @param timelines those of one history, and perhaps of its ancestors, oldest first; at least one
  * @param offersTimeline whether the command that gets the advice has {@code --timeline} and {@code --to-index}
@@ -24,7 +24,7 @@ import org.kvorum.backup.format.StoredSnapshot;
 record Planner(List<Contents> timelines, boolean offersTimeline) {
     private static final int CANDIDATES_MAX = 10;
 
-    /** Returns the index from which the chunks of a timeline matter for a moment. */
+    /** Returns the index from which the chunks of a timeline matter for a recovery target. */
     static long firstIndex(List<StoredSnapshot> snapshots, RecoveryTarget moment) {
         if (moment instanceof RecoveryTarget.Time) {
             // A clock may have shown that time anywhere.
@@ -90,8 +90,8 @@ record Planner(List<Contents> timelines, boolean offersTimeline) {
     private record Crossing(List<Contents> history, Position before, Position after) {}
 
     /**
-     * Returns the places at which the clock has passed a time. There are several if it was set back. The end of a
-     * history is none by itself: that nothing is recorded does not mean that nothing has happened.
+     * Returns the positions at which the clock has passed a time. There are several if it was set back. The end of a
+     * history is not such a position by itself: that nothing is recorded does not mean that nothing has happened.
      */
     private List<Crossing> crossings(Instant time) {
         var all = new ArrayList<Crossing>();
@@ -118,7 +118,7 @@ record Planner(List<Contents> timelines, boolean offersTimeline) {
         return between(crossing.history, crossing.before.index(), crossing.after.index(), moment);
     }
 
-    /** Returns a route that passes two log indexes, in the newest timeline that has one. */
+    /** Returns a plan that covers two log indexes, in the newest timeline that has one. */
     private static Optional<RestorePlan> between(List<Contents> history, long first, long last, RecoveryTarget moment) {
         return history.stream()
                 .flatMap(timeline -> timeline.newest(snapshot -> snapshot.at().index() <= first).stream()
@@ -181,7 +181,7 @@ record Planner(List<Contents> timelines, boolean offersTimeline) {
         return text + ". " + nearest(moment);
     }
 
-    /** Returns a sentence with the moments around the wanted one that can be reached. */
+    /** Returns a sentence with the nearest recoverable points in time. */
     String nearest(RecoveryTarget moment) {
         String before = "";
         String after = "";

@@ -33,7 +33,7 @@ public record Repository(Means means) implements BackupRepository {
     /**
      * All that a restore works with.
      *
-     * @param besideMember whether a running member shares the disk, which must then keep room for itself
+     * @param besideMember whether a running member shares the disk, which must then keep free space for itself
      */
     public record Means(
             Catalog catalog, EncryptionKeys keys, Environment environment, OfflineTools tools, boolean besideMember) {
@@ -64,7 +64,7 @@ public record Repository(Means means) implements BackupRepository {
         return means.planner(all);
     }
 
-    /** Lists only the chunks since the snapshot for a moment. That is enough unless something is wrong. */
+    /** Lists only the chunks since the base snapshot of a recovery target. That is enough unless something is wrong. */
     private Planner near(List<TimelineName> names, RecoveryTarget moment) throws IOException {
         var all = new ArrayList<Contents>();
         for (var name : names) {
@@ -179,7 +179,7 @@ public record Repository(Means means) implements BackupRepository {
         }
     }
 
-    /** Returns the state of a moment; the caller closes it. */
+    /** Returns the state of a point in time; the caller closes it. */
     RestoreReplay replay(List<TimelineName> names, RecoveryTarget moment, TemporaryDatabase scratch, Progress progress)
             throws IOException {
         return onAnyRoute(names, moment, progress, route -> {
@@ -213,7 +213,7 @@ public record Repository(Means means) implements BackupRepository {
         T on(RestorePlan route) throws IOException;
     }
 
-    /** Works on the route to a moment. After a corrupt object, it looks for another route. */
+    /** Runs an action on the plan for a recovery target. If an object is corrupt, it retries with another plan. */
     private <T> T onAnyRoute(List<TimelineName> names, RecoveryTarget moment, Progress progress, Work<T> work)
             throws IOException {
         Planner planner = null;

@@ -19,12 +19,12 @@ import org.kvorum.command.Envelope;
 import org.kvorum.raft.EntryType;
 
 /**
- * The objects that lead to a moment.
+ * The objects that are needed to restore to a recovery target.
  *
- * @param chunks those after the snapshot, in order; the moment is in the last one, or at its end
+ * @param chunks those after the snapshot, in order; the target is in the last one, or at its end
  */
 record RestorePlan(Contents contents, StoredSnapshot snapshot, List<ChunkName> chunks, RecoveryTarget moment) {
-    /** Returns the route from a snapshot to the first chunk whose end is far enough, or else as far as the log goes. */
+    /** Returns the plan from a snapshot to the first chunk whose end is far enough, or else as far as the log goes. */
     static RestorePlan from(
             Contents contents, StoredSnapshot snapshot, RecoveryTarget moment, Predicate<Position> farEnough) {
         var chunks = new ArrayList<ChunkName>();
@@ -44,8 +44,8 @@ record RestorePlan(Contents contents, StoredSnapshot snapshot, List<ChunkName> c
     }
 
     /**
-     * Finds the position of the moment, which may need the last chunk. For a revision, it may be too late if the writer
-     * did not know the revisions of some entries.
+     * Finds the position of the recovery target, which may need the last chunk. For a revision, it may be too late if
+     * the writer did not know the revisions of some entries.
      *
      * @throws BackupException if the clock has shown the time twice within that chunk, or if the next write has no time
      */
@@ -76,7 +76,7 @@ record RestorePlan(Contents contents, StoredSnapshot snapshot, List<ChunkName> c
                     && !record.entry().data().isEmpty()) {
                 boolean later = at.time().isAfter(time.time());
                 if (later && !passed) {
-                    // The writer has found such an entry in its WAL at a start, and has given it the time of that
+                    // The writer has found such an entry in its WAL at startup, and has given it the time of that
                     // start.
                     if (record.revision() == 0
                             && Envelope.proposedMillis(record.entry().data()) == 0) {
@@ -102,7 +102,7 @@ record RestorePlan(Contents contents, StoredSnapshot snapshot, List<ChunkName> c
         return candidates.get(0);
     }
 
-    /** Reads a little of one object for each list of recipients, which fails if no key fits. */
+    /** Reads a little of one object for each list of recipients, which fails if no key matches. */
     void testKeys(Repository.Means means) throws IOException {
         SnapshotCodec.probe(means.catalog(), snapshot, means.keys());
         var tested = new HashSet<>(Set.of(snapshot.name().recipients()));
@@ -113,7 +113,7 @@ record RestorePlan(Contents contents, StoredSnapshot snapshot, List<ChunkName> c
         }
     }
 
-    /** Returns whether the timeline has nothing after this route. */
+    /** Returns whether the timeline has nothing after this plan. */
     boolean isComplete() {
         return contents.end().orElseThrow().index() <= end().index();
     }

@@ -21,7 +21,9 @@ import org.kvorum.backup.format.CorruptObjectException;
 import org.kvorum.backup.format.SnapshotCodec;
 import org.kvorum.backup.format.StoredSnapshot;
 
-/** Follows a route: writes the snapshot to a file, and applies the log to it by the state machine of a member. */
+/**
+ * Executes a restore plan: writes the snapshot to a file, and applies the log to it by the state machine of a member.
+ */
 final class RestoreReplay implements Closeable {
     private final Repository.Means means;
     private final RestorePlan route;
@@ -82,9 +84,9 @@ final class RestoreReplay implements Closeable {
     }
 
     /**
-     * Applies the log up to an index, but not beyond the revision of the route, if it has one.
+     * Applies the log up to an index, but not beyond the revision of the plan, if it has one.
      *
-     * @throws CorruptObjectException if a chunk is corrupt, or does not fit to what is before it
+     * @throws CorruptObjectException if a chunk is corrupt, or does not continue the preceding log
      */
     void applyLog(long indexMax) throws IOException {
         var timeline = route.contents().name();

@@ -44,7 +44,7 @@ final class TemporaryDatabase implements Closeable {
         return file;
     }
 
-    /** Refuses to begin what would fill the disk. */
+    /** Rejects a restore that would fill the disk. */
     void requireRoom(long bytes) throws BackupException {
         var directory = Objects.requireNonNull(file.getParent());
         long free = disk.freeBytes(directory).orElse(Long.MAX_VALUE);

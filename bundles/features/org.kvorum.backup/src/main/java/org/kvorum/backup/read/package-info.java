@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Finds the objects for a moment, and restores it by the state machine of a member. */
+/**
+ * Point-in-time recovery: finds the objects for a recovery target, and replays them through the state machine of a
+ * member.
+ */
 @NullMarked
 package org.kvorum.backup.read;
 

@@ -10,8 +10,8 @@ import org.kvorum.text.GoDuration;
 /**
  * The flags of the backup; see {@link Setting#BACKUP_TO} and those after it.
  *
- * @param logRetention zero for ever
- * @param snapshotRetention zero for ever
+ * @param logRetention zero for unlimited
+ * @param snapshotRetention zero for unlimited
  * @param verifyInterval zero for no verifications
  */
 public record BackupOptions(
@@ -62,7 +62,7 @@ public record BackupOptions(
         return !verifyInterval.isZero();
     }
 
-    /** Returns the time between two looks at the target while there are new entries, in nanoseconds. */
+    /** Returns the time between two polls of the target while there are new entries, in nanoseconds. */
     long lookNanos() {
         return Math.min(
                 5 * logInterval.toNanos(),

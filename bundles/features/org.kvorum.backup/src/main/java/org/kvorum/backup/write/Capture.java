@@ -17,8 +17,8 @@ import org.kvorum.backup.write.ProblemReporter.Step;
 import org.kvorum.concurrent.EventLoop;
 
 /**
- * The database of the member at one point in time. It holds a read view of the store, and gives that up before the
- * member suffers, also while the thread that uploads it hangs. Thread-safe; no call to the target holds its lock.
+ * The database of the member at one point in time. It holds a read view of the store, and releases it before it harms
+ * the member, even if the upload thread hangs. Thread-safe; no call to the target holds its lock.
  */
 final class Capture implements SnapshotContent {
     private static final Duration CHECK_INTERVAL = Duration.ofMillis(100);
@@ -100,7 +100,7 @@ final class Capture implements SnapshotContent {
         if (DEFRAGMENTATION_NANOS <= now - undisturbedNanos) {
             return Optional.of("the upload was cancelled, because it blocked a defragmentation");
         }
-        // The store cannot reuse the pages of the view. They may take half of the space that the data has left.
+        // The store cannot reuse the pages of the view. They may take half of the remaining free space.
         var status = context.member().status();
         long size = status.dbSizeBytes();
         if (0 < status.quotaBytes()
@@ -138,7 +138,7 @@ final class Capture implements SnapshotContent {
             // Without keys, etcd's hash depends on how far the compaction has come.
             return OptionalInt.empty();
         }
-        // For the revision of a compaction, the store answers with the hash from before it.
+        // For the revision of a compaction, the store returns the hash from before it.
         var hash = store.hashKv(revision == known.compactRevision() ? 0 : revision);
         progressNanos = context.nanos();
         return hash instanceof KvHash.Value value

@@ -49,7 +49,7 @@ record Lineage(
     record Blocked(ShipperState state, String problem) implements Verdict {}
 
     /**
-     * Judges a member that has a timeline.
+     * Decides for a member that has a timeline.
      *
      * @param ownEnd the last index in it; -1 if it has no chunk yet
      */
@@ -57,7 +57,7 @@ record Lineage(
         return obstacle(own.first(all), 0 <= ownEnd).orElseGet(() -> new Admitted(Origin.CONTINUED, own.id(), ownEnd));
     }
 
-    /** Judges a member that has found no timeline to continue. */
+    /** Decides for a member that has found no timeline to continue. */
     Verdict judge() {
         var named = Stream.concat(all.stream(), others.stream().map(Other::name))
                 .filter(name -> !ancestry.parent().isEmpty())
@@ -133,7 +133,7 @@ record Lineage(
     }
 
     /**
-     * Returns the timelines of other histories that a restore could take for the member's, oldest first.
+     * Returns the timelines of other histories that a restore could mistake for the member's, oldest first.
      *
      * @param merged see {@link org.kvorum.backup.format.Catalog#merged}
      */

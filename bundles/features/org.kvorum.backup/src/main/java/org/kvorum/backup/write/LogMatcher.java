@@ -10,7 +10,7 @@ import org.kvorum.backup.format.TimelineName;
 
 /**
  * Compares the end of a timeline with the log of this member. Two logs with the same {@link Anchor} are equal up to it,
- * so a member continues only its own history, also after a restore, and also beside members of etcd. Log loop.
+ * so a member continues only its own history, also after a restore, and also beside etcd members. Log loop.
  */
 final class LogMatcher {
     enum Match {

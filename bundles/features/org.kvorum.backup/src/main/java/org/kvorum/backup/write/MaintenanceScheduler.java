@@ -31,7 +31,7 @@ final class MaintenanceScheduler {
     private final SnapshotWriter snapshotWriter;
     private final MemberReader reader;
 
-    /** Makes the shipper look at the target before it calls {@link #consider} again. */
+    /** Makes the shipper poll the target before it calls {@link #consider} again. */
     private final Runnable changed;
 
     private boolean snapshotting;

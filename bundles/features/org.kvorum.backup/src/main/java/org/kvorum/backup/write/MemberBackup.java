@@ -90,7 +90,7 @@ public final class MemberBackup implements Backup {
         problems = new ProblemReporter(url, environment.ticker(), metrics);
     }
 
-    /** The backlog borrows what the data does not use, so that it never makes the member refuse a write. */
+    /** The backlog borrows what the data does not use, so that it never makes the member reject a write. */
     private static long backlogBytesMax(MemoryBudget memory) {
         long free = (memory.bytes(Share.DATA) - memory.dataBytes()) / 2;
         return Math.max(BACKLOG_BYTES_MIN, Math.min(Math.min(free, memory.part(Share.DATA) / 4), BACKLOG_BYTES_MAX));
@@ -161,7 +161,7 @@ public final class MemberBackup implements Backup {
         return Optional.ofNullable(running.get()).map(Running::shipper);
     }
 
-    /** A member that stands by learns only at its next look that the target has an entry. */
+    /** A member that stands by learns only at its next poll that the target has an entry. */
     private long lagNanos() {
         boolean writing = shipper().filter(Shipper::isWriting).isPresent();
         return Math.max(0, backlog.lagNanos() - (writing ? 0 : options.lookNanos()));

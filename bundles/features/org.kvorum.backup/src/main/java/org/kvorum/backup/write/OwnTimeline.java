@@ -49,7 +49,7 @@ final class OwnTimeline {
     /** The last entry of the timeline. While it has none, only the index is known. */
     private Anchor head = new Anchor(0, 0, 0);
 
-    /** The index of the head at the last look. */
+    /** The index of the head at the last poll. */
     private long lookedIndex;
 
     private Match headMatch = Match.GONE;
@@ -58,10 +58,10 @@ final class OwnTimeline {
     private boolean displaced;
 
     /**
-     * The result of a look.
+     * The result of a poll.
      *
      * @param writers the other members whose chunks are new
-     * @param behind whether this member must apply more entries before it can tell which timeline is its own
+     * @param behind whether this member must apply more entries before it can determine which timeline is its own
      * @param rivals see {@link Lineage#rivals}
      * @param seemsReplaced see {@link Lineage#seemsReplaced}
      */
@@ -108,7 +108,7 @@ final class OwnTimeline {
     }
 
     /**
-     * Looks at the target.
+     * Polls the target.
      *
      * @param thorough whether to list all chunks since the last snapshot again, to find a gap
      * @param wary whether to poll the timelines of other histories too
@@ -141,7 +141,7 @@ final class OwnTimeline {
         long end = head.term() == 0 ? -1 : head.index();
         var verdict = own.map(name -> lineage.judge(name, end)).orElseGet(lineage::judge);
         if (own.isEmpty() && verdict instanceof Lineage.Blocked blocked && blocked.state() == ShipperState.PAUSED) {
-            // When the original fails later, a drill must not look like its recovery.
+            // When the original fails later, a restore test must not look like its recovery.
             save(new Ancestry(from.origin(), from.parent(), from.target(), from.object(), true));
         }
         var rivals = own.map(name -> lineage.rivals(name, Map.of())).orElse(List.of());
@@ -155,8 +155,8 @@ final class OwnTimeline {
     }
 
     /**
-     * Changes to the newest timeline of this history, so that two members that have begun one each come together again.
-     * Returns whether it has changed.
+     * Changes to the newest timeline of this history, so that two members that have each begun one converge. Returns
+     * whether it has changed.
      */
     private boolean pollOthers(boolean everyOne, Set<Long> writers) throws IOException {
         var own = recent().map(Contents::name);
@@ -243,7 +243,8 @@ final class OwnTimeline {
 
     /**
      * Returns the first request of a cluster that was just bootstrapped or restored. All its members derive the name of
-     * the timeline from it, and begin with it. So they begin the same timeline, however many of them try at once.
+     * the timeline from it, and begin with it. So they begin the same timeline, however many of them try at the same
+     * time.
      */
     private Optional<Entry> firstRequest() throws IOException {
         var origin = ancestry().origin();
@@ -304,7 +305,7 @@ final class OwnTimeline {
     }
 
     private void enter(TimelineName timeline, Anchor last, String message) throws IOException {
-        // The member's verification must be durable before the timeline has its data.
+        // The member's ancestry must be durable before the timeline has its data.
         save(new Ancestry(Origin.CONTINUED, timeline.id(), catalog.url(), timeline.object()));
         LOG.atInfo()
                 .addKeyValue("target", catalog.url())

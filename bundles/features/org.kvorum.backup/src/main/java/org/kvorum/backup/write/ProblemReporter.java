@@ -17,7 +17,7 @@ import org.kvorum.concurrent.Ticker;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Tells the log and the metrics what is wrong with the backup, and remembers it for the status. Thread-safe. */
+/** Reports backup problems to the log output and the metrics, and keeps them for the status. Thread-safe. */
 final class ProblemReporter {
     private static final Logger LOG = LoggerFactory.getLogger(ProblemReporter.class);
     private static final long REMINDER_NANOS = Duration.ofMinutes(1).toNanos();
@@ -32,7 +32,7 @@ final class ProblemReporter {
         RETENTION,
         VERIFY,
         KEY,
-        /** A loop of the backup has ended by a defect. */
+        /** A loop of the backup has stopped because of a bug. */
         LOOP
     }
 

@@ -35,7 +35,7 @@ record Retention(BackupContext context, Catalog catalog) {
         var base = policy.base().orElse(null);
         long baseIndex =
                 base != null && base.timeline().equals(timeline) ? base.at().index() : 0;
-        // A log that is kept for ever is too long to list after each snapshot.
+        // A log that is kept forever is too long to list after each snapshot.
         var log = context.options().logRetention().isZero()
                 ? new Contents(timeline, List.of(), List.of(), List.of())
                 : catalog.contents(timeline, List.of(), baseIndex);
@@ -59,7 +59,7 @@ record Retention(BackupContext context, Catalog catalog) {
         }
     }
 
-    /** Returns a timeline and those that it continues. One that has lived on is another cluster's. */
+    /** Returns a timeline and those that it continues. One that has continued to grow belongs to another cluster. */
     private List<TimelineName> history(TimelineName timeline, List<TimelineName> all) throws IOException {
         var lineage = timeline.lineage(all, each -> each.origin() == Timeline.Origin.CONTINUED);
         for (int i = lineage.size() - 1; i > 0; i--) {

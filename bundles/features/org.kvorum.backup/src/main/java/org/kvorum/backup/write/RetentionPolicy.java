@@ -18,8 +18,9 @@ import org.kvorum.backup.format.StoredSnapshot;
 /**
  * Decides which objects are no longer needed. Pure.
  *
- * <p>The <i>base</i> is the snapshot from which the oldest kept moment is reached; the log after it stays. The policy
- * decides as it would have done one grace time ago, so that a restore which has begun meanwhile finds its objects.
+ * <p>The <i>base</i> is the snapshot from which the oldest kept point in time is restored; the log after it stays. The
+ * policy decides as it would have done one grace period ago, so that a restore which has begun meanwhile finds its
+ * objects.
  */
 final class RetentionPolicy {
     private static final Duration GRACE = Duration.ofHours(1);
@@ -31,7 +32,7 @@ final class RetentionPolicy {
     private final Map<StoredSnapshot, Instant> made;
     private final Instant asOf;
 
-    /** The usable snapshots that are older than the grace time. */
+    /** The usable snapshots that are older than the grace period. */
     private final List<StoredSnapshot> settled;
 
     /** Takes the snapshots of a timeline and of those that it continues, oldest first. */

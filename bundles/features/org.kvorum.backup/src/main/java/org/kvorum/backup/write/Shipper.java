@@ -64,7 +64,7 @@ final class Shipper {
     /** Since when this member could begin the timeline that is missing. */
     private OptionalLong readyNanos = OptionalLong.empty();
 
-    /** The head at the look before the last one. Later entries are kept, to compare them with other writers'. */
+    /** The head at the poll before the last one. Later entries are kept, to compare them with other writers'. */
     private long comparedIndex;
 
     Shipper(
@@ -191,7 +191,7 @@ final class Shipper {
         if (timeline.recent().filter(recent -> !recent.usable().isEmpty()).isEmpty()) {
             return options.observationNanos() / 5;
         }
-        // An idle writer must notice a drill soon, which looks like its successor until then.
+        // An idle writer must notice a restore test soon, which looks like its successor until then.
         boolean busy = phase.state == ShipperState.WRITING || context.backlog().hasUnsaved() || !findings.isEmpty();
         return Math.min(busy ? options.lookNanos() : Long.MAX_VALUE, options.checkNanos());
     }

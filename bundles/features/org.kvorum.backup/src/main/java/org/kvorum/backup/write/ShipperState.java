@@ -3,7 +3,7 @@ package org.kvorum.backup.write;
 
 /** What the backup of a member does. Each poll of the target decides the next state; see {@link #next}. */
 enum ShipperState {
-    /** The member cannot tell yet whether a timeline of the target is its own. */
+    /** The member cannot determine yet whether a timeline of the target is its own. */
     SEARCHING,
     /** Another member writes. */
     STANDING_BY,
@@ -24,7 +24,7 @@ enum ShipperState {
      * @param writer whether {@link WriterPolicy} makes this member the writer
      * @param behind whether it must apply more entries before it can compare its log with the target
      * @param canContinue whether its entries continue a timeline
-     * @param overdue whether other members have had time to write a chunk that proves its lineage
+     * @param overdue whether other members have had time to write a chunk that shows its lineage
      */
     record Facts(Lineage.Verdict verdict, boolean writer, boolean behind, boolean canContinue, boolean overdue) {}
 

@@ -16,7 +16,7 @@ import org.kvorum.text.HumanSize;
 
 /** Decides when a new snapshot is due. Pure. */
 final class SnapshotPolicy {
-    /** An idle cluster renews its snapshot, because a lock or a rule of the store may let the old one expire. */
+    /** An idle cluster renews its snapshot, because an object lock or a lifecycle rule may let the old one expire. */
     private static final Duration RENEWAL = Duration.ofDays(7);
 
     /** How far the clocks of members may differ. */

@@ -23,7 +23,7 @@ import org.kvorum.text.HumanSize;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Writes snapshots and marks, and deletes what the retention no longer needs, on a loop of its own. Thread-safe. */
+/** Writes snapshots and marks, and deletes what the retention no longer needs, on its own loop. Thread-safe. */
 final class SnapshotWriter {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotWriter.class);
 

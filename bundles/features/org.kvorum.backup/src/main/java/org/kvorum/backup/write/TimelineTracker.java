@@ -70,7 +70,7 @@ final class TimelineTracker {
         return match;
     }
 
-    /** Forgets the ends of all other timelines than these. */
+    /** Forgets the ends of all timelines except these. */
     void retain(List<TimelineName> timelines) {
         seen.values().removeIf(each -> !timelines.contains(each.name));
     }

@@ -8,19 +8,19 @@ import org.kvorum.api.member.MemberInfo;
 
 /**
  * Decides whether a member writes the backup. The leader always does. Another member takes over when the target shows
- * that nobody writes, and stands by again when it sees the chunks of a better writer. Two writers at a time only waste
- * some work. Pure.
+ * that nobody writes, and returns to standby when it sees the chunks of a better writer. Two writers at a time only
+ * waste some work. Pure.
  *
  * @param self the id of this member
  * @param leader the id of the leader; 0 if none is known
- * @param others the members whose chunks have appeared since the last look
+ * @param others the members whose chunks have appeared since the last poll
  * @param lagNanos how long the oldest entry has waited that the target lacks
  */
 record WriterPolicy(long self, long leader, Set<Long> others, long lagNanos) {
     private static final long TIMEOUT_NANOS = Duration.ofSeconds(2).toNanos();
 
     /**
-     * Returns how many looks a writer waits before it begins a timeline, so that the voters rarely begin one each after
+     * Returns how many polls a writer waits before it begins a timeline, so that the voters rarely begin one each after
      * a gap. A learner comes later than they, and would have seen theirs.
      */
     static int place(long self, long leader, List<MemberInfo> members) {

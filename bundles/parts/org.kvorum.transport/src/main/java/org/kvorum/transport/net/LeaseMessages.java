@@ -18,7 +18,7 @@ import org.kvorum.bytes.WireWriter;
 public final class LeaseMessages {
     private LeaseMessages() {}
 
-    /** A question about a lease. */
+    /** A query about a lease. */
     public record Question(long leaseId, boolean withKeys) {}
 
     /** Returns a {@code LeaseKeepAliveRequest}. */

@@ -6,7 +6,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.transport.TransportOptions;
 
-/** The headers that identify peers to each other, and the rules for refusing requests. Thread-safe. */
+/** The headers that identify peers to each other, and the rules for rejecting requests. Thread-safe. */
 public final class PeerHeaders {
     /** The sender's id. */
     public static final String FROM = "X-Server-From";
@@ -21,13 +21,13 @@ public final class PeerHeaders {
     /** The receiver's id. */
     public static final String TO = "X-Raft-To";
 
-    /** The refusal of an incompatible version. Peers compare these texts, so they must not change. */
+    /** The rejection of an incompatible version. Peers compare these strings, so they must not change. */
     public static final String INCOMPATIBLE_VERSION = "incompatible version";
-    /** The refusal of another cluster's member. */
+    /** The rejection of another cluster's member. */
     public static final String CLUSTER_ID_MISMATCH = "cluster ID mismatch";
-    /** The refusal of a request for another member. */
+    /** The rejection of a request for another member. */
     public static final String TO_MISMATCH = "to field mismatch";
-    /** The refusal of a message for another member, such as the one that had this address before. */
+    /** The rejection of a message for another member, such as the one that had this address before. */
     public static final String WRONG_RECEIVER = "cannot process message to mismatch member";
 
     private final String localId;
@@ -75,7 +75,7 @@ public final class PeerHeaders {
         }
     }
 
-    /** Returns the reason to refuse a request, or empty. */
+    /** Returns the reason to reject a request, or empty. */
     public Optional<String> refusal(HttpHeaders request) {
         var theirs = Release.parse(request.get(VERSION));
         var theirMin = Release.parse(request.get(MIN_CLUSTER_VERSION));

@@ -4,12 +4,12 @@ package org.kvorum.transport.net;
 import java.util.Optional;
 import org.kvorum.api.transport.PeerQuestion;
 
-/** The name of a question as a path: {@code PREFIX/SENDER/TOPIC/TICKET}. Only members of Kvorum use it. */
+/** The name of a query as a path: {@code PREFIX/SENDER/TOPIC/TICKET}. Only Kvorum members use it. */
 public final class QuestionPath {
     /** The beginning of the path that requests a response. */
     public static final String ANSWER = "/kvorum/question/";
 
-    /** The beginning of the path that fetches the question. */
+    /** The beginning of the path that fetches the query. */
     public static final String FETCH = "/kvorum/ticket/";
 
     private QuestionPath() {}

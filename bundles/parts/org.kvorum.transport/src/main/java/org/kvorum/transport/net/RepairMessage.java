@@ -13,7 +13,7 @@ import org.kvorum.api.member.MaintenanceStatus;
 import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.member.Replacement;
 
-/** The report of a member with {@code --auto-repair} in JSON. Only members of Kvorum request it. */
+/** The report of a member with {@code --auto-repair} in JSON. Only Kvorum members request it. */
 public final class RepairMessage {
     /** The path of the request for the report. */
     public static final String PATH = "/kvorum/repair";

@@ -9,9 +9,9 @@ import java.util.Optional;
  *
  * <ol>
  *   <li>Each {@code POST /raft/snapshot} names its transfer in the header {@value #TRANSFER}. etcd ignores it.
- *   <li>After a break, the sender asks {@code GET} {@value #PATH} with that header. The response has the number of
- *       received bytes of the database in the header {@value #OFFSET}. etcd answers 404, as does a member that has
- *       nothing of that transfer; the transfer has then failed.
+ *   <li>After an interruption, the sender requests {@code GET} {@value #PATH} with that header. The response has the
+ *       number of received bytes of the database in the header {@value #OFFSET}. etcd responds with 404, as does a
+ *       member that has nothing of that transfer; the transfer has then failed.
  *   <li>The sender repeats the {@code POST} with both headers. Its body has the same message, the database from the
  *       offset on, and the CRC-32C of the whole database, big-endian.
  * </ol>

@@ -5,7 +5,7 @@ import com.google.gson.JsonObject;
 import java.util.List;
 import org.kvorum.api.member.MemberStatus;
 
-/** The state of a member in JSON. Only members of Kvorum request it. */
+/** The state of a member in JSON. Only Kvorum members request it. */
 public final class StatusMessage {
     /** The path of the request. */
     public static final String PATH = "/kvorum/status";

@@ -15,7 +15,7 @@ import org.kvorum.transport.net.PeerUrls;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Asks a peer for its time at intervals, to measure the round-trip time and the difference of the clocks. */
+/** Requests a peer's time at intervals, to measure the round-trip time and the clock skew. */
 final class Prober {
     private static final Logger LOG = LoggerFactory.getLogger(Prober.class);
     private static final Pattern NOW = Pattern.compile("\"Now\":\"([^\"]*)\"");

@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /**
- * The writing end of a stream: the response body of a request from the peer. If the connection has no room, messages
+ * The writing end of a stream: the response body of a request from the peer. If the connection has no space, messages
  * wait in a bounded queue.
  *
  * <p>Small messages between two flushes are sent in one chunk of HTTP/1.1. The chunk is a single buffer, where Netty's
@@ -77,12 +77,12 @@ public final class StreamOutlet {
         channel.closeFuture().addListener(done -> lost(attached));
         activity.succeeded();
         logged(LOG.atInfo(), "established TCP streaming connection with remote peer");
-        // Show the reader at once that the stream works.
+        // Show the reader immediately that the stream works.
         heartbeat();
         drain();
     }
 
-    /** Writes queued messages while the connection has room. Called when its buffers are empty. */
+    /** Writes queued messages while the connection has space. Called when its buffers are empty. */
     public void drain() {
         var attached = attachment;
         if (attached == null) {

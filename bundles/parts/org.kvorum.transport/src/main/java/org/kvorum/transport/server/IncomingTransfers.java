@@ -23,8 +23,8 @@ final class IncomingTransfers {
     private static final Logger LOG = LoggerFactory.getLogger(IncomingTransfers.class);
 
     /**
-     * A part waits for this many read timeouts: five minutes by default. That is longer than the sender asks, because
-     * it must then read its database up to the offset.
+     * A part waits for this many read timeouts: five minutes by default. That is longer than the sender keeps trying,
+     * because it must then read its database up to the offset.
      */
     private static final int KEPT_TIMEOUTS = 60;
 
@@ -64,7 +64,7 @@ final class IncomingTransfers {
     /**
      * Begins a transfer, which the caller ends with {@link #suspend} or {@link #finished}.
      *
-     * @param sizeBytes the size of the database; empty if the request does not tell it
+     * @param sizeBytes the size of the database; empty if the request does not state it
      * @param interrupt closes the connection, and calls {@link #suspend}
      */
     Transfer begin(Optional<Long> id, Message.InstallSnapshot message, OptionalLong sizeBytes, Runnable interrupt) {

@@ -155,7 +155,8 @@ final class PeerConnection extends SimpleChannelInboundHandler<Object> {
         }
 
         /**
-         * Returns {@code false} if there is not enough memory. Large bodies leave room for small ones, and for clients.
+         * Returns {@code false} if there is not enough memory. Large bodies leave memory for small ones, and for
+         * clients.
          */
         private boolean count(int bytes) {
             long limit = bytes <= SMALL_BYTES ? memory.bytesMax() : memory.bytesMax() / 4 * 3;
@@ -207,7 +208,7 @@ final class PeerConnection extends SimpleChannelInboundHandler<Object> {
             }
             channel.writeAndFlush(response);
             if (!keep) {
-                // Do not close at once: with unread bytes, the peer could lose the response.
+                // Do not close immediately: with unread bytes, the peer could lose the response.
                 turnOffAfterLinger();
             }
             overIfBoth();

@@ -21,7 +21,7 @@ interface PeerExchange {
     /** Sends the response and releases it. The rest of the request body is ignored. */
     void answer(FullHttpResponse response);
 
-    /** Answers with an endless stream. */
+    /** Responds with an endless stream. */
     void stream(StreamOutlet outlet, HttpResponse head);
 
     /** Returns whether this is the request's method. */

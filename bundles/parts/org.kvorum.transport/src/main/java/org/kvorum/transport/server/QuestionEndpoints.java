@@ -30,7 +30,7 @@ import org.kvorum.transport.peer.TransportContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Answers the requests of other members that are not Raft messages. */
+/** Responds to the requests of other members that are not Raft messages. */
 @SuppressWarnings("FutureReturnValueIgnored") // a failure closes the connection, and the close is handled
 final class QuestionEndpoints {
     private static final Logger LOG = LoggerFactory.getLogger(QuestionEndpoints.class);

@@ -63,7 +63,7 @@ final class RaftEndpoints {
     FullHttpResponse process(Message message) {
         var refusal = refusal(message);
         if (refusal.isPresent()) {
-            // etcd answers 403 in both cases, and a sender of etcd then stops as if it had been removed.
+            // etcd responds with 403 in both cases, and an etcd sender then stops as if it had been removed.
             int status = refusal.get().equals(PeerHeaders.WRONG_RECEIVER) ? 412 : 403;
             return HttpResponses.withCluster(HttpResponses.error(status, refusal.get()), local.headers());
         }
@@ -74,7 +74,7 @@ final class RaftEndpoints {
         return answer(500, "error processing raft message");
     }
 
-    /** Returns the reason to refuse a message, or empty. */
+    /** Returns the reason to reject a message, or empty. */
     Optional<String> refusal(Message message) {
         if (local.handler().isRemoved(message.from())) {
             return Optional.of("cannot process message from removed member");

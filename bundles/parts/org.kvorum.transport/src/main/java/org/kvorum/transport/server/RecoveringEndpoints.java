@@ -15,8 +15,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers for a member that waits for its repair. It learns who calls, and takes only snapshots and questions about the
- * repair.
+ * Responds for a member that waits for its repair. It learns which peers connect, and accepts only snapshots and
+ * queries about the repair.
  */
 final class RecoveringEndpoints {
     private static final Logger LOG = LoggerFactory.getLogger(RecoveringEndpoints.class);

@@ -120,7 +120,7 @@ final class SnapshotReceiver implements RequestBody {
 
     private void begin(Message.InstallSnapshot snapshot) {
         var offset = ResumeMessage.offset(exchange.request().headers());
-        // Do not store the database if the member would refuse the snapshot at the end anyway.
+        // Do not store the database if the member would reject the snapshot at the end anyway.
         if (endpoints.refusal(snapshot).isEmpty()) {
             transfer = open(snapshot, offset).orElse(null);
             if (transfer == null) {

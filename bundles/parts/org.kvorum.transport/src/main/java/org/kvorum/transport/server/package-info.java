@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The peer port: access checks and answers. Everything belongs to the loop of {@link org.kvorum.transport.net.PeerLoop}
- * unless a type says otherwise.
+ * The peer port: access checks and responses. Everything belongs to the loop of
+ * {@link org.kvorum.transport.net.PeerLoop} unless a type says otherwise.
  */
 @NullMarked
 package org.kvorum.transport.server;

@@ -14,7 +14,7 @@ import org.kvorum.concurrent.Futures;
 import org.kvorum.server.auth.PermissionChecker;
 
 /**
- * Takes every request through the same steps, by whichever way it has arrived. The caller is known, and the
+ * Admission control: takes every request through the same steps, whatever its entry point. The caller is known, and the
  * {@link AdmissionRequest} states the keys.
  *
  * <pre>
@@ -33,7 +33,7 @@ public record Admission(
     /**
      * Admits a request and runs it.
      *
-     * @param linearizable whether the request must see all acknowledged changes of users and roles. Then it is refused
+     * @param linearizable whether the request must see all acknowledged changes of users and roles. Then it is rejected
      *     only after this member has caught up. Whether it is still permitted at that time is for the action to check:
      *     writes are checked again when they are applied
      * @param action gets the caller as it was permitted; may throw

@@ -54,7 +54,7 @@ record AdmittedWatches(WatchHub hub, Admission admission, RequestPolicy policy) 
             var keys = create.keys();
             var request =
                     new AdmissionRequest(ApiMethod.WATCH, List.of(KeyAccess.read(keys)), () -> RequestText.of(keys));
-            // The admission decides at once, so the order of the requests stays.
+            // The admission decides immediately, so the order of the requests stays.
             var unused = watches.admission
                     .run(request, create.caller(), false, caller -> {
                         if (caller.kind() != Caller.Kind.PROCESS) {
@@ -106,7 +106,7 @@ record AdmittedWatches(WatchHub hub, Admission admission, RequestPolicy policy) 
         private RequestPolicy.@Nullable WatchCount user;
         private long open;
 
-        /** The watches that were never counted, and whose answers have not come yet. */
+        /** The watches that were never counted, and whose responses have not come yet. */
         private long refused;
 
         private boolean closed;

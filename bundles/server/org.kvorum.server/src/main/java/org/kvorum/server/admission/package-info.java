@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The one way of all requests into a member: permissions, limits, and the audit log. Begin with
+ * The single entry point of all requests into a member: permissions, limits, and the audit log. Start with
  * {@link org.kvorum.server.admission.Admission}.
  */
 @NullMarked

@@ -77,7 +77,7 @@ public final class Applier {
         /** Called when the first entry of a leader's term is applied. */
         void termBegun(long index, long term);
 
-        /** Called after a change of the membership. {@code change} is empty if it was refused. */
+        /** Called after a membership change. {@code change} is empty if it was rejected. */
         void confChanged(Optional<ConfChange> change, CompletableFuture<ApplyResult> waiting);
     }
 
@@ -95,7 +95,7 @@ public final class Applier {
 
     private final ConcurrentLinkedQueue<Work> incoming = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean scheduled = new AtomicBoolean();
-    /** Answers that wait until the batch is visible; loop only. */
+    /** Responses that wait until the batch is visible; loop only. */
     private final List<Answer> answers = new ArrayList<>();
 
     /** The last entry that is visible; at first, the consistent index of the backend. */
@@ -314,7 +314,7 @@ public final class Applier {
         }
     }
 
-    /** Makes the applied entries visible, and answers their requests. Apply loop. */
+    /** Makes the applied entries visible, and completes their requests. Apply loop. */
     public void publish() {
         store.publish();
         compactIndexSoon();

@@ -25,7 +25,7 @@ public interface CommandExecutor {
         /** The command was applied. */
         record Done(ApplyResult result) implements Outcome {}
 
-        /** The command was refused, or it was applied but is answered with an error because it exceeded the quota. */
+        /** The command was rejected, or it was applied but is answered with an error because it exceeded the quota. */
         record Refused(ErrorCode error) implements Outcome {}
     }
 }

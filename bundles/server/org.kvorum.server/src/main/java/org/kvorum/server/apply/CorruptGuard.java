@@ -13,7 +13,7 @@ import org.kvorum.command.PutRequest;
 import org.kvorum.command.TxnRequest;
 import org.kvorum.raft.Outcome;
 
-/** Refuses changes of keys and leases while the corrupt alarm of any member is active. */
+/** Rejects changes of keys and leases while the corrupt alarm of any member is active. */
 public record CorruptGuard(Alarms alarms, CommandExecutor next) implements CommandExecutor {
     @Override
     public Outcome execute(Envelope request, long index, boolean wanted) {

@@ -26,7 +26,7 @@ public record Quota(Backend backend, LongSupplier bytesMax, HeapUse heap) {
 
     private static final long LEASE_BYTES = 64;
 
-    /** Returns whether there is room for the command. */
+    /** Returns whether there is space for the command. */
     public boolean admits(Command command) {
         long cost = cost(command);
         return cost == 0 || (hasRoom(cost) && heap.hasRoom());

@@ -7,7 +7,7 @@ import org.kvorum.raft.Outcome;
 
 /**
  * Checks the quota. A committed command that exceeds it is applied nevertheless, because every member must apply it.
- * But the response is an error, and the space alarm refuses the next writes.
+ * But the response is an error, and the space alarm rejects the next writes.
  *
  * @param overflow raises the space alarm of this member; must not block
  */

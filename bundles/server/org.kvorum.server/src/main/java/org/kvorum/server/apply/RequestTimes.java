@@ -86,7 +86,7 @@ public final class RequestTimes {
         return answer;
     }
 
-    /** Reads an interval and times only that, not the waiting before. */
+    /** Reads a key range and times only that, not the waiting before. */
     public RangeResult range(Supplier<RangeResult> read) {
         long begunNanos = ticker.nanos();
         boolean success = false;

@@ -6,7 +6,7 @@ import org.kvorum.command.AlarmRequest;
 import org.kvorum.command.Envelope;
 import org.kvorum.raft.Outcome;
 
-/** Refuses commands that add data while the space alarm of any member is active. */
+/** Rejects commands that add data while the space alarm of any member is active. */
 public record SpaceGuard(Alarms alarms, CommandExecutor next) implements CommandExecutor {
     @Override
     public Outcome execute(Envelope request, long index, boolean wanted) {

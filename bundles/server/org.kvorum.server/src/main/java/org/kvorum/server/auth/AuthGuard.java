@@ -7,7 +7,7 @@ import org.kvorum.raft.Outcome;
 import org.kvorum.server.apply.CommandExecutor;
 
 /**
- * Refuses committed commands whose users do not have the necessary permissions. All members decide alike, because the
+ * Rejects committed commands whose users do not have the necessary permissions. All members decide alike, because the
  * users and roles are a part of the replicated state.
  */
 public record AuthGuard(PermissionChecker permissions, CommandExecutor next) implements CommandExecutor {

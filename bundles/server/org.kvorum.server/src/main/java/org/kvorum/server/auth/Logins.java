@@ -20,8 +20,7 @@ import org.kvorum.concurrent.Futures;
 import org.kvorum.server.runtime.FairQueue;
 
 /**
- * Logs users in. Hashing a password takes long, so it has a loop of its own, which starts with the first login.
- * Thread-safe.
+ * Logs users in. Hashing a password takes long, so it has its own loop, which starts with the first login. Thread-safe.
  *
  * <pre>
  *   linearizable read ──► check the password ──► replicate the login ──► users and roles unchanged? ──► token

@@ -19,7 +19,7 @@ import org.kvorum.command.KeyAccess;
 import org.kvorum.command.KeyRange;
 
 /**
- * Compares requests with the rights of their callers. Every check returns the reason to refuse the caller, or
+ * Compares requests with the permissions of their callers. Every check returns the reason to reject the caller, or
  * {@code null}. Thread-safe.
  */
 public record PermissionChecker(AuthStore auth, Lessor lessor) {
@@ -50,7 +50,7 @@ public record PermissionChecker(AuthStore auth, Lessor lessor) {
         return command instanceof AuthCommand && !login ? auth.checkRoot(caller) : check(command.touches(), caller);
     }
 
-    /** Checks the uses of keys. */
+    /** Checks the key accesses. */
     public @Nullable ErrorCode check(List<KeyAccess> touches, Caller caller) {
         Set<KeyAccess> leases = null;
         for (var touch : touches) {

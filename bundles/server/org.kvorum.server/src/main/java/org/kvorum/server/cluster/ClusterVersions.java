@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the cluster version equal to the version of the oldest member. The leader asks all members for their versions
- * at intervals, and proposes a change if necessary. Runs on its loop until that is closed.
+ * Keeps the cluster version equal to the version of the oldest member. The leader polls the versions of all members at
+ * intervals, and proposes a change if necessary. Runs on its loop until that is closed.
  */
 public final class ClusterVersions {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterVersions.class);
@@ -60,7 +60,7 @@ public final class ClusterVersions {
         loop.execute(this::askPeriodically);
     }
 
-    /** Checks at once, for example after this member has become the leader; any thread. */
+    /** Checks immediately, for example after this member has become the leader; any thread. */
     public void checkSoon() {
         loop.execute(this::ask);
     }

@@ -10,7 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the way of a repair from being used against a member that runs. Every member that receives the proposal checks
+ * Prevents the repair protocol from being used against a running member. Every member that receives the proposal checks
  * it, so also the leader. Thread-safe.
  */
 public record LiveMemberGuard(long memberId, MembershipFactory changes, Peers peers) {

@@ -14,7 +14,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks all members for their version. Thread-safe.
+ * Queries the versions of all members. Thread-safe.
  *
  * @param own the version that counts for this member
  */
@@ -24,7 +24,7 @@ public record MemberVersions(long memberId, Membership membership, Supplier<Peer
 
     /**
      * Completes with the version of each member, in the order of the membership; empty for a member without a valid
-     * answer.
+     * response.
      */
     CompletableFuture<List<Optional<ReleaseVersion>>> ask() {
         var answers = new ArrayList<CompletableFuture<Optional<ReleaseVersion>>>();

@@ -44,7 +44,7 @@ public final class Peers {
         this.known = metrics.gauge("etcd_network_known_peers", "The current number of known peers.", "Local", "Remote");
     }
 
-    /** Sets the transport, which can only be opened when the code that answers its requests exists. */
+    /** Sets the transport, which can only be opened when the code that serves its requests exists. */
     public void attach(Transport opened) {
         transport = opened;
     }
@@ -57,10 +57,10 @@ public final class Peers {
         return transport.client();
     }
 
-    // ------------------------------------------------------------ changes of the membership
+    // ------------------------------------------------------------ membership changes
 
     /**
-     * Answers other members, and connects to all.
+     * Starts to serve requests of other members, and connects to all.
      *
      * @param remotes the members of an existing cluster that this member joins; its own membership does not contain
      *     them yet
@@ -172,7 +172,7 @@ public final class Peers {
         return transport.activeSinceNanos(id);
     }
 
-    /** Returns whether this member and the connected ones are a majority of the voters. */
+    /** Returns whether this member and the connected ones are a quorum of the voters. */
     boolean isQuorumReached() {
         return voters().count() / 2 <= connectedVoters();
     }

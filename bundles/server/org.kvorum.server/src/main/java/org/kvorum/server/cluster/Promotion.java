@@ -91,9 +91,9 @@ public final class Promotion {
     }
 
     /**
-     * Promotes a learner, or asks the leader to do it.
+     * Promotes a learner, or forwards the request to the leader.
      *
-     * @param token proves to the leader that the caller may do this; empty while authentication is disabled
+     * @param token shows the leader that the caller may do this; empty while authentication is disabled
      */
     public CompletableFuture<MemberChange> promote(long id, String token) {
         var request = new Request(id, token);
@@ -221,7 +221,7 @@ public final class Promotion {
         return RequestException.failed(error);
     }
 
-    /** A request to promote a learner, sent to the current leader until one answers. */
+    /** A request to promote a learner, sent to the current leader until one responds. */
     private final class Request {
         private final long id;
         private final String token;

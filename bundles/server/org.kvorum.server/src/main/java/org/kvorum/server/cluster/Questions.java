@@ -23,11 +23,11 @@ import org.kvorum.concurrent.Cancellable;
 import org.kvorum.concurrent.EventLoop;
 
 /**
- * The questions that bundles of different members ask each other. Thread-safe.
+ * The queries that bundles of different members send to each other. Thread-safe.
  *
- * <p>The peer port may be open to strangers. So a member does not believe a question that is sent to it: it gets only a
- * ticket, and with that fetches the question from the address that the member list has for the sender. This also tells
- * the sender whether its question has arrived.
+ * <p>The peer port may be open to unauthenticated clients. So a member does not trust a query that is sent to it: it
+ * gets only a ticket, and with that fetches the query from the address that the member list has for the sender. This
+ * also tells the sender whether its query has arrived.
  */
 public final class Questions {
     private static final Duration FETCH_TIMEOUT = Duration.ofSeconds(3);
@@ -39,7 +39,7 @@ public final class Questions {
     private final RandomGenerator random;
     private final Map<String, Function<String, CompletionStage<String>>> handlers = new ConcurrentHashMap<>();
 
-    /** The questions that have not been fetched, by the name that their receiver will send. */
+    /** The queries that have not been fetched, by the name that their receiver will send. */
     private final Map<PeerQuestion, String> unfetched = new ConcurrentHashMap<>();
 
     /**

@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Refuses changes of the membership that could leave the cluster without a quorum ({@code --strict-reconfig-check}).
- * Counts the members that have started, and those that have been connected to this one for a while. Thread-safe.
+ * Rejects membership changes that could leave the cluster without a quorum ({@code --strict-reconfig-check}). Counts
+ * the members that have started, and those that have been connected to this one for a while. Thread-safe.
  *
  * @param strict whether the guard is active; otherwise it allows all changes
  * @param activeSinceNanos returns the time since when a member is connected, or empty
@@ -48,7 +48,7 @@ public record QuorumGuard(
 
     /** Returns the reason if the member must not be removed now, or empty. */
     Optional<ErrorCode> againstRemoval(long id) {
-        // Only the removal of a voter changes the quorum. An unknown id is refused when the change is applied.
+        // Only the removal of a voter changes the quorum. An unknown id is rejected when the change is applied.
         if (!strict || membership.member(id).map(MemberInfo::learner).orElse(true)) {
             return Optional.empty();
         }

@@ -59,7 +59,7 @@ public record RaftPeerHandler(
     /**
      * An entry that cannot be decoded would stop every member, again at each start. etcd 3.6 forwards some of them from
      * its clients. A readable entry is not encoded again, because it may contain fields of a later version. The
-     * consensus checks changes of the membership.
+     * consensus checks membership changes.
      */
     static boolean isReadable(Entry entry, long from) {
         if (entry.type() != EntryType.NORMAL || entry.data().isEmpty()) {

@@ -46,7 +46,7 @@ public record Reconfiguration(
     private static final Logger LOG = LoggerFactory.getLogger(Reconfiguration.class);
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(20);
 
-    /** Proposes changes of the membership. */
+    /** Proposes membership changes. */
     @FunctionalInterface
     public interface Proposer {
         /** Proposes the change and passes the outcome to the consumer. An accepted change may still be lost. */

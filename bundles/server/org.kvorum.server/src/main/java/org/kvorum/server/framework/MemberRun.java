@@ -51,7 +51,7 @@ import org.slf4j.MarkerFactory;
  */
 final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<StorageEngine, StorageEngine> {
     private static final Logger LOG = LoggerFactory.getLogger(MemberRun.class);
-    /** Marks the log line as the reason why the process ends. */
+    /** Marks the log line as the reason why the process exits. */
     private static final Marker FATAL = MarkerFactory.getMarker("fatal");
 
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
@@ -125,7 +125,7 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
         return config.get(Setting.NAME);
     }
 
-    /** Transfers the leadership, because the process is about to end. Blocks. */
+    /** Transfers the leadership, because the process is about to exit. Blocks. */
     void handOver() {
         running().ifPresent(RunningMember::handOver);
     }

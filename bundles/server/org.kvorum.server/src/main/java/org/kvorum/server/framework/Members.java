@@ -108,7 +108,7 @@ public final class Members implements ServiceTrackerCustomizer<MemberDefinition,
         this.watches.drop(watches);
     }
 
-    /** Binds the service that ends the process. A framework that also runs other applications does not have it. */
+    /** Binds the service that exits the process. A framework that also runs other applications does not have it. */
     @Reference(
             target = "(kvorum.exit=true)",
             cardinality = ReferenceCardinality.OPTIONAL,

@@ -3,7 +3,7 @@ package org.kvorum.server.framework;
 
 import org.jspecify.annotations.Nullable;
 
-/** Advice for operators whose member ran out of memory. When the heap is full, the JVM itself ends the process. */
+/** Advice for operators whose member ran out of memory. When the heap is full, the JVM itself exits the process. */
 final class OutOfMemoryHints {
     private OutOfMemoryHints() {}
 

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The watch hub of a member. Passes calls to the current hub, which can be replaced. Without a current hub, new streams
- * end at once. Thread-safe.
+ * end immediately. Thread-safe.
  */
 final class RelayedHub implements WatchHub {
     private static final Logger LOG = LoggerFactory.getLogger(RelayedHub.class);

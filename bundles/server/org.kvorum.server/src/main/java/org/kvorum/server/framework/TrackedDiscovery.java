@@ -28,7 +28,7 @@ final class TrackedDiscovery implements ServiceTrackerCustomizer<Discovery, Disc
     private final DiscoveryRequest request;
     private final CompletableFuture<DiscoveredCluster> result = new CompletableFuture<>();
     private final ServiceTracker<Discovery, Discovery> modes;
-    /** All available services of the configured mode. Only one of them is asked at a time. */
+    /** All available services of the configured mode. Only one of them is queried at a time. */
     private final Map<ServiceReference<Discovery>, Discovery> present = new ConcurrentHashMap<>();
 
     private final AtomicReference<@Nullable Question> asked = new AtomicReference<>();
@@ -56,7 +56,7 @@ final class TrackedDiscovery implements ServiceTrackerCustomizer<Discovery, Disc
         return result;
     }
 
-    /** Returns whether a discovery service is being asked, or has answered. */
+    /** Returns whether a discovery service is being queried, or has responded. */
     boolean hasBegun() {
         return asked.get() != null || result.isDone();
     }
@@ -81,7 +81,7 @@ final class TrackedDiscovery implements ServiceTrackerCustomizer<Discovery, Disc
             question.answer().cancel(false);
             return;
         }
-        // Check this after setting `asked`: either removedService() sees the question, or we see its change. Do not
+        // Check this after setting `asked`: either removedService() sees the query, or we see its change. Do not
         // reorder.
         if (result.isDone() || !present.containsKey(reference)) {
             askAnother(question);
@@ -110,7 +110,7 @@ final class TrackedDiscovery implements ServiceTrackerCustomizer<Discovery, Disc
     @Override
     public void modifiedService(ServiceReference<Discovery> reference, Discovery mode) {}
 
-    /** If the service that was asked disappears, asks another one, or the next one that appears. */
+    /** If the service that was queried disappears, queries another one, or the next one that appears. */
     @Override
     public void removedService(ServiceReference<Discovery> reference, Discovery mode) {
         present.remove(reference);

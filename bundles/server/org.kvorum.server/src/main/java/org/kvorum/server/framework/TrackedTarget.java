@@ -13,14 +13,14 @@ import org.osgi.framework.ServiceReference;
 
 /**
  * The service of a backup target. It is created only when it is used. When its bundle stops, its stores are closed:
- * their calls fail, and the backup looks for the target again. Thread-safe.
+ * their calls fail, and the backup looks up the target again. Thread-safe.
  */
 final class TrackedTarget implements BackupTarget, AutoCloseable {
     private final BundleContext context;
     private final ServiceReference<BackupTarget> reference;
     private final String scheme;
 
-    /** Weak, because their users close them without telling. Guarded by itself, as is {@link #closed}. */
+    /** Weak, because their users close them without notice. Guarded by itself, as is {@link #closed}. */
     private final Set<ObjectStore> stores = Collections.newSetFromMap(new WeakHashMap<>());
 
     private final AtomicInteger uses = new AtomicInteger();

@@ -22,8 +22,8 @@ import org.kvorum.concurrent.EventLoop;
 import org.kvorum.concurrent.Ticker;
 
 /**
- * Renews and looks up leases at the leader, which counts their time. Other members ask the leader, and retry until it
- * answers or the request times out. Thread-safe.
+ * Renews and looks up leases at the leader, which counts their time. Other members forward to the leader, and retry
+ * until it responds or the request times out. Thread-safe.
  *
  * @param loop runs the retries
  */
@@ -41,17 +41,17 @@ public record LeaderLeases(
     private static final Duration QUESTION_TIMEOUT = Duration.ofSeconds(2);
 
     /**
-     * The way to the leader.
+     * The access to the leader.
      *
      * @param memberId this member
      * @param leader returns the leader, 0 for none
      * @param membership the members
-     * @param client asks other members
+     * @param client sends requests to other members
      */
     public record Cluster(long memberId, LongSupplier leader, Membership membership, Supplier<PeerClient> client) {}
 
     /**
-     * Read barriers, which prove that this member was the leader at the time of the call.
+     * Read barriers, which confirm that this member was the leader at the time of the call.
      *
      * @param allApplied completes when it has also applied everything that was committed then
      * @param revokesApplied completes when it has applied at least the revokes that were committed then
@@ -130,7 +130,7 @@ public record LeaderLeases(
         return question.answer;
     }
 
-    /** A request that is sent to the current leader until one answers. */
+    /** A request that is sent to the current leader until one responds. */
     private final class Question {
         private final Supplier<CompletionStage<PeerLeaseResponse>> askHere;
         private final BiFunction<PeerClient, List<String>, CompletionStage<PeerLeaseResponse>> askLeader;

@@ -11,8 +11,8 @@ import org.kvorum.concurrent.Ticker;
  */
 public final class LeaseClock implements Ticker {
     /**
-     * How far the clock runs after the last proof of work. A client that renews in time has more than this left, even
-     * with the shortest lease.
+     * How far the clock runs after the last successful liveness check. A client that renews in time has more than this
+     * left, even with the shortest lease.
      */
     static final Duration SLACK = Duration.ofMillis(750);
 

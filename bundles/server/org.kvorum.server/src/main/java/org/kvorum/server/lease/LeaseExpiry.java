@@ -97,7 +97,7 @@ public final class LeaseExpiry {
     }
 
     /**
-     * A linearizable read proves that this member can work: it needs the loop of the consensus, a majority, and the
+     * A linearizable read shows that this member can work: it needs the loop of the consensus, a quorum, and the
      * applier.
      */
     private void advanceClock() {
@@ -131,7 +131,7 @@ public final class LeaseExpiry {
         switch (renewal.state()) {
             case RENEWED -> {
                 if (renewal.hadCheckpoint()) {
-                    // A later leader would count from the checkpoint. So answer only after it is removed.
+                    // A later leader would count from the checkpoint. So respond only after it is removed.
                     log.propose(term, new LeaseCheckpointRequest(List.of(new LeaseCheckpoint(id, 0))));
                     renewLater(id, deadlineNanos, result);
                 } else {
@@ -139,7 +139,7 @@ public final class LeaseExpiry {
                 }
             }
             case NOT_FOUND -> result.complete(0L);
-            // The lease will be revoked. Do not answer that it is gone while its keys still exist.
+            // The lease will be revoked. Do not respond that it is gone while its keys still exist.
             case EXPIRED -> renewLater(id, deadlineNanos, result);
             case NOT_PRIMARY -> result.completeExceptionally(new RequestException(ErrorCode.NOT_PRIMARY_LESSOR));
         }

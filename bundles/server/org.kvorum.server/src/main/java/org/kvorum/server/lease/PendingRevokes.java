@@ -14,7 +14,7 @@ import org.kvorum.raft.MemoryLog;
  * consensus.
  */
 public final class PendingRevokes {
-    /** The most bytes of entries that one call reads, so that it does not hold up the loop. */
+    /** The most bytes of entries that one call reads, so that it does not block the loop. */
     private static final long STEP_BYTES_MAX = 16L << 20;
 
     private final MemoryLog log;

@@ -11,7 +11,7 @@ import org.kvorum.raft.Raft;
 
 /**
  * Carries the applied index from the apply loop to Raft, without waking the raft loop for each batch. Raft learns the
- * index before its next input, or at once if it waits for it.
+ * index before its next input, or immediately if it waits for it.
  */
 final class AppliedIndex {
     private final Raft raft;
@@ -25,10 +25,7 @@ final class AppliedIndex {
     /** The last index that Raft knows. Raft loop. */
     private long known;
 
-    /**
-     * The number of applied changes of the membership that Raft does not know yet. It must learn them before their
-     * index.
-     */
+    /** The number of applied membership changes that Raft does not know yet. It must learn them before their index. */
     private final AtomicInteger unknownConfChanges = new AtomicInteger();
 
     /** Creates the object; {@code advanced} is called on the raft loop with each index that Raft has learned. */
@@ -46,7 +43,8 @@ final class AppliedIndex {
     }
 
     /**
-     * Holds the index back, and returns the task that tells Raft the change and lets the index pass again. Apply loop.
+     * Holds the index back, and returns the task that reports the change to Raft and lets the index pass again. Apply
+     * loop.
      */
     Runnable reportConfChange(Optional<ConfChange> change, Consumer<ConfState> done) {
         long before = reported;
@@ -67,9 +65,9 @@ final class AppliedIndex {
         return awaited && deliver();
     }
 
-    /** Tells Raft the index, unless a change of the membership must come first. Returns whether it is a new one. */
+    /** Reports the index to Raft, unless a membership change must come first. Returns whether it is a new one. */
     boolean deliver() {
-        // Read the index first: a change of the membership is counted before its index is set.
+        // Read the index first: a membership change is counted before its index is set.
         long index = reported;
         return unknownConfChanges.get() == 0 && deliver(index);
     }

@@ -16,7 +16,7 @@ final class Campaigns {
     /** Whether this member is about to stop. */
     private boolean leaving;
 
-    /** Whether this member cannot do the work of a leader at the moment. */
+    /** Whether this member cannot do the work of a leader now. */
     private boolean ineligible;
 
     /** Creates the object; {@code campaign} starts a campaign and passes on the output of Raft. */
@@ -29,8 +29,8 @@ final class Campaigns {
     }
 
     /**
-     * Campaigns if there is no leader and this member is the only voter. Has no effect while committed changes of the
-     * membership wait to be applied.
+     * Campaigns if there is no leader and this member is the only voter. Has no effect while committed membership
+     * changes wait to be applied.
      */
     void campaignIfAlone() {
         if (raft.softState().leader() == 0 && raft.isSoleVoter()) {
@@ -59,7 +59,8 @@ final class Campaigns {
     }
 
     /**
-     * The voter with the lowest id campaigns at once, and each next one a heartbeat later, which avoids a split vote.
+     * The voter with the lowest id campaigns immediately, and each next one a heartbeat later, which avoids a split
+     * vote.
      *
      * @param gone a voter that has no turn; 0 for none
      */

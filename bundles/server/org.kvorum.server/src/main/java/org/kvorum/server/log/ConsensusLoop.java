@@ -81,7 +81,7 @@ public final class ConsensusLoop {
         output = receiver;
     }
 
-    /** Starts the ticks, and campaigns at once if this member is the only voter. Any thread. */
+    /** Starts the ticks, and campaigns immediately if this member is the only voter. Any thread. */
     public void start() {
         execute(campaigns::campaignIfAlone);
         loop.schedule(tickInterval, this::tick);
@@ -143,7 +143,7 @@ public final class ConsensusLoop {
         });
     }
 
-    /** Proposes a change of the membership, and passes the outcome to the consumer on the loop; any thread. */
+    /** Proposes a membership change, and passes the outcome to the consumer on the loop; any thread. */
     public void proposeConfChange(ConfChange change, Consumer<Outcome> outcome) {
         execute(() -> outcome.accept(raft.proposeConfChange(change)));
     }
@@ -183,10 +183,7 @@ public final class ConsensusLoop {
         execute(() -> raft.reportSnapshot(id, arrived));
     }
 
-    /**
-     * Asks another voter to take over the leadership; any thread. {@link ConsensusOutput#changed} is called if it
-     * succeeds.
-     */
+    /** Transfers leadership to another voter; any thread. {@link ConsensusOutput#changed} is called if it succeeds. */
     public void transferLeadership(long transferee) {
         execute(() -> raft.transferLeadership(transferee));
     }
@@ -257,8 +254,8 @@ public final class ConsensusLoop {
     }
 
     /**
-     * Reports an applied change of the membership, empty if it was refused, and passes the resulting configuration to
-     * the consumer.
+     * Reports an applied membership change, empty if it was rejected, and passes the resulting configuration to the
+     * consumer.
      */
     public void confChangeApplied(Optional<ConfChange> change, Consumer<ConfState> done) {
         execute(applied.reportConfChange(change, done));

@@ -31,6 +31,6 @@ public interface ConsensusOutput {
     /** Called when reads have received their index. */
     void read(List<ReadState> reads);
 
-    /** Called after a change of leader or role. */
+    /** Called after a change of the leader or the role. */
     void changed(SoftState state);
 }

@@ -10,7 +10,7 @@ import org.kvorum.raft.Raft;
 /** The messages of other members that wait for the raft loop. Any thread may add; only the loop drains. */
 final class Inbox {
     /**
-     * The most messages that may wait for the loop. Further ones are refused, and their sender learns that they are
+     * The most messages that may wait for the loop. Further ones are rejected, and their sender learns that they are
      * lost.
      */
     private static final int MESSAGES_MAX = 4096;

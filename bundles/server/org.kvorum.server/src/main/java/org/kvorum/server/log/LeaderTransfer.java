@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Transfers the leadership to a given voter. Thread-safe.
  *
- * <p>Raft gives up a transfer after an election timeout, and a voter that has not yet applied its own promotion ignores
+ * <p>Raft aborts a transfer after an election timeout, and a voter that has not yet applied its own promotion ignores
  * it. So the transfer is tried a few times, but not more, because no writes are possible in the meantime.
  *
  * @param leader returns the leader, 0 for none

@@ -30,7 +30,7 @@ record LogRetention(Raft raft, MemoryLog log) {
 
     /**
      * Removes applied entries from the log in memory if no other member can need them. Otherwise, they are the largest
-     * part of what survives a collection of the heap. They stay on disk until the next snapshot. A member that is added
+     * part of what survives a garbage collection. They stay on disk until the next snapshot. A member that is added
      * later receives the database instead.
      */
     void dropIfAlone(long index) {
@@ -65,7 +65,7 @@ record LogRetention(Raft raft, MemoryLog log) {
         long spared = compactIndex;
         for (var peer : raft.status().peers().values()) {
             long from = Math.max(peer.match() + 1, log.firstIndex());
-            // A follower that was silent since the last check of the quorum may still be receiving entries.
+            // A follower that was silent since the last quorum check may still be receiving entries.
             boolean takes = peer.mode() == PeerStatus.Mode.REPLICATE || peer.recentlyActive();
             if (takes && peer.match() != 0 && from <= spared) {
                 long kept =

@@ -5,7 +5,7 @@ import org.kvorum.raft.Raft;
 import org.kvorum.raft.RaftRole;
 import org.kvorum.raft.Ready;
 
-/** Counts the Readies that are on their way to the disk, and tells whether the disk is busy or stuck. Raft loop. */
+/** Counts the Readies that are on their way to the disk, and reports whether the disk is busy or stuck. Raft loop. */
 final class PendingWrites {
     /**
      * After this many ticks without an acknowledgement, the disk does not respond. A follower then passes on the
@@ -54,8 +54,8 @@ final class PendingWrites {
      * together when the write is done. The wait costs little time: this disk, and those of the followers, are busy with
      * the same entries.
      *
-     * <p>If the disk is stuck, only a leader that can hand over its leadership keeps waiting. Others pass the proposals
-     * to Raft, which limits their size.
+     * <p>If the disk is stuck, only a leader that can transfer leadership keeps waiting. Others pass the proposals to
+     * Raft, which limits their size.
      */
     boolean isLogBusy() {
         return 0 < writing && (!isDiskStuck() || (raft.softState().role() == RaftRole.LEADER && !raft.isSoleVoter()));

@@ -18,7 +18,7 @@ public interface Proposal {
     /** Called when it will not be proposed. */
     void dropped(ErrorCode error);
 
-    /** A proposal with a pending answer on this member. */
+    /** A proposal with a pending response on this member. */
     record Tracked(Bytes data, long requestId, Proposals<?> proposals) implements Proposal {
         @Override
         public boolean isWanted() {
@@ -36,7 +36,7 @@ public interface Proposal {
         }
     }
 
-    /** A proposal of the member itself, without a pending answer. If it is lost, the member makes it again. */
+    /** A proposal of the member itself, without a pending response. If it is lost, the member makes it again. */
     record Untracked(Bytes data) implements Proposal {
         @Override
         public boolean isWanted() {

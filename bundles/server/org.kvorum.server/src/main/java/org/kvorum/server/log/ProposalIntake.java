@@ -30,7 +30,7 @@ final class ProposalIntake {
 
     private static final long STRANDED_BYTES_MAX = 64L << 20;
 
-    /** How often a forwarded change of the membership is tried, once a tick, while another change is in progress. */
+    /** How often a forwarded membership change is tried, once a tick, while another change is in progress. */
     private static final int ATTEMPTS_MAX = 20;
 
     private final long memberId;
@@ -44,11 +44,12 @@ final class ProposalIntake {
     private final ArrayDeque<Proposal> stranded = new ArrayDeque<>();
 
     /**
-     * Proposals that others sent to this member while it led. If it leads no more, it forwards them to the next leader.
+     * Proposals that others sent to this member while it was the leader. If it no longer is, it forwards them to the
+     * next leader.
      */
     private final ArrayDeque<Message.Propose> strandedForOthers = new ArrayDeque<>();
 
-    /** Forwarded changes of the membership that arrived before this leader has applied the previous change. */
+    /** Forwarded membership changes that arrived before this leader has applied the previous change. */
     private final ArrayDeque<Postponed> postponed = new ArrayDeque<>();
 
     private record Postponed(Message.Propose message, int attempts) {}
@@ -126,7 +127,7 @@ final class ProposalIntake {
     }
 
     private void step(Message.Propose message, int attempt, boolean leading) {
-        // Pass it on as a proposal of this member: Raft then returns a refusal, instead of appending an empty entry.
+        // Pass it on as a proposal of this member: Raft then returns a rejection, instead of appending an empty entry.
         var outcome = raft.step(leading ? new Message.Propose(memberId, memberId, message.entries()) : message);
         if (isForAnotherLeader(outcome)) {
             strand(message);

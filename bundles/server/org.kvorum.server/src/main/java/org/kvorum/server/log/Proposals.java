@@ -14,7 +14,7 @@ import org.kvorum.concurrent.EventLoop;
 import org.kvorum.concurrent.Ticker;
 
 /**
- * The pending answers to proposals, by request id. Thread-safe. One periodic task ends those that have timed out.
+ * The pending responses to proposals, by request id. Thread-safe. One periodic task ends those that have timed out.
  *
  * @param <T> the type of the response
  */
@@ -30,7 +30,7 @@ public final class Proposals<T> {
     /** The error of every later proposal after {@link #end}, {@code null} before. */
     private volatile @Nullable ErrorCode end;
 
-    /** A pending answer. */
+    /** A pending response. */
     private static final class Waiting<T> {
         private final CompletableFuture<T> future = new CompletableFuture<>();
         private final long deadlineNanos;
@@ -42,7 +42,7 @@ public final class Proposals<T> {
     }
 
     /**
-     * Creates an object without pending answers.
+     * Creates an object without pending responses.
      *
      * @param timeoutReason returns the error for a proposal that was made at the given time and has timed out
      */
@@ -58,7 +58,7 @@ public final class Proposals<T> {
         loop.schedule(SWEEP_INTERVAL, this::sweep);
     }
 
-    /** Adds a pending answer. It fails at once after {@link #end}. */
+    /** Adds a pending response. It fails immediately after {@link #end}. */
     public CompletableFuture<T> register(long requestId) {
         var entry = new Waiting<T>(ticker.nanos() + timeoutNanos);
         var before = waiting.put(requestId, entry);
@@ -88,14 +88,14 @@ public final class Proposals<T> {
         });
     }
 
-    /** Removes the request and returns its pending answer, {@code null} if it came from another member. */
+    /** Removes the request and returns its pending response, {@code null} if it came from another member. */
     @Nullable
     public CompletableFuture<T> take(long requestId) {
         var entry = waiting.remove(requestId);
         return entry == null ? null : entry.future;
     }
 
-    /** Returns whether the request has a pending answer here. */
+    /** Returns whether the request has a pending response here. */
     public boolean isWaiting(long requestId) {
         return waiting.containsKey(requestId);
     }

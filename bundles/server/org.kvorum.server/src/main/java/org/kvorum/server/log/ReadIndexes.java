@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Runs ReadIndex rounds for linearizable reads. All reads that arrive during one round share the next one, and then
- * wait until its index is applied. If there is no response, the request is repeated; a response to any of the requests
+ * wait until its index is applied. If there is no response, the request is retried; a response to any of the requests
  * completes the round.
  *
  * <p>All methods except {@link #read()}, {@link #readLeases()} and {@link #applied()} must be called on the loop of the
@@ -132,7 +132,7 @@ public final class ReadIndexes {
 
     private void begin() {
         if (round != null) {
-            // Reads that arrived meanwhile share the next round: an index asked for before them may be too old.
+            // Reads that arrived meanwhile share the next round: an index requested before them may be too old.
             return;
         }
         scheduled.set(false);
@@ -194,7 +194,7 @@ public final class ReadIndexes {
         }
     }
 
-    /** Handles answers of the consensus. */
+    /** Handles responses of the consensus. */
     public void answered(List<ReadState> states) {
         assert loop.inLoop();
         for (var state : states) {
@@ -264,7 +264,7 @@ public final class ReadIndexes {
         readers.forEach(reader -> reader.completeExceptionally(new RequestException(error)));
     }
 
-    /** Asks again at once: the leader could not answer before the first commit of its term. */
+    /** Retries immediately: the leader could not respond before the first commit of its term. */
     public void termBegun() {
         var current = round;
         if (current != null) {

@@ -13,10 +13,7 @@ import org.kvorum.raft.Message;
 import org.kvorum.server.runtime.LatencyMeter;
 import org.slf4j.Logger;
 
-/**
- * Logs warnings about slow syncs of the log and late heartbeats, which are signs of a slow disk or an overloaded
- * machine.
- */
+/** Logs warnings about slow WAL fsyncs and late heartbeats, which are signs of a slow disk or an overloaded machine. */
 public final class SlowDisk {
     private static final Duration SYNC_MAX = Duration.ofSeconds(1);
 
@@ -53,7 +50,7 @@ public final class SlowDisk {
         return writes;
     }
 
-    /** Called after each sync of the log, on its loop. */
+    /** Called after each WAL fsync, on its loop. */
     void synced(long nanos) {
         syncSeconds.observe(nanos / 1e9);
         if (SYNC_MAX.toNanos() < nanos) {

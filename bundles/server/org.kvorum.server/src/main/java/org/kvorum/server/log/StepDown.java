@@ -11,7 +11,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The first step of an orderly stop: declines the leadership permanently, and waits until another member has it.
+ * The first step of a graceful shutdown: declines the leadership permanently, and waits until another member has it.
  * Thread-safe.
  */
 public final class StepDown {
@@ -34,7 +34,7 @@ public final class StepDown {
      *
      * @param hasSuccessor returns whether another voter is connected
      * @param loop the loop of the consensus
-     * @param timeout how long the other voters are asked in turn
+     * @param timeout how long the other voters are tried in turn
      */
     public StepDown(
             ConsensusLoop consensus,
@@ -51,7 +51,7 @@ public final class StepDown {
         this.timeout = timeout;
     }
 
-    /** Completes when another member leads, or when none can. Idempotent. */
+    /** Completes when another member is the leader, or when none can. Idempotent. */
     public CompletableFuture<Void> run() {
         loop.execute(this::begin);
         return done.copy();

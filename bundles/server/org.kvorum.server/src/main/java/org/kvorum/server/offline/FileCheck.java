@@ -66,7 +66,7 @@ final class FileCheck {
         }
     }
 
-    /** Only a member of a cluster up to version 3.5 needs this file; the check of the consistency tells. */
+    /** Only a member of a cluster up to version 3.5 needs this file; the consistency check reports that. */
     private void checkSnapshot() throws IOException {
         try {
             member.readSnapshot().ifPresent(found -> add(SNAPSHOT, Verdict.OK, "at log index " + found.index()));

@@ -33,7 +33,7 @@ final class LogReplay implements OfflineState {
     /** Reading the index again takes about as long as this number of compactions. */
     private static final int COMPACTIONS_PER_REOPENING = 2;
 
-    /** Marks the log lines of a replay, so that nobody takes them for changes of a running member. */
+    /** Marks the log lines of a replay, so that they are not mistaken for changes of a running member. */
     private static final String LOG_FIELD = "replay-of";
 
     private static final int MIB = 1 << 20;

@@ -81,7 +81,7 @@ public record Maintenance(MemberParts parts) implements OfflineMaintenance {
         return read(member, state -> state.store().hashKv(revision));
     }
 
-    /** Refuses a file in the place where a member keeps its database, while that member runs. */
+    /** Rejects a file in the place where a member keeps its database, while that member runs. */
     private void requireUnused(Path database) throws IOException {
         var file = database.toAbsolutePath().normalize();
         var place = EngineStores.databaseOfEtcd(MemberSettings.ownDirectory(Path.of("")));

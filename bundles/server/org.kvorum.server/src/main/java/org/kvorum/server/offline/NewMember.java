@@ -35,7 +35,7 @@ import org.kvorum.server.state.EngineRecord;
 import org.kvorum.server.state.EngineStores;
 import org.kvorum.settings.MemberSettings;
 
-/** Makes the data directory of an initial member from a database, as etcdutl does. */
+/** Creates the data directory of an initial member from a database, as etcdutl does. */
 final class NewMember {
     private final MemberParts parts;
     private final Disk disk;
@@ -158,7 +158,7 @@ final class NewMember {
         return new Snapshot(start.commit(), start.term(), membership.confState(), legacyStore);
     }
 
-    /** etcdutl writes no cluster version there: etcd 3.5 would read it, and refuse that of a newer cluster. */
+    /** etcdutl writes no cluster version there: etcd 3.5 would read it, and reject that of a newer cluster. */
     private static Bytes legacyStoreWithoutVersion(Membership membership) {
         var version = membership.clusterVersion();
         if (version.isEmpty()) {

@@ -33,13 +33,14 @@ import org.kvorum.server.state.StateMachine;
 import org.kvorum.settings.MemberSettings;
 
 /**
- * The state machine of a member and its applier, on the caller's thread. Leases never expire, and nobody is answered.
+ * The state machine of a member and its applier, on the caller's thread. Leases never expire, and no responses are
+ * sent.
  */
 final class OfflineMachine implements AutoCloseable {
     private static final Ticker NO_CLOCK = () -> 0;
     private static final int COMPACTION_BATCH = 10_000;
 
-    /** A member raises the time to live to its own minimum when it reads a lease. */
+    /** A member raises the TTL to its own minimum when it reads a lease. */
     private static final LessorOptions LEASES = new LessorOptions(0, false);
 
     private final InlineLoop compactions = new InlineLoop();

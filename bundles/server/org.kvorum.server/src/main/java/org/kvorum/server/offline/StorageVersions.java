@@ -32,7 +32,7 @@ final class StorageVersions {
         return recorded.orElse(UNRECORDED);
     }
 
-    /** Returns why a database cannot be migrated, in the words of etcdutl; empty if it can. */
+    /** Returns why a database cannot be migrated, with etcdutl's message; empty if it can. */
     static Optional<String> refusal(ReleaseVersion from, ReleaseVersion to) {
         var own = ReleaseVersion.own();
         var plan = "cannot create migration plan: ";

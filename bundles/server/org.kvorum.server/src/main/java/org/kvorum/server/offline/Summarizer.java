@@ -16,7 +16,7 @@ import org.kvorum.command.KeyValue;
 
 /** Computes the status of a snapshot as etcdutl does, from its records in the order of their buckets and keys. */
 final class Summarizer {
-    /** The length of the key of a record that is no deletion: two numbers and a separator. */
+    /** The length of the key of a record that is not a deletion: two numbers and a separator. */
     private static final int PUT_KEY_BYTES = 2 * Long.BYTES + 1;
 
     private final CRC32C hash = new CRC32C();

@@ -22,7 +22,7 @@ import org.kvorum.text.FileFailure;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reads the backup for {@code --restore-if-empty}. One thread at a time, except for {@link #cancel}; calls block. */
+/** Reads the backup for {@code --restore-if-empty}. Not thread-safe, except for {@link #cancel}; calls block. */
 public final class LastBackup {
     private static final Logger LOG = LoggerFactory.getLogger(LastBackup.class);
 

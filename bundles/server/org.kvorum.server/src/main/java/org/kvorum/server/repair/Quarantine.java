@@ -25,7 +25,7 @@ import org.kvorum.settings.MemberSettings;
 import org.kvorum.settings.Setting;
 
 /**
- * Sets corrupt files aside, in {@code <data-dir>/quarantine/<number>-<time>}. Old directories are deleted, unless their
+ * Quarantines corrupt files in {@code <data-dir>/quarantine/<number>-<time>}. Old directories are deleted, unless their
  * data is doubtful: it may have writes that the cluster lacks. All methods block, and the member must not run.
  */
 record Quarantine(Environment environment, ServerSettings options) {

@@ -62,10 +62,10 @@ public final class RecoveryHost implements RecoveringMember, RecoveringPeerHandl
     private static final String NO_VOTE = "this member cannot vote until its database is repaired";
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
-    /** A transfer goes on after this time; the next request only waits for it again. */
+    /** A transfer continues after this time; the next request only waits for it again. */
     private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(5);
 
-    /** Anybody who reaches the port can call. */
+    /** Any client that reaches the port can connect. */
     private static final int CALLS_MAX = 64;
 
     private final MemberParts parts;
@@ -383,7 +383,7 @@ public final class RecoveryHost implements RecoveringMember, RecoveringPeerHandl
     }
 
     /**
-     * The proposal is in the name of the member that takes it. With a removed id in it, the leader would tell that
+     * The proposal is in the name of the member that takes it. With a removed id in it, the leader would notify that
      * member that it is removed itself.
      */
     private CompletionStage<Void> propose(MemberInfo through, long clusterId, Entry entry) {

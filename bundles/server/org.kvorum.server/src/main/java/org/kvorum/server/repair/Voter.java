@@ -54,7 +54,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Raft for a member whose WAL is intact, but whose store is not. It votes and replicates, so the cluster tolerates as
- * many failures as before. It applies only changes of the membership, and leads only if no other member can.
+ * many failures as before. It applies only membership changes, and becomes the leader only if no other member can.
  */
 final class Voter implements ConsensusOutput, PeerService, AutoCloseable {
     private final WalMetadata identity;

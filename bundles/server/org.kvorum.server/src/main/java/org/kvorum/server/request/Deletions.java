@@ -14,15 +14,16 @@ import org.kvorum.command.KeyAccess;
 
 /**
  * Refuses to propose deletions that the heap cannot hold. A deletion is one revision, so all its records and events are
- * in memory at once. A committed one that is too large would end every member, and again at each start. Thread-safe.
+ * in memory at the same time. A committed one that is too large would crash every member, and again at each start.
+ * Thread-safe.
  */
 final class Deletions {
     /** The keys of the deletions that are proposed and not applied yet. */
     private final AtomicLong running = new AtomicLong();
 
     /**
-     * Proposes the command, if there is room for the ranges that it deletes. The keys of a lease have their room from
-     * the start.
+     * Proposes the command, if there is space for the ranges that it deletes. The keys of a lease have their memory
+     * reserved from the start.
      */
     <T> CompletableFuture<T> propose(
             Command command, KvStore store, MemoryBudget memory, Supplier<CompletableFuture<T>> proposal) {

@@ -38,7 +38,7 @@ public record Dispatcher(Admission admission, Writes writes, Lifecycle lifecycle
         return admit(AdmissionRequest.withoutKeys(method, text), caller, action);
     }
 
-    /** Admits a change that is no command. */
+    /** Admits a change that is not a command. */
     <T> CompletableFuture<T> change(
             ApiMethod method, String text, Caller caller, Supplier<CompletableFuture<T>> action) {
         return admit(method, text, caller, () -> writes.unlessRefused(action));

@@ -20,9 +20,9 @@ import org.kvorum.server.runtime.Lifecycle;
 import org.kvorum.server.times.RevisionClock;
 
 /**
- * Reads the past that the store does not have: the times of revisions, and keys in the backup. Thread-safe.
+ * Reads historical data that the store does not have: the times of revisions, and keys in the backup. Thread-safe.
  *
- * @param largeReads hands out the table of times, so that the apply loop does not encode it
+ * @param largeReads returns the table of times, so that the apply loop does not encode it
  * @param backup {@code null} without a continuous backup
  */
 public record HistoricalReads(

@@ -21,7 +21,7 @@ import org.kvorum.server.state.Defragmentation;
 import org.kvorum.server.state.EngineSwitch;
 import org.kvorum.server.state.StateMachine;
 
-/** The requests of operators. */
+/** The maintenance requests. */
 public record MaintenanceRequests(
         Dispatcher dispatcher,
         MemberRuntime runtime,

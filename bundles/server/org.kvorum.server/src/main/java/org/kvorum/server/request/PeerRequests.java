@@ -29,7 +29,7 @@ import org.kvorum.server.lease.LeaderLeases;
 import org.kvorum.server.runtime.MemberRuntime;
 import org.kvorum.server.state.StateMachine;
 
-/** Answers requests of other members. */
+/** Responds to requests of other members. */
 public record PeerRequests(
         MemberRuntime runtime,
         StateMachine state,

@@ -80,7 +80,7 @@ public record Proposer(
     }
 
     /**
-     * Raises an alarm, which refuses writes on all members. Does not wait for the result.
+     * Raises an alarm, which rejects writes on all members. Does not wait for the result.
      *
      * @param memberId the member that it is about, 0 if that is unknown
      */

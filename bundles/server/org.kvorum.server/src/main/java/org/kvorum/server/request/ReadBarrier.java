@@ -25,7 +25,7 @@ public record ReadBarrier(
 
     /**
      * Like {@link #linearizable}, but does not wait long for entries that revoke no lease. So a slow applier does not
-     * hold up renewals.
+     * delay renewals.
      */
     public CompletableFuture<Void> leasesCurrent() {
         return lifecycle.isStopped() || isOpen() ? linearizable() : lifecycle.track(readIndexes.readLeases());

@@ -24,7 +24,7 @@ import org.kvorum.server.runtime.FairExecutor;
 import org.kvorum.server.runtime.MemberRuntime;
 
 /**
- * Reads keys; every read of keys by a client comes through here. Refuses everything once the member stops, because
+ * Reads keys; every read of keys by a client comes through here. Rejects everything once the member stops, because
  * another process may change the data then. Thread-safe.
  *
  * @param largeReads runs the reads of many keys
@@ -76,7 +76,7 @@ public record Reads(
         return times.read(request, begun, answer);
     }
 
-    /** Reads if the caller has the permissions. Refuses the result if users or roles have changed meanwhile. */
+    /** Reads if the caller has the permissions. Rejects the result if users or roles have changed meanwhile. */
     private <T> T permitted(Command request, Caller caller, Supplier<T> read) {
         var auth = permissions.auth();
         if (!auth.isEnabled() || caller.kind() == Caller.Kind.PROCESS) {

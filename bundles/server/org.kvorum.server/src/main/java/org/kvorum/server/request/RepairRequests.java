@@ -16,7 +16,7 @@ import org.kvorum.server.runtime.MemberRuntime;
 import org.kvorum.server.state.SnapshotSender;
 
 /**
- * Answers the requests of other members about repairs. Thread-safe.
+ * Responds to the requests of other members about repairs. Thread-safe.
  *
  * @param repair {@code null} without {@code --auto-repair}
  */
@@ -37,8 +37,8 @@ public record RepairRequests(
     }
 
     /**
-     * Sends the database to a member, if that member itself says that it is being repaired. So a stranger cannot cause
-     * a transfer. The database has all that was committed before the call.
+     * Sends the database to a member, if that member itself reports that it is being repaired. So an unauthenticated
+     * client cannot cause a transfer. The database has all that was committed before the call.
      */
     public CompletionStage<Void> sendDatabase(long to) {
         var urls = membership.member(to).map(MemberInfo::peerUrls).orElse(List.of());

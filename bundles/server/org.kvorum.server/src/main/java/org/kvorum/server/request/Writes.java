@@ -20,12 +20,12 @@ import org.kvorum.server.state.StateMachine;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Refuses the writes of clients that the member cannot take, and proposes the others. Thread-safe. */
+/** Rejects the writes of clients that the member cannot take, and proposes the others. Thread-safe. */
 public final class Writes {
     private static final Logger LOG = LoggerFactory.getLogger(Writes.class);
 
     /**
-     * Refuses requests while the applied index is further behind the commit index. The limit is high, because a
+     * Rejects requests while the applied index is further behind the commit index. The limit is high, because a
      * follower may learn of many thousand committed entries at once. {@link Share#PROPOSALS} limits the bytes of
      * pending proposals.
      */
@@ -57,7 +57,7 @@ public final class Writes {
         this.appliedIndex = appliedIndex;
     }
 
-    /** Proposes a command of a client. Refuses it if the quota is exceeded or the member is overloaded. */
+    /** Proposes a command of a client. Rejects it if the quota is exceeded or the member is overloaded. */
     CompletableFuture<ApplyResult> propose(Command command, Caller caller) {
         var refusal = refusal();
         if (refusal != null) {
@@ -69,7 +69,7 @@ public final class Writes {
         }
         if (!quota.admits(command)) {
             reportShortage();
-            // Answer only after the alarm is active, so that the client can see it.
+            // Respond only after the alarm is active, so that the client can see it.
             return proposer.propose(new AlarmRequest(AlarmRequest.ACTIVATE, memberId, AlarmRequest.NOSPACE))
                     .handle((raised, failure) -> {
                         throw new RequestException(ErrorCode.NO_SPACE);
@@ -101,7 +101,7 @@ public final class Writes {
         return refusal == null ? change.get() : RequestException.failed(refusal);
     }
 
-    /** Returns the reason if this member takes no writes of clients, by whichever way they arrive. */
+    /** Returns the reason if this member takes no writes of clients, whatever their entry point. */
     private @Nullable ErrorCode refusal() {
         if (runtime.lifecycle().isStopped()) {
             return ErrorCode.STOPPED;
@@ -116,13 +116,13 @@ public final class Writes {
         return runtime.watchdog().isCorrupt() ? ErrorCode.MEMBER_CORRUPT : null;
     }
 
-    /** Raises the space alarm, which refuses writes on all members. Does not wait for the result. */
+    /** Raises the space alarm, which rejects writes on all members. Does not wait for the result. */
     public void raiseSpaceAlarm() {
         reportShortage();
         proposer.raiseAlarm(memberId, AlarmRequest.NOSPACE);
     }
 
-    /** Logs the reason once for each alarm, because clients get only etcd's error text, without it. */
+    /** Logs the reason once for each alarm, because clients get only etcd's error message, without it. */
     private void reportShortage() {
         if (!state.alarms().isActive(AlarmRequest.NOSPACE)) {
             LOG.atWarn()

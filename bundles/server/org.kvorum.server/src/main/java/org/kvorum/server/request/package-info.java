@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Answers the requests of clients and of other members. Each role of the member has a class here. */
+/** Responds to the requests of clients and of other members. Each role of the member has a class here. */
 @NullMarked
 package org.kvorum.server.request;
 

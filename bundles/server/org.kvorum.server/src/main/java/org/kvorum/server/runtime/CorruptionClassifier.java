@@ -12,7 +12,7 @@ import org.kvorum.api.wal.CorruptWalException;
 import org.kvorum.raft.DivergedLogError;
 import org.kvorum.raft.LostEntriesError;
 
-/** Tells corrupt data from other failures, which a repair would not end. */
+/** Distinguishes corruption from other failures, which a repair would not fix. */
 public final class CorruptionClassifier {
     private CorruptionClassifier() {}
 

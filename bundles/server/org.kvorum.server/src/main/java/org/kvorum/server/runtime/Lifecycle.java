@@ -11,8 +11,8 @@ import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.member.RequestException;
 
 /**
- * Whether a member has begun to work, has failed or is closed. Also tracks its pending answers: a closed loop drops its
- * tasks, and no caller may wait forever for them. Thread-safe.
+ * Whether a member has begun to work, has failed or is closed. Also tracks its pending responses: a closed loop drops
+ * its tasks, and no caller may wait forever for them. Thread-safe.
  */
 public final class Lifecycle {
     private final Consumer<Throwable> failure;
@@ -83,7 +83,7 @@ public final class Lifecycle {
         return answer;
     }
 
-    /** Fails every pending answer, and every later one, with {@link ErrorCode#STOPPED}. */
+    /** Fails every pending response, and every later one, with {@link ErrorCode#STOPPED}. */
     public void failPending() {
         ended = true;
         pending.values().forEach(Lifecycle::stopped);

@@ -21,9 +21,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds out whether a member can work. It gives every loop a small task again and again, some of which touch a disk,
- * and notes those that stay undone. Health checks only read the result, so they wait for nothing.
+ * and records those that do not complete. Health checks only read the result, so they wait for nothing.
  *
- * <p>It has a loop of its own and counts its own rounds, not the time. So a pause of the whole process is no stall.
+ * <p>It has its own loop and counts its own rounds, not the time. So a pause of the whole process is not a stall.
  * Thread-safe.
  */
 public final class Watchdog {
@@ -54,7 +54,7 @@ public final class Watchdog {
     private long roundsWithoutApplying;
     private boolean ineligible;
 
-    /** A task that proves that something works. */
+    /** A task that shows that something works. */
     @FunctionalInterface
     public interface Probe {
         void run() throws IOException;

@@ -9,7 +9,7 @@ import org.kvorum.api.env.MemoryBudget.Share;
  * that no member runs out of memory.
  */
 public record HeapUse(MemoryBudget memory) {
-    /** Returns whether there is room for more data. */
+    /** Returns whether there is space for more data. */
     public boolean hasRoom() {
         return bytes() < limit();
     }

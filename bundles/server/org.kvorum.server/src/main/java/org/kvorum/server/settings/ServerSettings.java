@@ -34,7 +34,7 @@ public final class ServerSettings {
     private static final long REQUEST_BYTES_MAX = 256L << 20;
 
     /**
-     * The heap must have room for this many copies of a request, because the log, the buffers and the engines hold
+     * The heap must have space for this many copies of a request, because the log, the buffers and the engines hold
      * copies at the same time.
      */
     private static final int REQUEST_COPIES = 12;
@@ -184,7 +184,7 @@ public final class ServerSettings {
         return Duration.ofMillis(5_000 + 2 * get(Setting.ELECTION_TIMEOUT));
     }
 
-    /** Returns the shortest time to live of a lease: one and a half election timeouts, in whole seconds. */
+    /** Returns the shortest TTL of a lease: one and a half election timeouts, in whole seconds. */
     public long minLeaseTtlSeconds() {
         long millis = 3L * electionTicks() / 2 * heartbeat().toMillis();
         return (millis + 999) / 1000;

@@ -21,7 +21,7 @@ public record SkippedEntries(List<Interval> intervals) {
     /**
      * Parses the values of the flag.
      *
-     * @throws StartException if one is neither an index nor an interval
+     * @throws StartException if one is neither an index nor a range
      */
     public static SkippedEntries parse(List<String> told) {
         return new SkippedEntries(told.stream().map(SkippedEntries::interval).toList());

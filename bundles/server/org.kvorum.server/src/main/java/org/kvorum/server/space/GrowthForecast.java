@@ -7,11 +7,11 @@ import java.util.stream.Stream;
 import org.kvorum.api.member.SpaceStatus.Forecast;
 
 /**
- * The course of a size over time, and the forecast that follows from it. Immutable, and of a bounded size.
+ * The history of a size over time, and the forecast that follows from it. Immutable, and of a bounded size.
  *
  * <p>It looks at the last 16 seconds, the last minute, and so on up to three days. Each such window has four parts. The
  * size grows if the peak of each part is above that of the part before; the smallest of these steps is the rate. So a
- * burst is no growth, and neither is a saw-tooth whose teeth fit into a part. Shorter windows see only the rising edge
+ * burst is not growth, and neither is a saw-tooth whose teeth fit into a part. Shorter windows see only the rising edge
  * of a tooth. They count only if the limit would be reached before the next drop.
  */
 record GrowthForecast(Point last, List<Window> windows, Teeth teeth) {
@@ -25,7 +25,7 @@ record GrowthForecast(Point last, List<Window> windows, Teeth teeth) {
     /** A size at a time. */
     record Point(double seconds, long bytes) {}
 
-    /** Returns the course that begins with a measurement. */
+    /** Returns the history that begins with a measurement. */
     static GrowthForecast from(Point first) {
         var windows = IntStream.range(0, WINDOWS)
                 .mapToObj(i -> new Window(SHORTEST_PART_SECONDS << (2 * i), List.of(), first))
@@ -33,7 +33,7 @@ record GrowthForecast(Point last, List<Window> windows, Teeth teeth) {
         return new GrowthForecast(first, windows, new Teeth(first, first.bytes(), 0, 0));
     }
 
-    /** Returns the course with a later measurement. */
+    /** Returns the history with a later measurement. */
     GrowthForecast with(Point next) {
         return new GrowthForecast(
                 next, windows.stream().map(each -> each.with(next)).toList(), teeth.with(next));

@@ -128,7 +128,7 @@ public final class SpaceMonitor implements AutoCloseable {
         var heap = new Point(seconds, quota.heap().bytes());
         long heapBytes = quota.heap().limit();
         forecasts.add(forecast(Limit.HEAP, heap, heapBytes, heapBytes - heap.bytes()));
-        // Other programs may use the disk, too. Its free bytes are a negative size that grows towards 0.
+        // Other processes may use the disk, too. Its free bytes are a negative size that grows towards 0.
         freeDiskBytes().ifPresent(free -> forecasts.add(forecast(Limit.DISK, new Point(seconds, -free), 0, free)));
         return forecasts;
     }

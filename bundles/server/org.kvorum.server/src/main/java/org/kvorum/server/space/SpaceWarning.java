@@ -24,8 +24,8 @@ record SpaceWarning(double seconds, Forecast forecast) {
     private static final long PAUSE_SECONDS = 60;
 
     /**
-     * Returns whether to give this warning: once an hour, whenever the time that is left has halved, and when room that
-     * was made fills again.
+     * Returns whether to give this warning: once an hour, whenever the time that is left has halved, and when freed
+     * space fills again.
      */
     boolean isDueAfter(@Nullable SpaceWarning last) {
         long left = forecast.secondsUntilFull();

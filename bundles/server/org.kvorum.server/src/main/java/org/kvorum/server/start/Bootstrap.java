@@ -37,7 +37,7 @@ import org.kvorum.text.FileFailure;
  * Opens the log and the store of a member. If there is a log, the member restarts from it and ignores the
  * {@code --initial-…} flags. Otherwise it creates a cluster or joins one.
  *
- * <p>A refused start changes nothing. So this class only reads existing files, the backend holds its commits, and new
+ * <p>A rejected start changes nothing. So this class only reads existing files, the backend holds its commits, and new
  * files are deleted again. All changes wait for {@link MemberData#accept}.
  */
 public final class Bootstrap {
@@ -165,7 +165,7 @@ public final class Bootstrap {
     }
 
     /**
-     * Called on any thread that finds corruption in the store. During the start, the exception itself refuses the
+     * Called on any thread that finds corruption in the store. During the start, the exception itself rejects the
      * start.
      */
     private void corrupt(CorruptStoreException corruption) {
@@ -180,7 +180,7 @@ public final class Bootstrap {
         }
     }
 
-    /** Refuses a store that has lost its consistent index: the log would be applied a second time. */
+    /** Rejects a store that has lost its consistent index: the log would be applied a second time. */
     private static void requireNoKeys(Backend backend, EngineStores stores) {
         try (var view = backend.view()) {
             for (var bucket : List.of(Bucket.KEY, Bucket.AUTH_USERS, Bucket.AUTH_ROLES)) {

@@ -13,7 +13,7 @@ import org.kvorum.server.settings.ServerSettings;
  * Makes the files of a member durable before anything reads them.
  *
  * <p>A process that is killed between a write and its fsync leaves that write in the page cache. The next process
- * cannot tell it from durable data, and would build on it: reuse the pages that an unsynced meta page has freed,
+ * cannot distinguish it from durable data, and would build on it: reuse the pages that an unsynced meta page has freed,
  * acknowledge unsynced entries, or delete what an unsynced rename has replaced. A later power failure would then lose
  * both states. The same holds for a directory that an operator has just copied.
  *

@@ -60,7 +60,7 @@ final class ForcedCluster {
                 new WalRecovery(recovered.wal(), recovered.metadata(), hardState, entries, recovered.snapshots());
     }
 
-    /** Refuses a member that was removed. Its id is never accepted again, so the new cluster would have no voter. */
+    /** Rejects a member that was removed. Its id is never accepted again, so the new cluster would have no voter. */
     static void refuseIf(boolean removed, MemberInfo own) {
         if (removed) {
             throw new StartException(

@@ -24,7 +24,7 @@ public final class InitialMembers {
     private final MemberInfo own;
 
     /**
-     * The place of a new member.
+     * The initial identity of a new member.
      *
      * @param bootstrap the first entries of its log
      * @param remotes the members of the existing cluster that it joins; otherwise empty
@@ -45,9 +45,9 @@ public final class InitialMembers {
     }
 
     /**
-     * Returns the place of this member. Blocks.
+     * Returns the initial identity of this member. Blocks.
      *
-     * @param recovered what the repair has found out; {@code null} to ask the other members as etcd does
+     * @param recovered what the repair has found out; {@code null} to query the other members as etcd does
      * @throws StartException if this member must not start
      */
     static Result place(MemberParts parts, ServerSettings options, @Nullable RecoveryOutcome recovered)
@@ -69,7 +69,7 @@ public final class InitialMembers {
         return initial.found(0, initial.cluster.clusterId());
     }
 
-    /** Returns the place of an initial member that does not vote up to the term. */
+    /** Returns the initial identity of an initial member that does not vote up to the term. */
     private Result found(long term, long clusterId) {
         var initialMembers = new ArrayList<ConfChange>();
         cluster.members()

@@ -27,7 +27,7 @@ import org.kvorum.server.state.StateFiles;
  * @param ofEtcd whether an etcd has bootstrapped the data directory
  * @param versionInLog the highest cluster version that an applied entry after that snapshot has set, if it is above the
  *     current one; otherwise empty
- * @param accept makes the changes that the start needs. Run it after the last check that may refuse the start, and
+ * @param accept makes the changes that the start needs. Run it after the last check that may reject the start, and
  *     before the member participates
  */
 public record MemberData(

@@ -91,7 +91,7 @@ public record MemberParts(
     }
 
     /**
-     * Listens at the peer URLs.
+     * Listens on the peer URLs.
      *
      * @throws StartException if that fails
      */

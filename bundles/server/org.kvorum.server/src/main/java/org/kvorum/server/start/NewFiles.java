@@ -7,7 +7,7 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import org.kvorum.api.env.Disk;
 
-/** The files and directories that a start has created. They are deleted if the start is refused. */
+/** The files and directories that a start has created. They are deleted if the start is rejected. */
 final class NewFiles {
     private final Disk disk;
     private final Deque<Deletion> newestFirst = new ArrayDeque<>();

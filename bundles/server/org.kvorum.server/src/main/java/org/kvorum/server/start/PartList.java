@@ -5,7 +5,7 @@ import java.util.List;
 import org.kvorum.api.assembly.PartMissingException;
 import org.kvorum.api.assembly.PartSource;
 
-/** Parts that exist already. Each stands for all ports that it implements. */
+/** Parts that exist already. Each stands for all service interfaces that it implements. */
 public record PartList(List<Object> all) implements PartSource {
     @Override
     public <T> T part(Class<T> port) {

@@ -65,8 +65,8 @@ final class RecoveredLog {
     /**
      * Makes sure that the log has all entries after the state of the store.
      *
-     * @param store the name and place of the store, for messages
-     * @throws StartException if that cannot be proved
+     * @param store the name and location of the store, for messages
+     * @throws StartException if that cannot be verified
      */
     void continueFrom(long applied, String store) throws IOException {
         if (last() < applied) {
@@ -113,7 +113,7 @@ final class RecoveredLog {
     }
 
     /**
-     * Refuses a store whose last entry is not the one of this log: it belongs to another cluster, or to this one before
+     * Rejects a store whose last entry is not the one of this log: it belongs to another cluster, or to this one before
      * a restore.
      */
     void requireEntry(long index, long term) {

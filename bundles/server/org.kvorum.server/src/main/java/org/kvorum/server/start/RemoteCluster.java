@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Asks the running members of a cluster about it, for a member that has no data yet. Its methods block.
+ * Queries the running members of a cluster, for a member that has no data yet. Its methods block.
  *
  * @param configured the members from {@code --initial-cluster}
  * @param own this member among them
@@ -43,7 +43,10 @@ record RemoteCluster(PeerClient client, InitialCluster configured, MemberInfo ow
                 .toList();
     }
 
-    /** Asks all other members for the member list at once. Returns one of the responses, or empty if there is none. */
+    /**
+     * Requests the member list from all other members in parallel. Returns one of the responses, or empty if there is
+     * none.
+     */
     Optional<PeerClient.MemberList> ask(Duration timeout) {
         return answers(url -> client.members(List.of(url), timeout)).values().stream()
                 .filter(list -> !list.members().isEmpty())
@@ -117,7 +120,7 @@ record RemoteCluster(PeerClient client, InitialCluster configured, MemberInfo ow
         });
     }
 
-    /** Asks all other members at once, and returns the responses by URL. */
+    /** Queries all other members in parallel, and returns the responses by URL. */
     private <T> Map<String, T> answers(Function<String, CompletionStage<T>> question) {
         var pending = new LinkedHashMap<String, CompletableFuture<Optional<T>>>();
         for (var url : urls()) {

@@ -29,7 +29,7 @@ import org.kvorum.settings.MemberSettings;
 
 /**
  * The data directory of a member that does not run, locked. Opens its log and its store as a start does, but does not
- * accept them: the log stays unchanged. One thread at a time; every call blocks.
+ * accept them: the log stays unchanged. Not thread-safe; every call blocks.
  */
 public final class StoppedMember implements AutoCloseable {
     private final MemberParts parts;

@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * An environment that tracks open resources, so that a failed start can close them all. The operating system frees them
- * only when the process ends, but an embedded member fails without that and may be started again. Thread-safe.
+ * only when the process exits, but an embedded member fails without that and may be started again. Thread-safe.
  */
 public final class TrackingEnvironment implements Environment {
     private static final Logger LOG = LoggerFactory.getLogger(TrackingEnvironment.class);

@@ -25,7 +25,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Snapshot files for in-memory engines. Each file contains all buckets of a store.
+ * Backend snapshots: files that persist the data of in-memory engines. Each file contains all buckets of a store.
  *
  * <p>It is a {@link BlockFile} whose seed is the log index. A block has records of bucket, key and value.
  */

@@ -25,12 +25,12 @@ public record DatabaseSnapshots(StateLoops loops, Backend backend, Membership me
      */
     public record Snapshot(ConsistentIndex at, ConfState confState, Bytes legacyStore, SnapshotContent snapshot) {}
 
-    /** Creates a snapshot of the state at the moment when the apply loop runs the request; any thread. */
+    /** Creates a snapshot of the state at the time when the apply loop runs the request; any thread. */
     public CompletableFuture<Snapshot> take() {
         return take(() -> {});
     }
 
-    /** Like {@link #take()}, and runs a task on the apply loop at that moment. */
+    /** Like {@link #take()}, and runs a task on the apply loop at that time. */
     public CompletableFuture<Snapshot> take(Runnable atThatMoment) {
         var taken = new CompletableFuture<Snapshot>();
         loops.apply().execute(() -> {

@@ -133,7 +133,7 @@ public final class EngineRecord {
 
     /**
      * Returns whether the member has {@code --auto-repair}, and the file is corrupt: it names no engine that could hold
-     * the data. The file has no checksum, so that a person can write it.
+     * the data. The file has no checksum, so that an operator can write it.
      */
     public boolean needsRepair(MemberSettings settings) throws IOException {
         if (!settings.get(Setting.AUTO_REPAIR) || !disk.exists(path())) {

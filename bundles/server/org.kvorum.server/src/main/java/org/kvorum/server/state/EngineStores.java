@@ -17,8 +17,8 @@ import org.kvorum.api.storage.Store;
 import org.kvorum.api.storage.StoreOptions;
 
 /**
- * The directories with the stores of one engine. A store that is filled from a received database gets a directory of
- * its own, so that a crash at any time leaves one complete store:
+ * The directories with the stores of one engine. A store that is filled from a received database gets its own
+ * directory, so that a crash at any time leaves one complete store:
  *
  * <pre>
  *   member/kvorum/xodus                     the first store of a member
@@ -119,8 +119,8 @@ public final class EngineStores {
     }
 
     /**
-     * Returns whether a crash has left a directory without its store. Bootstrap it would create one, even in a start
-     * that is refused.
+     * Returns whether a crash has left a directory without its store. Opening it would create one, even in a start that
+     * is rejected.
      */
     private boolean isVacant(Path directory) throws IOException {
         return isOfEtcd()

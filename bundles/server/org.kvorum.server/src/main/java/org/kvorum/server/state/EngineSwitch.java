@@ -161,7 +161,7 @@ public final class EngineSwitch {
     }
 
     /**
-     * Aborts a running switch, completes pending answers, and refuses later switches. Call this after the apply loop
+     * Aborts a running switch, completes pending responses, and rejects later switches. Call this after the apply loop
      * has stopped.
      */
     public void close() {
@@ -183,7 +183,7 @@ public final class EngineSwitch {
         }
         var left = leaving;
         if (left != null) {
-            // The old store is closed with the others, and deleted at the next start.
+            // The old store is closed with the others, and deleted at the next startup.
             left.result.complete(null);
         }
     }

@@ -34,7 +34,7 @@ public record ReceivedDatabases(Disk disk, Path directory, SnapshotFormat format
     private static final Set<Bucket> BUCKETS = Set.copyOf(Bucket.all());
 
     /**
-     * Checks a file that has just arrived. After the log has its snapshot record, it cannot be refused any more. While
+     * Checks a file that has just arrived. After the log has its snapshot record, it cannot be rejected any more. While
      * an etcd applies its log again after a start, it may send a database that is ahead of the snapshot.
      *
      * @param index the log index of the snapshot
@@ -108,7 +108,7 @@ public record ReceivedDatabases(Disk disk, Path directory, SnapshotFormat format
     }
 
     /**
-     * Refuses a file with the state at another index.
+     * Rejects a file with the state at another index.
      *
      * @param exact whether the sender stores the index of every entry, as etcd does from 3.6 on
      */

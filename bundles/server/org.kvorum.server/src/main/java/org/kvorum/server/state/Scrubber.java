@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Verifies all stored data again and again, slowly, so that corruption is found in data that nobody reads. It runs on a
- * loop that may block, and ends at the first corruption.
+ * Verifies all stored data continuously and at a low rate, so that corruption is found in data that is never read. It
+ * runs on a loop that may block, and ends at the first corruption.
  */
 public final class Scrubber {
     private static final Logger LOG = LoggerFactory.getLogger(Scrubber.class);

@@ -19,8 +19,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Sends the database to members that need log entries which this member has already deleted. It sends the currently
- * applied state, which is newer than the snapshot that Raft has requested. During the transfer, its breaks, and a while
- * afterwards, the log keeps the entries after that state. Otherwise the receiver would soon need the next snapshot.
+ * applied state, which is newer than the snapshot that Raft has requested. During the transfer, its interruptions, and
+ * a while afterwards, the log keeps the entries after that state. Otherwise the receiver would soon need the next
+ * snapshot.
  */
 public final class SnapshotSender {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotSender.class);

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Takes snapshots, so that old log entries can be deleted. After a number of entries, it makes the state durable,
  * writes a snapshot record to the log, and deletes older entries. To make the state durable, it commits a durable
- * engine, and writes a snapshot file for an in-memory engine. During a switch between the two kinds, it does both.
+ * engine, and writes a backend snapshot for an in-memory engine. During a switch between the two kinds, it does both.
  *
  * <p>The order matters: first the durable state, then the {@code .snap} file and the record, then the deletion.
  * Snapshots start on the apply loop, one at a time.
@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 public final class Snapshots {
     private static final Logger LOG = LoggerFactory.getLogger(Snapshots.class);
 
-    /** A snapshot may be at most this many times larger than the log since the last one. */
+    /** A backend snapshot may be at most this many times larger than the log since the last one. */
     private static final int SNAPSHOT_TO_LOG_RATIO_MAX = 8;
 
     private static final int SNAPSHOTS_KEPT = 2;
@@ -134,7 +134,7 @@ public final class Snapshots {
     private CompletableFuture<Void> take() {
         long index = applied.index();
         var snapshot = new Snapshot(index, applied.term(), context.confState(), context.legacyStore());
-        // There may already be a snapshot of this entry that only lacks the snapshot.
+        // There may already be a snapshot of this entry that only lacks the backend snapshot.
         boolean known = index == recordedIndex;
         boolean snapshotIsExtra = files.engine().durable();
         // Large entries are not kept for slow followers: a few thousand of them would fill the heap.
@@ -151,8 +151,8 @@ public final class Snapshots {
             } else if (error == null) {
                 saveRecord(snapshot, keptFromMax, taken);
             } else if (snapshotIsExtra && !committed.isCompletedExceptionally()) {
-                // Write no record: without the snapshot the next engine could not start from it, and the log is still
-                // complete.
+                // Write no record: without the backend snapshot the next engine could not start from it, and the log is
+                // still complete.
                 LOG.atWarn().setCause(error).log("failed to save a snapshot for another storage engine");
                 loops.apply().execute(() -> over(taken, error));
             } else {
@@ -215,7 +215,7 @@ public final class Snapshots {
         if (index - lastIndex < options.get(Setting.SNAPSHOT_COUNT) && bytes < memory.part(Share.LOG)) {
             return false;
         }
-        // A snapshot contains all data, even if little has changed: write it only after enough new log entries.
+        // A backend snapshot contains all data, even if little has changed: write it only after enough new log entries.
         return !files.needSnapshot() || backend.sizeInUseBytes() / SNAPSHOT_TO_LOG_RATIO_MAX <= bytes;
     }
 

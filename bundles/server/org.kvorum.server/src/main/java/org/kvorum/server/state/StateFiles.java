@@ -20,7 +20,7 @@ import org.kvorum.server.settings.ServerSettings;
 
 /**
  * The files that keep the state of a member across restarts: the stores of an engine, databases from leaders, and
- * snapshots for in-memory engines.
+ * backend snapshots for in-memory engines.
  *
  * <p>During an engine switch, a snapshot saves what both engines need, so that the member can restart with either.
  */
@@ -109,7 +109,7 @@ public final class StateFiles {
         return !engine().durable() || (target != null && !target.engine().durable());
     }
 
-    /** Returns whether a snapshot of the log needs a commit of the backend. */
+    /** Returns whether a Raft snapshot needs a commit of the backend. */
     boolean needCommit() {
         var target = next;
         return engine().durable() || (target != null && target.engine().durable());
@@ -155,9 +155,9 @@ public final class StateFiles {
         return new Found(loaded.store(), loaded.name(), snapshot.index());
     }
 
-    /** Fills a store from the newest complete snapshot; it stays empty if there is none. */
+    /** Fills a store from the newest complete backend snapshot; it stays empty if there is none. */
     private Found fill(WalFactory wals, WalOptions log, WalSnapshot newest) throws IOException {
-        // Older segments are read only if the newest snapshot is not usable.
+        // Older segments are read only if the newest backend snapshot is not usable.
         for (var next = Optional.of(newest);
                 next.isPresent();
                 next = wals.newestSnapshot(disk, log, next.get().index() - 1)) {

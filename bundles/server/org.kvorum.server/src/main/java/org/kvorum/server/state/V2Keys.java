@@ -9,7 +9,7 @@ import org.kvorum.command.LegacyRequest;
 import org.kvorum.server.settings.ServerSettings;
 
 /**
- * Refuses keys, users and roles of the v2 store of etcd 3.4 and 3.5, as etcd 3.6 does: this member would drop them with
+ * Rejects keys, users and roles of the v2 store of etcd 3.4 and 3.5, as etcd 3.6 does: this member would drop them with
  * its next snapshot.
  */
 public record V2Keys(ServerSettings options, Membership membership) {

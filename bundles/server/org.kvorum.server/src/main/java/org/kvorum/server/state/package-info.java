@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The data of the state machine on disk: stores of an engine, snapshots, snapshots, and the switch to another engine.
+ * The data of the state machine on disk: stores of an engine, Raft snapshots, backend snapshots, and the switch to
+ * another engine.
  */
 @NullMarked
 package org.kvorum.server.state;

@@ -14,11 +14,11 @@ import org.kvorum.concurrent.EventLoop;
 import org.kvorum.concurrent.Ticker;
 
 /**
- * Notes the time of each batch of revisions that the member applies, and saves the table now and then.
+ * Records the time of each batch of revisions that the member applies, and saves the table periodically.
  *
  * <p>The time of applying is that of the write only while the member keeps up with its cluster. It does not after its
- * start, a received snapshot, a time without a leader, or a pause. Until it has caught up again, revisions are noted as
- * late. The state belongs to the apply loop.
+ * start, a received snapshot, a time without a leader, or a process pause. Until it has caught up again, revisions are
+ * recorded as late. The state belongs to the apply loop.
  */
 public final class RevisionClock {
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(1);
@@ -90,7 +90,7 @@ public final class RevisionClock {
         });
     }
 
-    /** Notes the revisions of a batch. Call it on the apply loop, before their writes are answered. */
+    /** Records the revisions of a batch. Call it on the apply loop, before their writes are answered. */
     public void applied() {
         long revision = cluster.revision().getAsLong();
         // After a start, the member applies revisions again whose times are in the file.
@@ -152,7 +152,7 @@ public final class RevisionClock {
         }));
     }
 
-    /** Notices a pause of the member and a jump of the clock. */
+    /** Notices a process pause and a jump of the clock. */
     private void watchClocks(long now) {
         long nanos = ticker.nanos();
         behind |= PAUSE_NANOS < nanos - checkedNanos;

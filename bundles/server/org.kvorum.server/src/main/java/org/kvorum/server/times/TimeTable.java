@@ -95,7 +95,7 @@ final class TimeTable {
 
     /**
      * Widens all spans, so that they hold by the clock before the jump and by the clock after it. Nobody knows which of
-     * the two a person means.
+     * the two an operator means.
      *
      * @param jump negative if the clock has gone back
      */

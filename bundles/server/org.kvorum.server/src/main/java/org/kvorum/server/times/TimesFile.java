@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The file {@code member/kvorum/times}: a checksum of eight bytes, then the encoded {@link RevisionTimes}. A member
- * works without it, so a failure is only a warning. All methods block; one thread at a time.
+ * works without it, so a failure is only a warning. All methods block. Not thread-safe.
  *
  * @param clusterId is a part of the checksum, because the revisions of another cluster have other times
  * @param fsync whether to sync the file before it replaces the old one

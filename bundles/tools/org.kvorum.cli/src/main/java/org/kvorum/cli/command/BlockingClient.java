@@ -47,7 +47,7 @@ public final class BlockingClient implements AutoCloseable {
     /**
      * Creates a client.
      *
-     * @param requestBytesMax larger requests are refused without being sent
+     * @param requestBytesMax larger requests are rejected without being sent
      */
     BlockingClient(Connections connections, Duration timeout, int requestBytesMax, ClientLog log, Stop stop) {
         this.connections = connections;
@@ -95,7 +95,7 @@ public final class BlockingClient implements AutoCloseable {
         return rpc;
     }
 
-    /** Makes a stop of the command cancel all calls, so that it does not wait for a server that is away. */
+    /** Makes a stop of the command cancel all calls, so that it does not wait for a server that is unavailable. */
     public void cancelOnStop() {
         calls.cancelOnStop();
     }

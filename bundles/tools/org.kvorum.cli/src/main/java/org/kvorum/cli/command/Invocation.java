@@ -106,7 +106,7 @@ public final class Invocation implements AutoCloseable {
     }
 
     /**
-     * In a shell, fails if a command for keys has more than its two arguments. The program ignores them, as etcdctl
+     * In a shell, fails if a command for keys has more than its two arguments. The executable ignores them, as etcdctl
      * does, and so stores only the first word of a value.
      */
     public void refuseSurplus(List<String> arguments) {
@@ -165,8 +165,8 @@ public final class Invocation implements AutoCloseable {
     }
 
     /**
-     * Names environment variables that are no flags but belong to the command, so that there is no warning. Call before
-     * {@link #client()}.
+     * Names environment variables that are not flags but belong to the command, so that there is no warning. Call
+     * before {@link #client()}.
      */
     public void ownVariables(Set<String> names) {
         ownVariables = names;

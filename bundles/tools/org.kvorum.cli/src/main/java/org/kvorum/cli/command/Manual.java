@@ -9,12 +9,12 @@ import java.util.List;
  * @param name one word
  * @param arguments what follows the name, {@code KEY [RANGE_END]}; empty if it takes none
  * @param summary one line without a full stop
- * @param details paragraphs with everything that the other texts do not say; may be empty
+ * @param details paragraphs with everything that the other fields do not say; may be empty
  * @param examples command lines of {@link #PROGRAM} for a POSIX shell, each with an optional comment; a test runs all
  *     of them
  */
 public record Manual(String name, String arguments, String summary, String details, List<String> examples) {
-    /** The name of the program in the examples. */
+    /** The name of the executable in the examples. */
     public static final String PROGRAM = "kvorumctl";
 
     /** Copies the list. */
@@ -22,17 +22,17 @@ public record Manual(String name, String arguments, String summary, String detai
         examples = List.copyOf(examples);
     }
 
-    /** Returns texts without details and examples. */
+    /** Returns help texts without details and examples. */
     public static Manual of(String name, String arguments, String summary) {
         return new Manual(name, arguments, summary, "", List.of());
     }
 
-    /** Returns these texts with details. */
+    /** Returns these help texts with details. */
     public Manual details(String text) {
         return new Manual(name, arguments, summary, text.strip(), examples);
     }
 
-    /** Returns these texts with examples, one on each line. */
+    /** Returns these help texts with examples, one on each line. */
     public Manual examples(String lines) {
         return new Manual(name, arguments, summary, details, lines.lines().toList());
     }

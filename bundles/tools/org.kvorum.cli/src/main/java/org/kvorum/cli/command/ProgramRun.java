@@ -7,11 +7,11 @@ import java.util.Map;
 import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.Programs;
 
-/** Runs a program of the operating system, and reports failures in the words of Go. */
+/** Runs an external command, and reports failures with Go's error messages. */
 public final class ProgramRun {
     private ProgramRun() {}
 
-    /** Fails if there is a program and the host runs none. */
+    /** Fails if there is an executable and the host runs none. */
     public static void check(List<String> program, Invocation call) {
         if (!program.isEmpty() && call.execution().host().programs().isEmpty()) {
             throw new CommandFailure(
@@ -19,7 +19,7 @@ public final class ProgramRun {
         }
     }
 
-    /** Runs a program, and fails with its exit status unless that is 0. */
+    /** Runs an executable, and fails with its exit status unless that is 0. */
     public static void run(Programs programs, List<String> words, Map<String, String> variables) {
         int status;
         try {
@@ -35,7 +35,7 @@ public final class ProgramRun {
         }
     }
 
-    /** Runs a program, and returns the text of its failure; empty if it succeeds. */
+    /** Runs an executable, and returns the text of its failure; empty if it succeeds. */
     public static String failure(Programs programs, List<String> words, Map<String, String> variables) {
         try {
             run(programs, words, variables);

@@ -6,7 +6,7 @@ import org.kvorum.text.HumanSize;
 
 /** A progress bar, printed only to a terminal. Not thread-safe. */
 public final class TerminalProgress implements AutoCloseable {
-    /** With its texts, the line must fit a terminal of 80 columns. */
+    /** With its labels, the line must fit a terminal of 80 columns. */
     private static final int WIDTH = 30;
 
     private final Invocation call;

@@ -9,7 +9,7 @@ import org.kvorum.cli.text.GoQuote;
 public final class Consistency {
     private Consistency() {}
 
-    /** Returns whether the server may answer without asking the other members. */
+    /** Returns whether the server may respond without contacting the other members. */
     public static boolean serializable(Values flags) {
         String consistency = flags.text("consistency");
         return switch (consistency) {

@@ -19,7 +19,7 @@ public record Flag(String name, Optional<Character> letter, Kind kind, String in
         return of(name, Kind.SWITCH, "false", usage);
     }
 
-    /** Returns a flag with a text. */
+    /** Returns a flag with a string. */
     public static Flag text(String name, String initial, String usage) {
         return of(name, Kind.TEXT, initial, usage);
     }

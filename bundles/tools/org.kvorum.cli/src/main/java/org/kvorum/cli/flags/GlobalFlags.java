@@ -20,7 +20,7 @@ public final class GlobalFlags {
         return List.of(WRITE_OUT, HEX, COMMAND_TIMEOUT);
     }
 
-    /** Returns the flags of the program, sorted by topic. */
+    /** Returns the flags of the executable, sorted by topic. */
     public static List<Flag> ofProgram() {
         return List.of(
                 Flag.of("endpoints", Kind.LIST, "127.0.0.1:2379", "server endpoints, HOST:PORT or URL"),

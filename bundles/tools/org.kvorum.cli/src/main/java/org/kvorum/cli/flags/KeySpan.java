@@ -50,7 +50,7 @@ public record KeySpan(ByteString key, ByteString end) {
                 ByteString.copyFrom(range.rangeEnd().asByteBuffer()));
     }
 
-    /** Refuses flags that contradict each other. */
+    /** Rejects flags that contradict each other. */
     public static void check(Values flags) {
         if (flags.is("prefix") && flags.is("from-key")) {
             throw CommandFailure.badArguments("--prefix and --from-key are mutually exclusive");

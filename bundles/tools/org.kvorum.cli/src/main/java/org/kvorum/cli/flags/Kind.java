@@ -13,7 +13,7 @@ public enum Kind {
     COUNT("N", "an unsigned 64-bit integer"),
     /** A duration in the syntax of Go. */
     DURATION("DURATION", "a duration such as 500ms, 5s or 1m30s"),
-    /** Texts with commas between them; further flags of the same name add to the list. */
+    /** Strings with commas between them; further flags of the same name add to the list. */
     LIST("LIST", "a comma-separated list of strings");
 
     private final String word;

@@ -5,7 +5,7 @@ import java.util.List;
 import org.kvorum.cli.Values;
 
 /**
- * ParsedWords, read.
+ * A parsed command line.
  *
  * @param values of all flags
  * @param arguments the other words, in their order

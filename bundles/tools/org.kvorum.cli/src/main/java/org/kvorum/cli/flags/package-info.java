@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Flags and arguments, and how words become their values, with pflag's rules and error texts. */
+/** Flags and arguments, and how words become their values, with pflag's rules and error messages. */
 @Export
 @Version("1.0.0")
 @NullMarked

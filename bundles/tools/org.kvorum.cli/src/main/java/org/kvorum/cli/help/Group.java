@@ -3,13 +3,13 @@ package org.kvorum.cli.help;
 
 import java.util.List;
 
-/** The groups in which the help of the program lists its commands. */
+/** The groups in which the help of the executable lists its commands. */
 enum Group {
     /** Keys and what happens to them. */
     KEYS("Keys", "put get del txn watch lease compaction"),
     /** Earlier states of keys. */
     PAST("History and undo", "history diff undo"),
-    /** Coordination of programs. */
+    /** Coordination of applications. */
     COORDINATION("Locks and elections", "lock elect"),
     /** Members and their storage. */
     CLUSTER("Cluster", "doctor member endpoint move-leader snapshot defrag alarm downgrade"),

@@ -16,9 +16,9 @@ import org.kvorum.cli.text.Columns;
 import org.kvorum.cli.text.GoQuote;
 import org.kvorum.cli.text.Suggestions;
 
-/** The help of a program and of its commands: a summary, the usage, details, examples and a table of the flags. */
+/** The help of an executable and of its commands: a summary, the usage, details, examples and a table of the flags. */
 public final class Help {
-    /** A shell has no programs to run, no pipes of a POSIX shell, and no servers or users to choose. */
+    /** A shell has no external commands to run, no pipes of a POSIX shell, and no servers or users to choose. */
     private static final Pattern NOT_FOR_SHELLS = Pattern.compile("[|&$>]| -- |--endpoints|--user ");
 
     private static final Pattern COMMENT = Pattern.compile(" +# ");
@@ -28,7 +28,7 @@ public final class Help {
     private final List<Flag> global;
 
     /**
-     * Creates the help of a program.
+     * Creates the help of an executable.
      *
      * @param program its name, which begins every command line; empty for a shell
      * @param global the flags that every command takes
@@ -57,7 +57,7 @@ public final class Help {
                 .toString();
     }
 
-    /** Returns the help of the last command of the path, or that of the program if the path is empty. */
+    /** Returns the help of the last command of the path, or that of the executable if the path is empty. */
     public String of(List<Subcommand> path) {
         return path.isEmpty() ? ofProgram() : ofCommand(path);
     }
@@ -110,7 +110,7 @@ public final class Help {
                         + command.manual().arguments());
     }
 
-    /** Returns a command line: the program, the commands of the path, and more words. */
+    /** Returns a command line: the executable, the commands of the path, and more words. */
     private String line(List<Subcommand> path, String words) {
         return Stream.of(Stream.of(program), path.stream().map(Subcommand::name), Stream.of(words))
                 .flatMap(parts -> parts)

@@ -10,14 +10,15 @@ import java.util.function.Function;
 import org.kvorum.cli.command.Subcommand;
 
 /**
- * The commands of a program, and the texts of its help. Immutable. Every program may list {@code help} and
+ * The commands of an executable, and its help texts. Immutable. Every executable may list {@code help} and
  * {@code completion}, which are created here.
  *
  * @param about the first line of its help
- * @param examples for the program as a whole
+ * @param examples for the executable as a whole
  * @param sections the names of its commands, as its help lists them
  * @param factory creates a command from its name. It is called on demand, so that a run loads the classes of one
- * @param elsewhere for a command that another program has, such as {@code snapshot restore}, the name of that program
+ * @param elsewhere for a command that another executable has, such as {@code snapshot restore}, the name of that
+ *     executable
  */
 public record Program(
         String about,

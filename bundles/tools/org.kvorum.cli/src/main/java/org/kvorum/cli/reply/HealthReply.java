@@ -8,7 +8,7 @@ import org.kvorum.cli.text.Table;
 /**
  * The health of servers.
  *
- * @param all the results in the order in which the servers have answered
+ * @param all the results in the order in which the servers have responded
  * @param errors receives the lines about unhealthy servers in the simple format
  */
 public record HealthReply(List<EndpointHealthResult> all, BufferedOutput errors) implements Reply {

@@ -13,7 +13,7 @@ import org.kvorum.proto.etcdserverpb.ResponseHeader;
  *
  * @param header of the response
  * @param id its ID
- * @param ttl its time to live in seconds
+ * @param ttl its TTL in seconds
  * @param done the words of the simple format: granted or renewed
  * @param more further JSON fields
  */

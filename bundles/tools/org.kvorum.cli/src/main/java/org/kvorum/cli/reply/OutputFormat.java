@@ -9,7 +9,7 @@ import org.kvorum.cli.text.GoQuote;
 
 /** The output formats. */
 public enum OutputFormat {
-    /** For people; the default. */
+    /** For humans; the default. */
     SIMPLE {
         @Override
         void print(Reply reply, Style style, BufferedOutput output) {

@@ -9,7 +9,7 @@ import java.nio.charset.StandardCharsets;
 import org.kvorum.cli.CommandFailure;
 
 /**
- * A buffered output for texts and bytes, written by {@link #flush()}. Thread-safe; synchronize on it to keep several
+ * A buffered output for strings and bytes, written by {@link #flush()}. Thread-safe; synchronize on it to keep several
  * lines together.
  */
 public final class BufferedOutput {

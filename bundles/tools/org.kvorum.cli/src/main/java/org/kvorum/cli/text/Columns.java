@@ -11,7 +11,7 @@ public final class Columns {
     /**
      * Returns a line for each row, with the second column aligned.
      *
-     * @param rows the texts of both columns; the second may be empty
+     * @param rows the strings of both columns; the second may be empty
      * @param gap stands between the columns
      */
     public static List<String> of(List<Map.Entry<String, String>> rows, String gap) {

@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
 /**
- * A table of texts.
+ * A table of strings.
  *
  * @param head the names of the columns
  * @param rows each has as many cells as there are columns

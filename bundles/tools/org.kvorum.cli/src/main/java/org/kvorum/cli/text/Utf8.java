@@ -5,7 +5,7 @@ import com.google.protobuf.ByteString;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Converts between bytes and texts without loss. A byte that is not part of valid UTF-8 becomes a lone surrogate,
+ * Converts between bytes and strings without loss. A byte that is not part of valid UTF-8 becomes a lone surrogate,
  * U+DC00 plus its value. No character has such a code point, so it converts back to the same byte.
  */
 public final class Utf8 {

@@ -15,7 +15,7 @@ import java.io.StringReader;
 import java.util.List;
 import java.util.regex.Pattern;
 
-/** Compares two values by lines, for people. JSON is indented first, so that each field has a line. */
+/** Compares two values by lines, for humans. JSON is indented first, so that each field has a line. */
 public final class ValueDifference {
     /** These limits bound time and memory: in a shell, the comparison runs inside a member. */
     private static final int BYTES_MAX = 512 * 1024;
@@ -53,7 +53,7 @@ public final class ValueDifference {
         var now = after.toStringUtf8();
         var oldIndented = indented(old);
         var nowIndented = indented(now);
-        // Two forms of the same JSON differ only as texts.
+        // Two forms of the same JSON differ only as strings.
         return oldIndented.equals(nowIndented)
                 ? compare(lines(old), lines(now))
                 : compare(lines(oldIndented), lines(nowIndented));

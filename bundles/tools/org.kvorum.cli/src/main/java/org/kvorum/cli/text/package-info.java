@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** Parses and formats texts like the Go libraries of etcdctl: quoted strings, JSON, numbers, tables. */
+/** Parses and formats strings like the Go libraries of etcdctl: quoted strings, JSON, numbers, tables. */
 @Export
 @Version("1.0.0")
 @NullMarked

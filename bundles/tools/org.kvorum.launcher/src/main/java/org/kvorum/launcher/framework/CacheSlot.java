@@ -87,7 +87,7 @@ final class CacheSlot implements AutoCloseable {
     }
 
     /**
-     * Volumes of containers are often open to a group or to everybody, so such a directory is not refused. But nothing
+     * Volumes of containers are often open to a group or to everybody, so such a directory is not rejected. But nothing
      * that is already in it is used.
      */
     private static CacheSlot acquireInData(Path directory, TrustedPaths trust) throws IOException {

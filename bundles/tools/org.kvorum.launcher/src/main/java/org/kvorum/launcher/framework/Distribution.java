@@ -13,14 +13,14 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The bundles that belong to this program.
+ * The bundles that belong to this executable.
  *
  * @param home the directory of the distribution
  * @param bundles the jars that a member needs, in installation order
  * @param platform the jars for operators, started after clients are served
  */
 public record Distribution(Path home, List<Path> bundles, List<Path> platform) {
-    /** Reads a directory with the subfolders {@code backup, bin, bundle, conf, lib, platform}. */
+    /** Reads a directory with the subdirectories {@code backup, bin, bundle, conf, lib, platform}. */
     public static Distribution in(Path home) throws IOException {
         var platform = home.resolve("platform");
         return new Distribution(
@@ -51,8 +51,8 @@ public record Distribution(Path home, List<Path> bundles, List<Path> platform) {
     }
 
     /**
-     * Returns the bundles that were built with the program and are on its class path; others were added later. Opens a
-     * jar.
+     * Returns the bundles that were built with the executable and are on its class path; others were added later. Opens
+     * a jar.
      */
     List<Path> built() throws IOException {
         try (var program = new JarFile(home.resolve("lib/kvorum.jar").toFile(), false)) {

@@ -22,12 +22,12 @@ import org.osgi.framework.connect.ModuleConnector;
 
 /**
  * Connects the distribution's bundles to the class path. They are still bundles with wires, services and a life cycle,
- * but the program's class loader loads their classes. This allows the JDK to store them in its class-data archive,
+ * but the executable's class loader loads their classes. This allows the JDK to store them in its class-data cache,
  * which halves the start time. Other bundles, such as plugins, are loaded by the framework as usual and wired to these.
  *
  * <p>When a bundle is updated, from a stream or because its jar was replaced, it leaves the class path: the framework
  * loads it from the new jar and wires it to the others. The other bundles share one class loader with the old jar, so
- * they do not see the new version of packages that they import. An update of a library or of the ports therefore takes
+ * they do not see the new version of packages that they import. An update of a library or of the API therefore takes
  * effect only after a restart.
  */
 final class FlatConnector implements ModuleConnector {
@@ -82,7 +82,7 @@ final class FlatConnector implements ModuleConnector {
         return Optional.empty();
     }
 
-    /** The state of a jar at the start of the program. */
+    /** The state of a jar at the start of the executable. */
     private record JarState(Path path, FileTime time, long size) {
         static JarState of(Path path) throws IOException {
             var attributes = Files.readAttributes(path, BasicFileAttributes.class);

@@ -11,8 +11,8 @@ import org.osgi.framework.SynchronousBundleListener;
 import org.osgi.framework.launch.Framework;
 
 /**
- * Stops a framework: first the leadership is handed over, then the bundles stop. A slow machine gets all the time that
- * it needs, as long as there is progress.
+ * Stops a framework: first leadership is transferred, then the bundles stop. A slow machine gets all the time that it
+ * needs, as long as there is progress.
  */
 final class GracefulShutdown {
     private static final int ELECTION_TIMEOUTS = 3;

@@ -8,7 +8,7 @@ public interface LifecycleListener {
     /** Called before the framework is created, if its bundles will use the classes of the class path. */
     default void beforeSharedClasses() {}
 
-    /** Called once when clients are served, on a thread of its own, which may block. */
+    /** Called once when clients are served, on its own thread, which may block. */
     void ready();
 
     /** Called on the same thread before {@link #ready()}, while the platform bundles are not started yet. */

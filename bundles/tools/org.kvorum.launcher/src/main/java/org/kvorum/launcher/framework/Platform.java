@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The bundles for operators, which no client needs: configurations, the shell and the console. They are started shortly
- * after clients are served, or at once if a shell is requested.
+ * after clients are served, or immediately if a shell is requested.
  */
 final class Platform {
     private static final Logger LOG = LoggerFactory.getLogger(Platform.class);
@@ -38,7 +38,7 @@ final class Platform {
      */
     private static final long DELAY_MILLIS = 5_000;
 
-    /** The pause after each bundle, so that requests meanwhile wait only for the start of one. */
+    /** The delay after each bundle, so that requests meanwhile wait only for the start of one. */
     private static final long PAUSE_MILLIS = 200;
 
     private final Distribution distribution;
@@ -105,8 +105,8 @@ final class Platform {
     }
 
     /**
-     * Starts the bundles on a thread of its own, after a short delay unless a shell is requested. Only the first call
-     * has an effect.
+     * Starts the bundles on its own thread, after a short delay unless a shell is requested. Only the first call has an
+     * effect.
      *
      * @param location returns the install location of a jar
      */

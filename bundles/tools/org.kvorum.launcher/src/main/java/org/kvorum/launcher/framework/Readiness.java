@@ -21,7 +21,7 @@ public final class Readiness implements ServiceTrackerCustomizer<Object, Object>
         this.action = action;
     }
 
-    /** Runs an action once, on a thread of its own, when the first member listens for clients. */
+    /** Runs an action once, on its own thread, when the first member listens for clients. */
     static void watch(BundleContext context, Runnable action) {
         // all services: otherwise the framework hides those whose class is not the launcher's
         new ServiceTracker<>(context, MARK, new Readiness(action)).open(true);

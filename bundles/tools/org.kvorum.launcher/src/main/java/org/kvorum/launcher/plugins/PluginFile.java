@@ -94,7 +94,7 @@ final class PluginFile {
     /**
      * Installs the file, or updates the bundle with it; returns whether that has worked. Does not start the bundle.
      *
-     * @param changed whether the file is new; otherwise an unchanged refusal is not logged again
+     * @param changed whether the file is new; otherwise an unchanged rejection is not logged again
      */
     boolean load(BundleContext context, boolean changed) {
         if (!Files.exists(jar)) {
@@ -158,7 +158,7 @@ final class PluginFile {
         return false;
     }
 
-    /** Starts the bundle, if there is one, on a thread of its own. The same failure is logged only once. */
+    /** Starts the bundle, if there is one, on its own thread. The same failure is logged only once. */
     void start(BundleContext context) {
         if (starter != null && starter.isAlive()) {
             return;

@@ -47,7 +47,7 @@ public final class Plugins {
     /** The prefix of plugin locations; the distribution's own bundles have other prefixes. */
     private static final String SCHEME = "file:";
 
-    /** A change counts when two looks have seen the same files, because a copy takes time. */
+    /** A change counts when two polls have seen the same files, because a copy takes time. */
     private static final long POLL_MILLIS = 500;
 
     private final List<Path> directories;
@@ -55,7 +55,7 @@ public final class Plugins {
     private final Map<Path, PluginFile> plugins = new LinkedHashMap<>();
     private final Set<Path> unreadable = new HashSet<>();
 
-    /** The stamps of the files that the bundles were made of, and those of the last look. */
+    /** The stamps of the files that the bundles were made of, and those of the last poll. */
     private Map<Path, String> applied = Map.of();
 
     private Map<Path, String> seen = Map.of();
@@ -67,7 +67,7 @@ public final class Plugins {
      * Creates the plugins without installing them.
      *
      * @param directories the plugin directories, in installation order
-     * @param trust decides which directories and jars are refused, because others could change them
+     * @param trust decides which directories and jars are rejected, because others could change them
      */
     public Plugins(List<Path> directories, TrustedPaths trust) {
         this.directories = directories.stream()
@@ -128,8 +128,8 @@ public final class Plugins {
     }
 
     /**
-     * Follows the directories on a thread of its own until the process stops, and offers the state of the jars to the
-     * shell. The service has only types of the JDK, because the launcher and the bundles may load others twice.
+     * Follows the directories on its own thread until the process stops, and offers the state of the jars to the shell.
+     * The service has only types of the JDK, because the launcher and the bundles may load others twice.
      */
     public void watch(BundleContext context, BooleanSupplier stopping) {
         Supplier<Map<Path, String>> states = this::report;
@@ -153,7 +153,7 @@ public final class Plugins {
         }
     }
 
-    /** Looks at the directories once, and applies their changes if the last look has seen the same. */
+    /** Polls the directories once, and applies their changes if the last poll has seen the same. */
     void poll(BundleContext context) {
         var before = seen;
         seen = files();
@@ -184,7 +184,7 @@ public final class Plugins {
             if (isJar(path)) {
                 var plugin = plugins.computeIfAbsent(path, added -> new PluginFile(added, trust));
                 var old = plugin.bundle();
-                // a refusal may end with the removal of another jar
+                // a rejection may end with the removal of another jar
                 if ((changed || (plugin.isRefused() && old.isEmpty())) && plugin.load(context, changed)) {
                     old.ifPresent(outdated::add);
                     wanted.add(plugin);
@@ -201,7 +201,7 @@ public final class Plugins {
         shown = new LinkedHashMap<>(plugins);
     }
 
-    /** Returns the problem of each jar, or an empty text. Thread-safe. */
+    /** Returns the problem of each jar, or an empty string. Thread-safe. */
     private Map<Path, String> report() {
         var problems = new LinkedHashMap<Path, String>();
         shown.forEach((jar, plugin) -> problems.put(jar, plugin.problem()));
@@ -275,7 +275,7 @@ public final class Plugins {
         if (!Files.notExists(directory)) {
             try (var files = Files.newDirectoryStream(directory)) {
                 for (var file : files) {
-                    // programs such as rsync write to a hidden file first
+                    // tools such as rsync write to a hidden file first
                     if (!file.getFileName().toString().startsWith(".")) {
                         sorted.add(file);
                     }

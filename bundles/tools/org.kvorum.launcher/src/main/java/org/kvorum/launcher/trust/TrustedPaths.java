@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Decides whether code may come from a place. Only root and the user of this process may be able to change it: every
+ * Decides whether code may come from a path. Only root and the user of this process may be able to change it: every
  * directory and link on the way belongs to one of them, and others can write to none. A sticky directory such as
  * {@code /tmp} may be on the way, because others cannot replace its entries. The start script has the same rule for the
  * cache.
@@ -33,7 +33,7 @@ public final class TrustedPaths {
      * Creates the rule.
      *
      * @param home the directory of the distribution. It is trusted with its parents and its owner, because they decide
-     *     about the program itself
+     *     about the executable itself
      */
     public TrustedPaths(Path home) throws IOException {
         this.home = home.toRealPath();

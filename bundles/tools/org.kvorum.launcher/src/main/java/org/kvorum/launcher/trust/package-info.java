@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The rule for places from which code and settings may be loaded. */
+/** The rule for paths from which code and settings may be loaded. */
 @NullMarked
 package org.kvorum.launcher.trust;
 

@@ -11,8 +11,8 @@ import java.nio.charset.StandardCharsets;
 import org.kvorum.bytes.WireWriter;
 
 /**
- * A minimal gRPC client for small messages on one connection. The classes of a full client would end up in the archive,
- * and each start would compile its methods, although the server never needs them. One thread only.
+ * A minimal gRPC client for small messages on one connection. The classes of a full client would end up in the AOT
+ * cache, and each start would compile its methods, although the server never needs them. One thread only.
  */
 final class GrpcCalls implements Closeable {
     private static final String PREFACE = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n";

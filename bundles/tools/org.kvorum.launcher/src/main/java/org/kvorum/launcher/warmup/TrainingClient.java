@@ -120,7 +120,7 @@ record TrainingClient(URI url, int times) {
         return new WireWriter(2 * VALUE.length());
     }
 
-    /** Asks for the member's health, and reads a key through the JSON gateway. */
+    /** Requests the member's health, and reads a key through the JSON gateway. */
     void http() throws IOException {
         http("GET /health", "");
         http("POST /v3/kv/range", "{\"key\":\"aw==\"}");

@@ -22,11 +22,12 @@ import org.osgi.framework.BundleContext;
 import org.slf4j.LoggerFactory;
 
 /**
- * A trial run from which the JDK learns what a member needs: members in an empty directory serve requests of each
- * common kind, and the process exits. {@code lib/archive.sh} starts it, and takes the archive that the JDK writes.
+ * A training run, from which the JDK learns what a member needs: members in an empty directory serve requests of each
+ * common kind, and the process exits. {@code lib/archive.sh} starts it, and takes the cache that the JDK writes.
  *
- * <p>The first start waits for a short training run with a single member. A training also has clusters and repeats the
- * common requests, because the script finds the hot methods by their calls. It writes the {@link EarlyClasses}.
+ * <p>The first start waits for a short training run with a single member. The full training run also has clusters and
+ * repeats the common requests, because the script finds the hot methods by their calls. It writes the
+ * {@link EarlyClasses}.
  */
 public final class TrainingRun implements LifecycleListener {
     /**
@@ -35,7 +36,7 @@ public final class TrainingRun implements LifecycleListener {
      */
     private static final int TIMEOUT_SECONDS = 45;
 
-    /** No start waits for a training, and it may have a low priority. */
+    /** No start waits for a full training run, and it may have a low priority. */
     private static final int TRAINING_TIMEOUT_SECONDS = 600;
 
     private static final String SINGLE = "single";
@@ -49,7 +50,7 @@ public final class TrainingRun implements LifecycleListener {
     /**
      * Creates a training run that has all its files in a directory.
      *
-     * @param times how often each common request is sent; more than once makes this a training
+     * @param times how often each common request is sent; more than once makes this a full training run
      */
     public TrainingRun(Path directory, int times) throws IOException {
         this.directory = directory;
@@ -175,7 +176,7 @@ public final class TrainingRun implements LifecycleListener {
         return client(context, SINGLE, url);
     }
 
-    /** The archive should contain the classes of the platform bundles too. */
+    /** The cache should contain the classes of the platform bundles too. */
     @Override
     public boolean waitsForPlatform() {
         return true;

@@ -14,7 +14,7 @@ public final class Addresses {
         return address.startsWith(":") ? "0.0.0.0" + address : address;
     }
 
-    /** Returns whether a connection to the endpoint would reach a program that listens at the address. */
+    /** Returns whether a connection to the endpoint would reach a process that listens on the address. */
     public static boolean reaches(InetSocketAddress endpoint, InetSocketAddress listening) {
         var host = endpoint.getAddress();
         if (host == null || endpoint.getPort() != listening.getPort()) {

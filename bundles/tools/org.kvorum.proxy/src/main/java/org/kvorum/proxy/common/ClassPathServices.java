@@ -3,7 +3,7 @@ package org.kvorum.proxy.common;
 
 import java.util.ServiceLoader;
 
-/** Finds the parts of a program on the class path. */
+/** Finds the parts of an executable on the class path. */
 public final class ClassPathServices {
     private ClassPathServices() {}
 

@@ -7,7 +7,7 @@ import org.kvorum.client.net.NameServer;
 import org.slf4j.LoggerFactory;
 import picocli.CommandLine.Option;
 
-/** The options of a program that finds the members by SRV records. */
+/** The options of an executable that finds the members by SRV records. */
 public final class SrvOptions {
     @Option(
             names = "--discovery-srv",

@@ -97,7 +97,7 @@ final class ClusterOptions {
         return new Proxy.Cluster(members.toList(), syncInterval, connections);
     }
 
-    /** Refuses a certificate that names a user: the cluster would take all clients for that user. */
+    /** Rejects a certificate that names a user: the cluster would treat all clients as that user. */
     private static void refuseUser(Path file) throws IOException {
         String subject;
         try (var input = Files.newInputStream(file)) {

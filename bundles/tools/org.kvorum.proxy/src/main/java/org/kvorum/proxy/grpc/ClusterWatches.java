@@ -188,7 +188,7 @@ final class ClusterWatches {
             requests.next(Protobuf.encode(request.build()));
         }
 
-        /** Looks like a stream of its own to one watch. Its only request is the one that creates the watch. */
+        /** Looks like its own stream to one watch. Its only request is the one that creates the watch. */
         private final class Share implements RequestStream {
             private final ResponseStream responses;
             private final long id = ++lastId;

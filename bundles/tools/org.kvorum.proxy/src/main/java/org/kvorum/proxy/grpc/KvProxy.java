@@ -15,7 +15,7 @@ import org.kvorum.concurrent.Ticker;
 import org.kvorum.proto.etcdserverpb.CompactionRequest;
 import org.kvorum.proto.etcdserverpb.RangeRequest;
 
-/** Answers serializable reads from a cache, as far as possible. */
+/** Serves serializable reads from a cache, as far as possible. */
 final class KvProxy implements UpstreamCalls {
     private final UpstreamCalls cluster;
     private final RangeCache cache;
@@ -66,7 +66,7 @@ final class KvProxy implements UpstreamCalls {
 
     private CompletableFuture<Bytes> write(
             ApiMethod method, ClientMetadata identity, Bytes request, Function<Bytes, Command> decoder) {
-        // Also the keys that it reads: if a comparison fails, the client may have an old answer, and must not get it
+        // Also the keys that it reads: if a comparison fails, the client may have an old response, and must not get it
         // again.
         var written = Protobuf.touches(decoder, request).stream()
                 .filter(touch -> touch.lease() == 0)

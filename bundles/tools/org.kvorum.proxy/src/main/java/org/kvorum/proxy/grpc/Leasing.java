@@ -40,7 +40,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Answers linearizable reads of single keys from memory. Works together with etcd's proxies: a proxy may keep the value
+ * Serves linearizable reads of single keys from memory. Works together with etcd's proxies: a proxy may keep the value
  * of a key while it owns the leasing key, which is the key with the leasing prefix, attached to the lease of the proxy.
  * Every write through a proxy happens only if no other proxy owns a leasing key for it. Otherwise the writer sets the
  * leasing key to {@code REVOKE}, and waits until its owner has deleted it. Thread-safe.
@@ -138,7 +138,7 @@ final class Leasing implements UpstreamCalls, AutoCloseable {
         later(this::monitor);
     }
 
-    /** Gives back the leasing keys that were revoked while nobody was watching. */
+    /** Releases the leasing keys that were revoked while nobody was watching. */
     private void releaseRevoked() {
         var all = leasingKeys.all();
         var unused = upstream.ask(RangeRequest.of(all.key(), all.rangeEnd()), RangeResponse.getDefaultInstance())
@@ -179,7 +179,7 @@ final class Leasing implements UpstreamCalls, AutoCloseable {
         release(leasingKeys.keyOf(leasingKey), leasingKey.getCreateRevision());
     }
 
-    /** Gives back the leasing key of a key, unless it was created after the revision. */
+    /** Releases the leasing key of a key, unless it was created after the revision. */
     private void release(Bytes key, long revision) {
         long owner;
         synchronized (this) {
@@ -304,7 +304,7 @@ final class Leasing implements UpstreamCalls, AutoCloseable {
 
     // ------------------------------------------------------------ writes
 
-    /** Returns the response of the only operation, as if it had been a request of its own. */
+    /** Returns the response of the only operation, as if it had been its own request. */
     private static Bytes answer(TxnResponse done) {
         var only = done.getResponses(0);
         var header = done.getHeader();

@@ -28,7 +28,7 @@ import org.kvorum.command.KeyRange;
 import org.kvorum.proto.etcdserverpb.WatchCreateRequest;
 
 /**
- * Puts the keys of all clients below a prefix, and removes it from answers. In the messages of these services, every
+ * Puts the keys of all clients below a prefix, and removes it from responses. In the messages of these services, every
  * field {@code key}, {@code keys} and {@code name} of type {@code bytes} contains keys, and {@code range_end} is the
  * end of a range.
  */

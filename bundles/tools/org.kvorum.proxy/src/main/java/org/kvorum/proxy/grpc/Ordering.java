@@ -8,7 +8,7 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.client.rpc.Messages;
 import org.kvorum.proto.etcdserverpb.RangeRequest;
 
-/** Prevents that a serializable read is older than an earlier answer: if so, reads again through the leader. */
+/** Keeps a serializable read from being older than an earlier response: if so, reads again through the leader. */
 final class Ordering implements UpstreamCalls {
     private final UpstreamCalls cluster;
     private final AtomicLong newest = new AtomicLong();

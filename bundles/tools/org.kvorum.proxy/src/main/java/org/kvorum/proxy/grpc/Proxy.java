@@ -33,7 +33,7 @@ final class Proxy implements AutoCloseable {
     /**
      * How the proxy reaches the cluster.
      *
-     * @param syncInterval how often it asks the cluster for its current members; zero for never
+     * @param syncInterval how often it fetches the current member list; zero for never
      */
     record Cluster(List<String> endpoints, Duration syncInterval, ConnectionOptions connections) {}
 

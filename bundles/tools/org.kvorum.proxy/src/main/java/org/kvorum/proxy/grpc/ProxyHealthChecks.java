@@ -13,7 +13,9 @@ import org.kvorum.command.KeyRange;
 import org.kvorum.command.RangeRequest;
 import org.kvorum.proto.etcdserverpb.WatchResponse;
 
-/** Checks whether the cluster answers. Each future completes with the problem, or with an empty text. Thread-safe. */
+/**
+ * Checks whether the cluster responds. Each future completes with the problem, or with an empty string. Thread-safe.
+ */
 record ProxyHealthChecks(UpstreamCalls cluster, ClusterWatches watches, Scheduler scheduler) {
     private static final Bytes KEY = Bytes.utf8("a");
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(5);

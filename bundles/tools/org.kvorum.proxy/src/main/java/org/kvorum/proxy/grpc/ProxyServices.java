@@ -25,7 +25,7 @@ import org.kvorum.client.rpc.Errors;
 import org.kvorum.client.rpc.RpcClient;
 import org.kvorum.client.rpc.Scheduler;
 
-/** All services of etcd, as a proxy answers them: from memory where it can, otherwise by the cluster. Thread-safe. */
+/** All services of etcd, as a proxy serves them: from memory where it can, otherwise by the cluster. Thread-safe. */
 final class ProxyServices implements AutoCloseable {
     /** The time for the calls with which the proxy keeps its leases and its registration. */
     private static final Duration OWN_TIMEOUT = Duration.ofSeconds(10);
@@ -44,7 +44,7 @@ final class ProxyServices implements AutoCloseable {
      *
      * @param namespace a prefix for all keys; may be empty
      * @param leasingPrefix where proxies keep leasing keys; empty for no leasing
-     * @param ordersReads whether a serializable read must not be older than an earlier answer
+     * @param ordersReads whether a serializable read must not be older than an earlier response
      */
     record Settings(String namespace, String leasingPrefix, boolean ordersReads, ProxyRegistry.Settings registry) {}
 
@@ -103,7 +103,7 @@ final class ProxyServices implements AutoCloseable {
                 : upstream.open(method, identity, responses);
     }
 
-    /** Returns what answers the calls of a unary method. */
+    /** Returns the handler for the calls of a unary method. */
     UpstreamCalls calls(ApiMethod method) {
         if (method.path().startsWith("etcdserverpb.KV/")) {
             return keys;
@@ -127,12 +127,12 @@ final class ProxyServices implements AutoCloseable {
         });
     }
 
-    /** Returns the checks of this proxy's way to the cluster. */
+    /** Returns the checks of this proxy's connection to the cluster. */
     ProxyHealthChecks health() {
         return health;
     }
 
-    /** Gives up the leases and the registration. Waits at most two seconds for the cluster. */
+    /** Releases the leases and the registration. Waits at most two seconds for the cluster. */
     @Override
     public void close() {
         if (registry != null) {

@@ -13,13 +13,13 @@ import org.kvorum.concurrent.Ticker;
 import org.kvorum.proto.etcdserverpb.RangeRequest;
 
 /**
- * The responses of the last ranges, for serializable reads. Only writes through this proxy remove answers, so they can
- * be old. Thread-safe.
+ * The responses of the last ranges, for serializable reads. Only writes through this proxy remove responses, so they
+ * can be old. Thread-safe.
  */
 final class RangeCache {
     /** The same number as in etcd. */
     private static final int ENTRIES_MAX = 2048;
-    /** Larger answers are not kept, so that the cache needs at most 64 MiB. */
+    /** Larger responses are not kept, so that the cache needs at most 64 MiB. */
     private static final int ANSWER_BYTES_MAX = 32 * 1024;
 
     /** Permissions can change without this proxy. */

@@ -10,7 +10,7 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.client.rpc.CallOptions;
 import org.kvorum.client.rpc.RpcClient;
 
-/** The cluster behind the proxy. Clients repeat their calls themselves, so each is sent once. Thread-safe. */
+/** The cluster behind the proxy. Clients retry their calls themselves, so each is sent once. Thread-safe. */
 final class Upstream implements UpstreamCalls {
     private static final CallOptions ONCE = CallOptions.within(Duration.ZERO).once();
 

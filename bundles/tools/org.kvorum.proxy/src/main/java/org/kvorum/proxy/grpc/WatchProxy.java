@@ -21,8 +21,8 @@ import org.kvorum.proto.etcdserverpb.WatchResponse;
 
 /**
  * Serves the watches of all clients. Equal watches share one watch of the cluster, as soon as they have reached the
- * same revision. A client that does not read gets a watch of its own later, so that it delays nobody and needs no
- * memory. Thread-safe.
+ * same revision. A client that does not read gets its own watch later, so that it delays nobody and needs no memory.
+ * Thread-safe.
  */
 final class WatchProxy {
     private static final long NO_WATCH = -1;

@@ -72,7 +72,7 @@ public final class AuthCommand {
     }
 
     /**
-     * Enables authentication. If the server refuses because the user root lacks the role root, grants the role and
+     * Enables authentication. If the server rejects because the user root lacks the role root, grants the role and
      * tries again.
      */
     private static int enable(Invocation call) {

@@ -94,7 +94,7 @@ final class CheckDatascale implements CommandHandler {
     }
 
     /**
-     * Fails with an empty text if the metric is missing, since the reason is printed to standard output, as etcdctl
+     * Fails with an empty string if the metric is missing, since the reason is printed to standard output, as etcdctl
      * does.
      */
     private static double residentBytes(Invocation call, String when) {

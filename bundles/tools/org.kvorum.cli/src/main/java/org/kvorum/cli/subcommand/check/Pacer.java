@@ -17,7 +17,7 @@ final class Pacer {
     private long due;
 
     /**
-     * Creates a pacer whose first event is due at once.
+     * Creates a pacer whose first event is due immediately.
      *
      * @param perSecond the rate
      * @param lateMax how many late events to catch up with

@@ -44,7 +44,7 @@ final class Writers implements AutoCloseable {
         this.clients = clients;
         this.free = new Semaphore(clients);
         this.latencies = latencies;
-        // registers a listener, since otherwise SIGINT ends the process at once and the keys stay
+        // registers a listener, since otherwise SIGINT exits the process immediately and the keys stay
         call.execution().stop().whenTold(() -> {});
     }
 

@@ -16,7 +16,7 @@ import org.kvorum.command.KeyRange;
 final class HistorySupport {
     private HistorySupport() {}
 
-    /** Returns a subcommand that reports the errors of its calls like every other command. */
+    /** Returns a handler that reports the errors of its calls like every other command. */
     static CommandHandler of(CommandHandler subcommand) {
         return call -> {
             try {
@@ -45,7 +45,7 @@ final class HistorySupport {
         return Bytes.wrap(Utf8.bytes(argument).toByteArray());
     }
 
-    /** Returns a revision of the command line. A request would take 0 as the current one, so it is refused. */
+    /** Returns a revision of the command line. A request would take 0 as the current one, so it is rejected. */
     static long revision(String name, long given) {
         if (given < 1) {
             throw CommandFailure.badArguments(name + " must be at least 1");

@@ -82,7 +82,7 @@ public final class UndoCommand {
     private static int run(Invocation call) {
         call.refuseArguments();
         var flags = call.values();
-        // An empty prefix is more often a variable without a value than a wish.
+        // An empty prefix is more often an unset variable than intended.
         if (flags.text("prefix").isEmpty() != flags.is("all-keys")) {
             throw CommandFailure.badArguments("specify either a non-empty --prefix or --all-keys");
         }

@@ -79,7 +79,7 @@ final class UndoReport {
         return count(Action.PUT_BACK) + count(Action.CHANGE) + count(Action.DELETE);
     }
 
-    /** Returns the number of keys that are left for a person to decide. */
+    /** Returns the number of keys that are left for an operator to decide. */
     long unwritten() {
         return count(Action.CONFLICT) + count(Outcome.CONFLICT) + count(Outcome.TOO_LARGE) + count(Outcome.DENIED);
     }

@@ -17,7 +17,7 @@ import org.kvorum.cli.text.ValueDifference;
 import org.kvorum.proto.mvccpb.KeyValue;
 import org.kvorum.text.HumanSize;
 
-/** Formats keys, values and times for people. */
+/** Formats keys, values and times for humans. */
 final class ValueFormatter {
     private ValueFormatter() {}
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** {@code history}, {@code diff} and {@code undo}: the past of keys, from a member and from its backup. */
+/** {@code history}, {@code diff} and {@code undo}: the history of keys, from a member and from its backup. */
 @NullMarked
 package org.kvorum.cli.subcommand.history;
 

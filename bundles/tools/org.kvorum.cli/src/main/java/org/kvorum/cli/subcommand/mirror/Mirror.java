@@ -28,7 +28,7 @@ import org.kvorum.proto.mvccpb.Event;
 import org.kvorum.proto.mvccpb.KeyValue;
 
 /**
- * Copies the keys below a prefix to another cluster, as of one revision, then repeats every later change there. All
+ * Copies the keys below a prefix to another cluster, as of one revision, then replays every later change there. All
  * changes of one revision are written in one transaction, or in several if there are too many. Not thread-safe, except
  * for {@link #total()}.
  */
@@ -66,7 +66,7 @@ final class Mirror {
      * Mirrors until the command is stopped.
      *
      * @param revision the first one to follow; if it is 0 or 1, all keys are copied first
-     * @throws CommandFailure if one of the clusters refuses a request
+     * @throws CommandFailure if one of the clusters rejects a request
      */
     void run(Invocation call, long revision) {
         follow(call, revision > 1 ? revision : copy() + 1);
@@ -116,7 +116,7 @@ final class Mirror {
         }
     }
 
-    /** Repeats the events of several revisions; the list contains all events of each. */
+    /** Replays the events of several revisions; the list contains all events of each. */
     private void apply(List<Event> events) {
         List<RequestOp> ops = new ArrayList<>();
         long revision = 0;

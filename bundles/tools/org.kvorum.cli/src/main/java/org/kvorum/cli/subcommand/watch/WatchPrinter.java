@@ -15,7 +15,7 @@ import org.kvorum.cli.text.GoQuote;
 import org.kvorum.proto.etcdserverpb.WatchResponse;
 import org.kvorum.proto.mvccpb.Event;
 
-/** Prints the events of a watch, and runs a program for each. */
+/** Prints the events of a watch, and runs an executable for each. */
 final class WatchPrinter {
     private final Invocation call;
     private final List<String> program;

@@ -8,10 +8,10 @@ import java.util.Set;
 import org.kvorum.cli.CommandFailure;
 
 /**
- * The arguments of a watch: keys, which may come from environment variables, and a program behind {@code --}.
+ * The arguments of a watch: keys, which may come from environment variables, and an executable behind {@code --}.
  *
  * @param keys one key, or the two ends of a range
- * @param program the program to run for each event, with its arguments; may be empty
+ * @param program the executable to run for each event, with its arguments; may be empty
  */
 record WatchWords(List<String> keys, List<String> program) {
     static final String NO_KEY = "KEY is missing";
@@ -34,7 +34,7 @@ record WatchWords(List<String> keys, List<String> program) {
     }
 
     /**
-     * Separates keys from the program.
+     * Separates keys from the executable.
      *
      * @param arguments all words except flags and {@code --}
      * @param raw all words after {@code watch}
