@@ -152,7 +152,7 @@ groups:
         labels: {severity: critical}
         annotations:
           summary: '{{ $labels.instance }} has the alarm {{ $labels.alarm_type }}.'
-          description: The cluster refuses writes. docs/operate/operations.md says what to do.
+          description: The cluster refuses writes. docs/operate/maintenance.md says what to do.
       - alert: KvorumFewFileDescriptors
         expr: process_open_fds / process_max_fds > 0.8
         for: 10m

@@ -58,8 +58,8 @@ final class SettingTableTest {
 
                 <!-- SettingTableTest writes this page from Setting and FeatureGate. -->
 
-                These are the flags of a member. [operations.md](../operate/operations.md#start-and-settings) says how to set them.
-                A *live* flag may [change while the member runs](../operate/operations.md#settings-at-run-time).
+                These are the flags of a member. [Configuration](../operate/configuration.md) says how to set them.
+                A *live* flag may [change while the member runs](../operate/configuration.md#change-settings-at-run-time).
                 """);
         Setting.Group group = null;
         for (var setting : Setting.configurable()) {

@@ -22,7 +22,7 @@ class MemoryBudgetTest {
         }
     }
 
-    /** The sizes that docs/operate/operations.md names. */
+    /** The sizes that docs/reference/limits.md names. */
     @Test
     void dataGetsTheRest() {
         assertThat(new MemoryBudget(512 * MIB).bytes(Share.DATA) / MIB).isEqualTo(226);

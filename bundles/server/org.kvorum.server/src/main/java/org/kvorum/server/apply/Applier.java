@@ -269,7 +269,7 @@ public final class Applier {
         } catch (RuntimeException e) {
             throw new IllegalStateException(
                     "the Raft log entry at index " + entry.index() + " cannot be applied (" + e
-                            + "); if every member crashes at this entry, see docs/operate/operations.md; otherwise"
+                            + "); if every member crashes at this entry, see docs/operate/disaster-recovery.md; otherwise"
                             + " replace this member",
                     e);
         }

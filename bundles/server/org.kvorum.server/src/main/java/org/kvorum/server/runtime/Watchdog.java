@@ -145,7 +145,7 @@ public final class Watchdog {
                     .addKeyValue(
                             "hint",
                             "unless --auto-repair repairs it, replace this member, or restore a backup: see"
-                                    + " docs/operate/cluster.md")
+                                    + " docs/operate/disaster-recovery.md")
                     .log("the data of this member is corrupt; it fails its health checks and transfers leadership");
         }
     }

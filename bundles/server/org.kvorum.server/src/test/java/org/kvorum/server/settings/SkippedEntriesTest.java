@@ -26,7 +26,7 @@ import org.kvorum.server.LocalCluster;
 import org.kvorum.server.start.MemberParts;
 import org.kvorum.storage.xodus.XodusEngine;
 
-/** The recovery with {@code --unsafe-skip-entries} that docs/operate/operations.md describes. */
+/** The recovery with {@code --unsafe-skip-entries} that docs/operate/disaster-recovery.md describes. */
 final class SkippedEntriesTest {
     private static final List<String> NAMES = List.of("a", "b", "c");
     private static final Pattern INTERVAL = Pattern.compile("log entries (\\d+) to (\\d+)");
