@@ -13,7 +13,7 @@
   <packaging>pom</packaging>
 
   <name>bundles</name>
-  <description>What every bundle inherits</description>
+  <description>The parent POM of all bundles</description>
 
   <modules>
     <module>base/org.kvorum.bytes</module>

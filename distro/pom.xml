@@ -13,7 +13,7 @@
   <packaging>pom</packaging>
 
   <name>distro</name>
-  <description>The program: a framework, the bundles that the resolver finds for it, and the scripts that start it</description>
+  <description>The distribution: Apache Felix, the resolved bundles, and the start scripts</description>
 
   <properties>
     <kvorum.home>${project.build.directory}/kvorum</kvorum.home>

@@ -13,5 +13,5 @@
   <artifactId>org.kvorum.bytes</artifactId>
 
   <name>org.kvorum.bytes</name>
-  <description>An immutable byte string</description>
+  <description>Immutable byte strings, the protobuf wire format and CRC-32C</description>
 </project>

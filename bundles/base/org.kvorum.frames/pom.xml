@@ -13,5 +13,5 @@
   <artifactId>org.kvorum.frames</artifactId>
 
   <name>org.kvorum.frames</name>
-  <description>Frames of HTTP/2 and HPACK, without sockets</description>
+  <description>HTTP/2 frames and HPACK, without I/O</description>
 </project>

@@ -13,7 +13,7 @@
   <artifactId>org.kvorum.sockets</artifactId>
 
   <name>org.kvorum.sockets</name>
-  <description>Netty's sockets by epoll or NIO, for clients and peers</description>
+  <description>Netty sockets (epoll or NIO) for the client and peer ports</description>
 
   <dependencies>
     <dependency>

@@ -13,5 +13,5 @@
   <artifactId>org.kvorum.text</artifactId>
 
   <name>org.kvorum.text</name>
-  <description>Text as Go writes it: durations, JSON strings and log files</description>
+  <description>Go-compatible text formats (durations, URLs, JSON) and log file rotation</description>
 </project>

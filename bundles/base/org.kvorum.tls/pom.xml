@@ -13,7 +13,7 @@
   <artifactId>org.kvorum.tls</artifactId>
 
   <name>org.kvorum.tls</name>
-  <description>TLS for clients and peers, with certificates that can be exchanged at run time</description>
+  <description>TLS for clients and peers, with certificate reloading</description>
 
   <properties>
     <!-- Only the second compiler is fast enough to generate many keys. The package is open as in the distribution. -->

@@ -13,7 +13,7 @@
   <artifactId>org.kvorum.command</artifactId>
 
   <name>org.kvorum.command</name>
-  <description>What is replicated, and its codec</description>
+  <description>The commands in the Raft log, and their codec</description>
 
   <dependencies>
     <dependency>

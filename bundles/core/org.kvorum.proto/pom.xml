@@ -13,7 +13,7 @@
   <artifactId>org.kvorum.proto</artifactId>
 
   <name>org.kvorum.proto</name>
-  <description>etcd's messages</description>
+  <description>The protobuf messages of the gRPC API</description>
 
   <properties>
     <forbiddenapis.skip>true</forbiddenapis.skip>

@@ -13,7 +13,7 @@
   <artifactId>org.kvorum.configadmin</artifactId>
 
   <name>org.kvorum.configadmin</name>
-  <description>Members and their settings by the Configuration Admin Service</description>
+  <description>Defines and configures members through the OSGi Configuration Admin Service</description>
 
   <dependencies>
     <dependency>

@@ -13,7 +13,7 @@
   <artifactId>org.kvorum.console</artifactId>
 
   <name>org.kvorum.console</name>
-  <description>The console in the browser</description>
+  <description>The web console</description>
 
   <properties>
     <cluster.break.version>1.0.2</cluster.break.version>

@@ -13,7 +13,7 @@
   <artifactId>org.kvorum.health</artifactId>
 
   <name>org.kvorum.health</name>
-  <description>The health of members as checks of Felix</description>
+  <description>Member health checks for Apache Felix Health Check</description>
 
   <dependencies>
     <dependency>

@@ -13,7 +13,7 @@
   <artifactId>org.kvorum.local</artifactId>
 
   <name>org.kvorum.local</name>
-  <description>Services for others in the same process</description>
+  <description>The in-process client of a member</description>
 
   <dependencies>
     <dependency>

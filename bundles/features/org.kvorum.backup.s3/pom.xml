@@ -13,7 +13,7 @@
   <artifactId>org.kvorum.backup.s3</artifactId>
 
   <name>org.kvorum.backup.s3</name>
-  <description>The backup target for S3 and compatible stores</description>
+  <description>The backup target for S3-compatible object stores</description>
 
   <dependencies>
     <dependency>

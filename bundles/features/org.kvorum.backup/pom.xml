@@ -13,7 +13,7 @@
   <artifactId>org.kvorum.backup</artifactId>
 
   <name>org.kvorum.backup</name>
-  <description>The continuous backup, its restore, and the target for directories</description>
+  <description>Continuous backup and point-in-time recovery, with the file system target</description>
 
   <dependencies>
     <dependency>

@@ -13,7 +13,7 @@
   <artifactId>org.kvorum.repair</artifactId>
 
   <name>org.kvorum.repair</name>
-  <description>Repairs that a member makes by itself</description>
+  <description>Self-repair of members</description>
 
   <dependencies>
     <dependency>

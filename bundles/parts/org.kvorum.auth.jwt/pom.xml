@@ -13,7 +13,7 @@
   <artifactId>org.kvorum.auth.jwt</artifactId>
 
   <name>org.kvorum.auth.jwt</name>
-  <description>JSON Web Tokens for users who have logged in</description>
+  <description>JSON Web Token (JWT) authentication</description>
 
   <properties>
     <!-- Only the second compiler is fast enough to generate many keys. -->

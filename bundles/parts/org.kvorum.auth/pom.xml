@@ -13,7 +13,7 @@
   <artifactId>org.kvorum.auth</artifactId>
 
   <name>org.kvorum.auth</name>
-  <description>Users, roles, permissions and simple tokens</description>
+  <description>Authentication and role-based access control (RBAC)</description>
 
   <dependencies>
     <dependency>

@@ -13,7 +13,7 @@
   <artifactId>org.kvorum.cluster</artifactId>
 
   <name>org.kvorum.cluster</name>
-  <description>Membership and versions of the cluster</description>
+  <description>Cluster membership and cluster version</description>
 
   <dependencies>
     <dependency>

@@ -13,7 +13,7 @@
   <artifactId>org.kvorum.config</artifactId>
 
   <name>org.kvorum.config</name>
-  <description>Flags, environment and configuration file</description>
+  <description>Reads flags, environment variables and the configuration file</description>
 
   <dependencies>
     <dependency>

@@ -13,7 +13,7 @@
   <artifactId>org.kvorum.discovery.dns</artifactId>
 
   <name>org.kvorum.discovery.dns</name>
-  <description>Discovery by SRV records</description>
+  <description>Cluster bootstrap by DNS SRV discovery</description>
 
   <dependencies>
     <dependency>

@@ -13,7 +13,7 @@
   <artifactId>org.kvorum.discovery.etcd</artifactId>
 
   <name>org.kvorum.discovery.etcd</name>
-  <description>Discovery by a registry in another etcd</description>
+  <description>Cluster bootstrap by an etcd discovery service</description>
 
   <dependencies>
     <dependency>

@@ -13,7 +13,7 @@
   <artifactId>org.kvorum.discovery.fixed</artifactId>
 
   <name>org.kvorum.discovery.fixed</name>
-  <description>Discovery by a list of members</description>
+  <description>Cluster bootstrap from a static member list</description>
 
   <dependencies>
     <dependency>

@@ -13,7 +13,7 @@
   <artifactId>org.kvorum.lease</artifactId>
 
   <name>org.kvorum.lease</name>
-  <description>Leases</description>
+  <description>Leases and their expiry</description>
 
   <dependencies>
     <dependency>

@@ -13,7 +13,7 @@
   <artifactId>org.kvorum.logging</artifactId>
 
   <name>org.kvorum.logging</name>
-  <description>slf4j provider that writes etcd's JSON lines</description>
+  <description>An SLF4J provider that writes etcd's JSON log format</description>
 
   <properties>
     <forbiddenapis.skip>true</forbiddenapis.skip>

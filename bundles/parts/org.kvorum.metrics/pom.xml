@@ -13,7 +13,7 @@
   <artifactId>org.kvorum.metrics</artifactId>
 
   <name>org.kvorum.metrics</name>
-  <description>A registry of metrics and the page that shows them</description>
+  <description>A metrics registry with Prometheus exposition</description>
 
   <dependencies>
     <dependency>

@@ -13,7 +13,7 @@
   <artifactId>org.kvorum.mvcc</artifactId>
 
   <name>org.kvorum.mvcc</name>
-  <description>The multi-version key-value store</description>
+  <description>The multi-version (MVCC) key-value store</description>
 
   <dependencies>
     <dependency>

@@ -13,7 +13,7 @@
   <artifactId>org.kvorum.policy</artifactId>
 
   <name>org.kvorum.policy</name>
-  <description>Limits and the audit log</description>
+  <description>Rate limits, quotas and the audit log</description>
 
   <dependencies>
     <dependency>

@@ -13,7 +13,7 @@
   <artifactId>org.kvorum.storage.memory</artifactId>
 
   <name>org.kvorum.storage.memory</name>
-  <description>Storage engine in memory</description>
+  <description>In-memory storage engine</description>
 
   <dependencies>
     <dependency>

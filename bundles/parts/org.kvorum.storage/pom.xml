@@ -13,7 +13,7 @@
   <artifactId>org.kvorum.storage</artifactId>
 
   <name>org.kvorum.storage</name>
-  <description>What storage engines share</description>
+  <description>The backend: a write-behind buffer in front of a storage engine</description>
 
   <dependencies>
     <dependency>

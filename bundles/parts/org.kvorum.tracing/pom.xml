@@ -13,7 +13,7 @@
   <artifactId>org.kvorum.tracing</artifactId>
 
   <name>org.kvorum.tracing</name>
-  <description>Traces of requests for OpenTelemetry</description>
+  <description>Distributed tracing with OpenTelemetry</description>
 
   <dependencies>
     <dependency>

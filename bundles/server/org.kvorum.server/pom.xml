@@ -13,7 +13,7 @@
   <artifactId>org.kvorum.server</artifactId>
 
   <name>org.kvorum.server</name>
-  <description>The member: its loop, apply chain and reads</description>
+  <description>The member: startup, the Raft and apply loops, and request handling</description>
 
   <properties>
     <!-- Many tests wait for elections, and most other modules wait for this one. -->

@@ -13,7 +13,7 @@
   <artifactId>org.kvorum.arch</artifactId>
 
   <name>org.kvorum.arch</name>
-  <description>Proves that imports between bundles only point down</description>
+  <description>Architecture tests: checks the dependencies between bundles</description>
 
   <dependencies>
     <!-- for the comparison of its public API with api.txt -->

@@ -13,7 +13,7 @@
   <artifactId>org.kvorum.backup.contract</artifactId>
 
   <name>org.kvorum.backup.contract</name>
-  <description>What every backup target must do, as tests it runs</description>
+  <description>Contract tests for backup targets</description>
 
   <dependencies>
     <dependency>

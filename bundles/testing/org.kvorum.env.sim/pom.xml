@@ -13,7 +13,7 @@
   <artifactId>org.kvorum.env.sim</artifactId>
 
   <name>org.kvorum.env.sim</name>
-  <description>Time, randomness, loops and disk of a simulated world</description>
+  <description>Simulated time, randomness, event loops and disk</description>
 
   <dependencies>
     <dependency>

@@ -13,7 +13,7 @@
   <artifactId>org.kvorum.storage.contract</artifactId>
 
   <name>org.kvorum.storage.contract</name>
-  <description>What every storage engine must do, as tests it runs</description>
+  <description>Contract tests for storage engines</description>
 
   <dependencies>
     <dependency>

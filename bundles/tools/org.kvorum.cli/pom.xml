@@ -13,7 +13,7 @@
   <artifactId>org.kvorum.cli</artifactId>
 
   <name>org.kvorum.cli</name>
-  <description>The commands of a client: etcdctl's words and outputs over any gRPC channel</description>
+  <description>etcdctl-compatible commands over any gRPC channel</description>
 
   <dependencies>
     <dependency>

@@ -13,7 +13,7 @@
   <artifactId>org.kvorum.ctl</artifactId>
 
   <name>org.kvorum.ctl</name>
-  <description>kvorumctl: the commands as a program, over gRPC</description>
+  <description>kvorumctl, the command-line client</description>
 
   <!-- a program: what others are given, it takes from the operating system -->
   <properties>

@@ -13,7 +13,7 @@
   <artifactId>org.kvorum.embed</artifactId>
 
   <name>org.kvorum.embed</name>
-  <description>A member in the caller's JVM, put together without a framework</description>
+  <description>An embedded server that runs without an OSGi framework</description>
 
   <dependencies>
     <dependency>

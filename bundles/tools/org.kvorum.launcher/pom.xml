@@ -13,7 +13,7 @@
   <artifactId>org.kvorum.launcher</artifactId>
 
   <name>org.kvorum.launcher</name>
-  <description>Starts the framework and its bundles</description>
+  <description>Starts the OSGi framework and its bundles</description>
 
   <properties>
     <forbiddenapis.skip>true</forbiddenapis.skip>

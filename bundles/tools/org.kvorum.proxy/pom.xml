@@ -13,7 +13,7 @@
   <artifactId>org.kvorum.proxy</artifactId>
 
   <name>org.kvorum.proxy</name>
-  <description>The programs kvorum gateway and kvorum grpc-proxy</description>
+  <description>The subcommands kvorum gateway and kvorum grpc-proxy</description>
 
   <dependencies>
     <dependency>

@@ -13,7 +13,7 @@
   <artifactId>org.kvorum.client</artifactId>
 
   <name>org.kvorum.client</name>
-  <description>A client for Kvorum and etcd</description>
+  <description>A Java client for Kvorum and etcd</description>
 
   <dependencies>
     <dependency>

@@ -40,7 +40,7 @@ final class Faults {
     private final Dice dice;
     private final List<Fault> kinds;
     private final Reshaping reshaping;
-    private final Corruptions corruptions;
+    private final CorruptionFaults corruptions;
     private boolean started;
     private boolean over;
     private boolean watchdogsRun;
@@ -53,13 +53,13 @@ final class Faults {
         this.scenario = world.scenario();
         this.dice = world.dice("faults");
         this.reshaping = reshaping;
-        this.corruptions = new Corruptions(world, reshaping);
+        this.corruptions = new CorruptionFaults(world, reshaping);
         this.kinds = scenario.get(Scenario.FAULTS);
         this.watchdogsRun =
                 Stream.of(Fault.PAUSE, Fault.SLOW_LOOP, Fault.LONG_TASKS).noneMatch(scenario::has);
     }
 
-    Corruptions corruptions() {
+    CorruptionFaults corruptions() {
         return corruptions;
     }
 
@@ -78,7 +78,7 @@ final class Faults {
             loop.schedule(dice.between(Duration.ZERO, scenario.get(Scenario.FAULTY)), this::alarm);
         }
         if (scenario.get(Scenario.QUOTA_BYTES) != 0) {
-            makeRoom();
+            makeSpace();
         }
         if (scenario.has(Fault.KILL) || scenario.has(Fault.POWER)) {
             network.watchElections(this::election);
@@ -86,7 +86,7 @@ final class Faults {
     }
 
     /** Acts as the operator of a cluster that reaches its quota. The clients delete and compact meanwhile. */
-    private void makeRoom() {
+    private void makeSpace() {
         if (world.leader()
                 .flatMap(Machine::member)
                 .filter(leader -> !leader.maintenance().alarms(0).isEmpty())
@@ -95,7 +95,7 @@ final class Faults {
             world.machines().forEach(Machine::defragment);
             later(dice.millis(50, 300), () -> alarm(DEACTIVATE));
         }
-        later(dice.millis(300, 1500), this::makeRoom);
+        later(dice.millis(300, 1500), this::makeSpace);
     }
 
     /** Kills some members that take part in an election, because then it matters what a member remembers. */

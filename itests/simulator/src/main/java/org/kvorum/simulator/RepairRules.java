@@ -26,7 +26,7 @@ import org.kvorum.api.repair.RepairFactory;
  */
 final class RepairRules {
     private static final Set<String> CHANGES =
-            Set.of("setAside", "fetchStore", "proposePendingReplacement", "proposeLearner", "proposeStart");
+            Set.of("quarantine", "fetchStore", "proposePendingReplacement", "proposeLearner", "proposeStart");
 
     private RepairRules() {}
 
@@ -77,10 +77,10 @@ final class RepairRules {
                 && Objects.equals(arguments[2], own.identity().memberId())) {
             run.violation("no harm", machine.name() + " removes its ID, although the WAL of that ID is in place");
         }
-        boolean reported = method.equals("setAside")
+        boolean reported = method.equals("quarantine")
                 ? Objects.equals(arguments[1], true)
                 : machine.files().containsKey(Path.of("/data/member/kvorum/finding"));
-        if ((method.equals("setAside") || method.equals("installStore"))
+        if ((method.equals("quarantine") || method.equals("installStore"))
                 && !reported
                 && run.machines.stream()
                         .filter(other -> other != machine)

@@ -795,7 +795,7 @@ enum Mutant implements Sabotage {
                     (idle, repair) -> idle.corruption().isPresent()
                             ? repair.recover(idle)
                             : idle.initialMembers()
-                                    .thenApply(any -> new RecoveryOutcome.Found(1, any.clusterId()))
+                                    .thenApply(any -> new RecoveryOutcome.Bootstrap(1, any.clusterId()))
                                     .toCompletableFuture());
         }
     },

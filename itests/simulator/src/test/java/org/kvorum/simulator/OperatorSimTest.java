@@ -48,8 +48,8 @@ final class OperatorSimTest {
             @Override
             public RepairFactory on(RepairFactory repairs) {
                 return Mutant.recoveries(repairs, (idle, repair) -> repair.recover(idle)
-                        .thenApply(how -> computedIds && how instanceof RecoveryOutcome.Found found
-                                ? new RecoveryOutcome.Found(found.term(), sameId)
+                        .thenApply(how -> computedIds && how instanceof RecoveryOutcome.Bootstrap found
+                                ? new RecoveryOutcome.Bootstrap(found.term(), sameId)
                                 : how));
             }
         };

@@ -36,7 +36,7 @@ public final class AddressCheck implements CertificateCheck {
             return;
         }
         throw new CertificateException("tls: \"" + address + "\" does not match any of IPAddresses "
-                + names.addressTexts() + " or DNSNames " + names.hosts() + " of the certificate");
+                + names.addressStrings() + " or DNSNames " + names.hosts() + " of the certificate");
     }
 
     private boolean isOneOf(List<String> hosts, InetAddress remote) {

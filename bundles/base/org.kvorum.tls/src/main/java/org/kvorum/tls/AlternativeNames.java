@@ -76,7 +76,7 @@ record AlternativeNames(List<String> hosts, List<ByteBuffer> addresses, List<Str
     boolean include(String host) {
         var address = IpAddresses.parse(host);
         if (address != null) {
-            return addressTexts().contains(IpAddresses.text(address.getAddress()));
+            return addressStrings().contains(IpAddresses.text(address.getAddress()));
         }
         var asked = lowerCase(host);
         var name = asked.endsWith(".") ? asked.substring(0, asked.length() - 1) : asked;
@@ -100,7 +100,7 @@ record AlternativeNames(List<String> hosts, List<ByteBuffer> addresses, List<Str
     }
 
     /** Returns the IP addresses as strings. */
-    List<String> addressTexts() {
+    List<String> addressStrings() {
         return addresses.stream()
                 .map(address -> IpAddresses.text(address.array()))
                 .toList();

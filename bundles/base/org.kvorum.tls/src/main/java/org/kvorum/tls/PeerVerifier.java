@@ -113,7 +113,7 @@ sealed class PeerVerifier extends X509ExtendedTrustManager {
         var host = asked.replaceFirst("^([^:]+):\\d+$", "$1");
         if (!names.include(host)) {
             var all = new ArrayList<>(names.hosts());
-            all.addAll(names.addressTexts());
+            all.addAll(names.addressStrings());
             throw CertificateRejectedException.unverified(
                     CertificateRejectedException.Alert.BAD_CERTIFICATE,
                     "certificate is "

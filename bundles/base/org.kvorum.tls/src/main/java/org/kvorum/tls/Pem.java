@@ -25,7 +25,7 @@ public final class Pem {
     private static final String BEGIN = "-----BEGIN ";
     private static final String END = "-----END ";
     private static final Pattern BASE64 = Pattern.compile("[A-Za-z0-9+/]*+={0,2}");
-    private static final Pattern BLANKS = Pattern.compile("[ \t\r]");
+    private static final Pattern WHITESPACE = Pattern.compile("[ \t\r]");
 
     private Pem() {}
 
@@ -146,7 +146,7 @@ public final class Pem {
         var content = lines.subList(1, lines.size() - 1).stream()
                 .dropWhile(header -> header.contains(":"))
                 .collect(Collectors.joining());
-        content = BLANKS.matcher(content).replaceAll("");
+        content = WHITESPACE.matcher(content).replaceAll("");
         return content.length() % 4 == 0 && BASE64.matcher(content).matches();
     }
 

@@ -107,7 +107,7 @@ final class Leader extends RoleBehavior {
             }
         }
         if (consensus.timers().heartbeatTick()) {
-            if (isLeaving() && handOver()) {
+            if (isLeaving() && transferLeadership()) {
                 consensus.becomeFollower(consensus.term(), 0);
                 return;
             }
@@ -311,7 +311,7 @@ final class Leader extends RoleBehavior {
     }
 
     /** Starts a leadership transfer to an up-to-date voter; returns whether there is one. */
-    private boolean handOver() {
+    private boolean transferLeadership() {
         for (long voter : consensus.tracker().membership().voters()) {
             var member = consensus.tracker().progress(voter);
             if (member != null && member.match() == consensus.log().lastIndex()) {

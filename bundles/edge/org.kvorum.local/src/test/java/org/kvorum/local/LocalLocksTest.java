@@ -39,7 +39,7 @@ final class LocalLocksTest {
     private Path directory;
 
     private LocalMember node;
-    private AnswerGate gate;
+    private ResponseGate gate;
     private LocalServices services;
     private KvClient kv;
     private Leases leases;
@@ -48,7 +48,7 @@ final class LocalLocksTest {
     @BeforeEach
     void start() throws Exception {
         node = LocalMember.start(directory);
-        gate = new AnswerGate(node.member);
+        gate = new ResponseGate(node.member);
         services = new LocalServices(gate.front());
         kv = services.keyValue();
         leases = services.leases();

@@ -57,7 +57,10 @@ final class AutoRepair implements Repair {
         var alarm = new SpaceAlarmTask(context, member);
         var slowLeader = new SlowLeaderTask(context, member);
         Supplier<MaintenanceStatus> maintenance = () -> new MaintenanceStatus(
-                defragmentation.step(), alarm.hasRoom(), member.pace().delay().toMillis(), slowLeader.isResting());
+                defragmentation.step(),
+                alarm.hasSpace(),
+                member.latency().delay().toMillis(),
+                slowLeader.isCoolingDown());
         var check = new HashCheck(context, member);
         hashes = check;
         var tasks = List.of(

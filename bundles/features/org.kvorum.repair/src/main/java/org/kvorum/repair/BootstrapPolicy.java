@@ -43,7 +43,7 @@ final class BootstrapPolicy {
             return Optional.of(
                     awaited && facts.progress().nanos() - agreed.sinceNanos() < LINGER.toNanos()
                             ? new RecoveryStep.Convince(agreed.term(), agreed.clusterId())
-                            : new RecoveryStep.Start(new RecoveryOutcome.Found(agreed.term(), agreed.clusterId())));
+                            : new RecoveryStep.Start(new RecoveryOutcome.Bootstrap(agreed.term(), agreed.clusterId())));
         }
         if (facts.self().flags().joins()
                 || !facts.peers().stream().allMatch(peer -> peer.isBlank() || peer.expectsRestore())) {

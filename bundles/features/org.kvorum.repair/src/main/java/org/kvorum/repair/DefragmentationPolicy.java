@@ -21,8 +21,8 @@ record DefragmentationPolicy(long steadyBytes, long steadySinceNanos, long lastN
     /** Pages that new writes use again need no defragmentation. */
     private static final Duration STEADY = Duration.ofSeconds(15);
 
-    private static final Duration REST = Duration.ofMinutes(1);
-    private static final Duration URGENT_REST = Duration.ofSeconds(2);
+    private static final Duration COOLDOWN = Duration.ofMinutes(1);
+    private static final Duration URGENT_COOLDOWN = Duration.ofSeconds(2);
     private static final Duration FIRST_BACK_OFF = Duration.ofSeconds(15);
 
     /** The longest backoff is about an hour. */
@@ -30,7 +30,7 @@ record DefragmentationPolicy(long steadyBytes, long steadySinceNanos, long lastN
 
     /** Returns the policy of a member that has just started. */
     static DefragmentationPolicy at(long nanos) {
-        return new DefragmentationPolicy(0, nanos, nanos - REST.toNanos(), 0, 0);
+        return new DefragmentationPolicy(0, nanos, nanos - COOLDOWN.toNanos(), 0, 0);
     }
 
     /** Returns the policy after a new measurement of the sizes. */
@@ -55,13 +55,13 @@ record DefragmentationPolicy(long steadyBytes, long steadySinceNanos, long lastN
         }
         var unused = room.unused() + " of the " + room.size() + " bytes of the database are unused";
         boolean tight = room.alarm() || room.left() < room.quota() / 5;
-        if (tight && urgentBytesMin(room) <= room.unused() && URGENT_REST.toNanos() <= nanos - lastNanos) {
+        if (tight && urgentBytesMin(room) <= room.unused() && URGENT_COOLDOWN.toNanos() <= nanos - lastNanos) {
             return Optional.of(
                     unused + (room.alarm() ? ", and the NOSPACE alarm is active" : ", and it is near its quota"));
         }
         boolean pays = Math.max(room.size() / 3, Math.min(UNUSED_BYTES_MIN, room.quota() / 16)) <= room.unused()
                 && STEADY.toNanos() <= nanos - steadySinceNanos
-                && REST.toNanos() <= nanos - lastNanos;
+                && COOLDOWN.toNanos() <= nanos - lastNanos;
         return pays ? Optional.of(unused + ", and new writes do not reuse them") : Optional.empty();
     }
 

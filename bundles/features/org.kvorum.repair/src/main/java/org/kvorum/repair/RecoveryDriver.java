@@ -43,7 +43,7 @@ final class RecoveryDriver {
     /** The member list when this process last ran a member. */
     private final List<MemberInfo> known;
 
-    private final PeerPoller survey;
+    private final PeerPoller poller;
     private final PeerHashes hashes;
     private final AutoRestore selfRestore;
     private final CompletableFuture<RecoveryOutcome> recovered = new CompletableFuture<>();
@@ -74,7 +74,7 @@ final class RecoveryDriver {
         this.membersFile = membersFile;
         this.flags = flags;
         this.known = known;
-        this.survey = new PeerPoller(context, member, recovered::completeExceptionally);
+        this.poller = new PeerPoller(context, member, recovered::completeExceptionally);
         this.hashes = new PeerHashes(context, member);
         this.selfRestore = new AutoRestore(context, member);
         // A directory that has been part of a cluster is never mistaken for a new one.
@@ -124,8 +124,8 @@ final class RecoveryDriver {
 
     private void round() {
         var listed = membersFile.read();
-        var initialMembers = survey.initialMembers();
-        var unused = survey.ask(Stream.concat(listed.stream(), known.stream()).toList())
+        var initialMembers = poller.initialMembers();
+        var unused = poller.ask(Stream.concat(listed.stream(), known.stream()).toList())
                 .thenCompose(peers -> take(decide(facts(listed, initialMembers, peers))))
                 .whenComplete((done, failure) -> {
                     if (failure != null) {
@@ -177,7 +177,7 @@ final class RecoveryDriver {
                 data);
         var progress =
                 new RecoveryInput.Progress(phase, context.nanos(), salt, hashes.agreeing(), selfRestore.backup());
-        return new RecoveryInput(self, progress, initialMembers, survey.calls(), peers, context.now(), survey.waited());
+        return new RecoveryInput(self, progress, initialMembers, poller.calls(), peers, context.now(), poller.waited());
     }
 
     private CompletionStage<?> take(RecoveryStep step) {
@@ -245,14 +245,14 @@ final class RecoveryDriver {
             return rebuilt("a snapshot of another member", member.installStore());
         }
         if (step instanceof RecoveryStep.Replay) {
-            return rebuilt("the log", member.setAside(Corruption.Part.STORE, false));
+            return rebuilt("the log", member.quarantine(Corruption.Part.STORE, false));
         }
         if (member.corruption().isPresent()) {
             // Without a cluster ID, nothing shows that the cluster has what these files have.
             boolean doubtful = member.clusterId() == 0 && context.state().get().clusterId() == 0;
             record(
                     "set-aside",
-                    "quarantined the data of this member in " + member.setAside(Corruption.Part.LOG, doubtful));
+                    "quarantined the data of this member in " + member.quarantine(Corruption.Part.LOG, doubtful));
         }
         if (step instanceof RecoveryStep.Leave leave) {
             long clusterId = leave.majority().clusterId();
@@ -317,7 +317,7 @@ final class RecoveryDriver {
     /** Logs what the member waits for, when that changes and periodically. Each recovery begins with a short wait. */
     private void remind(State state, String reason) {
         boolean due = !reason.equals(logged.reason()) || REMINDER.toNanos() < context.nanos() - logged.nanos();
-        if (due && 2 <= survey.waited().toSeconds()) {
+        if (due && 2 <= poller.waited().toSeconds()) {
             logged = new Line(reason, context.nanos());
             (state == State.HELD_BACK || state == State.BLOCKED ? LOG.atError() : LOG.atWarn())
                     .addKeyValue("reason", reason)

@@ -133,15 +133,15 @@ final class RecoveryPolicy {
             return new RecoveryStep.Start(new RecoveryOutcome.Join(listed.id(), clusterId, members));
         }
         if (isOwnId || PeerObservation.hasStarted(listed)) {
-            return obstacle(listed, streakOf(listed), true).orElseGet(() -> leave(listed));
+            return obstacle(listed, backoffOf(listed), true).orElseGet(() -> leave(listed));
         }
-        if (isNeededForAMajority(listed)) {
+        if (isNeededForQuorum(listed)) {
             return new RecoveryStep.Start(new RecoveryOutcome.Join(listed.id(), clusterId, members));
         }
         if (mayHaveAnOpenVote(listed)) {
             return obstacle(listed, RepairBackoff.NONE, true).orElseGet(() -> leave(listed));
         }
-        return withoutMajority()
+        return withoutQuorum()
                 .or(() -> notCalled(listed))
                 .orElseGet(() -> new RecoveryStep.Announce(majority, listed.id()));
     }
@@ -156,7 +156,7 @@ final class RecoveryPolicy {
     }
 
     private Replacement successorOf(MemberInfo old) {
-        return new Replacement(isToVote(old), streakOf(old).plus(facts.now()).repairs(), facts.now());
+        return new Replacement(isToVote(old), backoffOf(old).plus(facts.now()).repairs(), facts.now());
     }
 
     /**
@@ -190,11 +190,11 @@ final class RecoveryPolicy {
         // etcd members keep no pending replacement.
         var mark = pendingReplacement
                 .map(this::successorOf)
-                .or(() -> Optional.ofNullable(state.vacant() ? state.replacement() : null));
+                .or(() -> Optional.ofNullable(state.replacementPending() ? state.replacement() : null));
         if (mark.isEmpty() && !self.wanted()) {
             return isRemoved() && source.current()
                     ? new RecoveryStep.Start(new RecoveryOutcome.Removed())
-                    : withoutMajority()
+                    : withoutQuorum()
                             .orElseGet(() -> blocked("the cluster has no member at " + String.join(",", self.urls())
                                     + "; to add one, run 'member add' or list it in --members-file"));
         }
@@ -211,22 +211,22 @@ final class RecoveryPolicy {
      * cluster grows from one voter to two. Every majority then includes the other voter, which remembers what this one
      * may have forgotten.
      */
-    private boolean isNeededForAMajority(MemberInfo listed) {
+    private boolean isNeededForQuorum(MemberInfo listed) {
         return self.corruption() == null && !listed.learner() && voters() == 2 && callers(listed, otherVoters()) == 1;
     }
 
     /** Returns the step that must come before any change; empty if there is none. */
-    private Optional<RecoveryStep> obstacle(@Nullable MemberInfo listed, RepairBackoff streak, boolean asLearner) {
-        return withoutMajority()
+    private Optional<RecoveryStep> obstacle(@Nullable MemberInfo listed, RepairBackoff backoff, boolean asLearner) {
+        return withoutQuorum()
                 .or(() -> listed == null ? Optional.empty() : notCalled(listed))
-                .or(() -> heldBack(streak))
+                .or(() -> heldBack(backoff))
                 .or(this::withoutSpace)
                 .or(this::withoutTurn)
                 .or(() -> asLearner ? withoutPlace() : Optional.empty())
                 .or(this::withoutAgreement);
     }
 
-    private Optional<RecoveryStep> withoutMajority() {
+    private Optional<RecoveryStep> withoutQuorum() {
         if (majority.quorum() <= majority.healthy().size()) {
             return Optional.empty();
         }
@@ -245,13 +245,13 @@ final class RecoveryPolicy {
                         + String.join(",", listed.peerUrls()));
     }
 
-    private Optional<RecoveryStep> heldBack(RepairBackoff streak) {
-        return !wantsTurn() && streak.holdsBack(facts.now(), facts.waited())
+    private Optional<RecoveryStep> heldBack(RepairBackoff backoff) {
+        return !wantsTurn() && backoff.holdsBack(facts.now(), facts.waited())
                 ? Optional.of(new RecoveryStep.Wait(
                         State.HELD_BACK,
-                        "this member was repaired " + streak.repairs()
+                        "this member was repaired " + backoff.repairs()
                                 + " times in a row, so the next repair is delayed until "
-                                + streak.last().plus(streak.pause()) + "; check its disk"))
+                                + backoff.last().plus(backoff.pause()) + "; check its disk"))
                 : Optional.empty();
     }
 
@@ -373,7 +373,8 @@ final class RecoveryPolicy {
                 .flatMap(view -> Stream.ofNullable(view.replacements().get(member.id())))
                 .findFirst()
                 .or(() -> Optional.ofNullable(state.replacement())
-                        .filter(mark -> member.equals(own) && (state.vacant() || state.memberId() == member.id())));
+                        .filter(mark ->
+                                member.equals(own) && (state.replacementPending() || state.memberId() == member.id())));
     }
 
     /** Returns whether a member has a vote, or is on its way to one. */
@@ -381,7 +382,7 @@ final class RecoveryPolicy {
         return !member.learner() || markOf(member).filter(Replacement::voter).isPresent();
     }
 
-    private RepairBackoff streakOf(MemberInfo member) {
+    private RepairBackoff backoffOf(MemberInfo member) {
         return markOf(member)
                 .map(mark -> new RepairBackoff(mark.repairs(), mark.time()))
                 .orElse(RepairBackoff.NONE);

@@ -14,7 +14,7 @@ final class RecoveryTask implements MaintenanceTask {
     private static final Logger LOG = LoggerFactory.getLogger(RecoveryTask.class);
 
     /** A corrupt leader transfers leadership by itself; it gets this many rounds for that. */
-    private static final int HAND_OVER_ROUNDS = 6;
+    private static final int TRANSFER_ROUNDS = 6;
 
     /** A learner has caught up if it has all committed entries within this time. */
     private static final Duration CAUGHT_UP = Duration.ofSeconds(1);
@@ -38,7 +38,7 @@ final class RecoveryTask implements MaintenanceTask {
         var corruption = supervised.corruption();
         if (corruption.isEmpty()) {
             promoteIfDue(now);
-        } else if (!now.isLeader() || HAND_OVER_ROUNDS < ++roundsAsLeader) {
+        } else if (!now.isLeader() || TRANSFER_ROUNDS < ++roundsAsLeader) {
             supervised.restart(corruption.get());
         }
     }

@@ -16,7 +16,7 @@ import org.kvorum.api.member.Replacement;
  * @param rebuilds the rebuilds of the store
  * @param vainRebuilds how many of them were made since the member last ran
  * @param replacement the mark of the member that replaces the old ID; {@code null} if none
- * @param vacant whether it has proposed to remove its old ID, and has not taken a new one yet
+ * @param replacementPending whether it has proposed to remove its old ID, and has not taken a new one yet
  */
 record RepairState(
         long clusterId,
@@ -25,15 +25,16 @@ record RepairState(
         RepairBackoff rebuilds,
         int vainRebuilds,
         @Nullable Replacement replacement,
-        boolean vacant) {
+        boolean replacementPending) {
     static final RepairState NONE = new RepairState(0, 0, 0, RepairBackoff.NONE, 0, null, false);
 
     RepairState bootstrapping(long announced) {
-        return new RepairState(clusterId, memberId, announced, rebuilds, vainRebuilds, replacement, vacant);
+        return new RepairState(clusterId, memberId, announced, rebuilds, vainRebuilds, replacement, replacementPending);
     }
 
     RepairState rebuilt(Instant now) {
-        return new RepairState(clusterId, memberId, salt, rebuilds.plus(now), vainRebuilds + 1, replacement, vacant);
+        return new RepairState(
+                clusterId, memberId, salt, rebuilds.plus(now), vainRebuilds + 1, replacement, replacementPending);
     }
 
     RepairState replacing(long cluster, Replacement mark) {
@@ -42,11 +43,18 @@ record RepairState(
 
     /** A member that takes an ID which it has not added itself is not a replacement. */
     RepairState joining(long cluster) {
-        return new RepairState(cluster, memberId, 0, rebuilds, vainRebuilds, vacant ? replacement : null, vacant);
+        return new RepairState(
+                cluster,
+                memberId,
+                0,
+                rebuilds,
+                vainRebuilds,
+                replacementPending ? replacement : null,
+                replacementPending);
     }
 
     RepairState running(long cluster, long member) {
-        boolean same = cluster == clusterId && (vacant || member == memberId);
+        boolean same = cluster == clusterId && (replacementPending || member == memberId);
         return new RepairState(cluster, member, 0, rebuilds, 0, same ? replacement : null, false);
     }
 
@@ -54,7 +62,7 @@ record RepairState(
     String text() {
         return "cluster-id=" + Long.toHexString(clusterId) + " member-id=" + Long.toHexString(memberId) + " salt="
                 + Long.toHexString(salt) + " rebuilds=" + rebuilds.repairs() + " last-rebuild=" + rebuilds.last()
-                + " vain-rebuilds=" + vainRebuilds + " vacant=" + vacant
+                + " vain-rebuilds=" + vainRebuilds + " vacant=" + replacementPending
                 + (replacement == null
                         ? ""
                         : " voter=" + replacement.voter() + " replacements=" + replacement.repairs()

@@ -17,8 +17,8 @@ final class SlowLeaderPolicy {
 
     private static final Duration SLOW_FOR = Duration.ofSeconds(2);
     private static final int TIMES_FASTER = 4;
-    private static final Duration FIRST_REST = Duration.ofSeconds(30);
-    private static final Duration LONGEST_REST = Duration.ofMinutes(32);
+    private static final Duration COOLDOWN_MIN = Duration.ofSeconds(30);
+    private static final Duration COOLDOWN_MAX = Duration.ofMinutes(32);
 
     private SlowLeaderPolicy() {}
 
@@ -26,11 +26,11 @@ final class SlowLeaderPolicy {
      * Returns the fastest voter that was much faster in each round, and has kept up with the log; empty if the leader
      * stays. Members without a report do not report their latency.
      *
-     * @param pace the latency of this member
+     * @param latency the latency of this member
      * @param rounds the latest rounds, the oldest first
      */
-    static Optional<Long> successor(WriteLatency pace, List<ClusterSample> rounds) {
-        if (pace.slowFor().compareTo(SLOW_FOR) < 0
+    static Optional<Long> successor(WriteLatency latency, List<ClusterSample> rounds) {
+        if (latency.slowFor().compareTo(SLOW_FOR) < 0
                 || rounds.size() < ROUNDS
                 || !rounds.stream().allMatch(ClusterSample::isLeader)) {
             return Optional.empty();
@@ -40,14 +40,14 @@ final class SlowLeaderPolicy {
         return now.voters().stream()
                 .map(MemberInfo::id)
                 .filter(id -> id != now.ownId() && isAvailable(now.reports().get(id), committed))
-                .filter(id -> worstDelayMillis(id, rounds) <= pace.delay().toMillis() / TIMES_FASTER)
+                .filter(id -> worstDelayMillis(id, rounds) <= latency.delay().toMillis() / TIMES_FASTER)
                 .min(Comparator.comparingLong(id -> worstDelayMillis(id, rounds)));
     }
 
     private static boolean isAvailable(@Nullable RepairReport report, long committed) {
         return report != null
                 && committed <= report.data().appliedIndex()
-                && !report.maintenance().resting();
+                && !report.maintenance().coolingDown();
     }
 
     private static long worstDelayMillis(long id, List<ClusterSample> rounds) {
@@ -69,10 +69,10 @@ final class SlowLeaderPolicy {
      * @param last its last cooldown; zero if it has had none
      * @param sinceLast the time since that one began
      */
-    static Duration rest(Duration last, Duration sinceLast) {
+    static Duration cooldown(Duration last, Duration sinceLast) {
         if (4 * last.toNanos() <= sinceLast.toNanos()) {
-            return FIRST_REST;
+            return COOLDOWN_MIN;
         }
-        return last.compareTo(LONGEST_REST) < 0 ? last.plus(last) : LONGEST_REST;
+        return last.compareTo(COOLDOWN_MAX) < 0 ? last.plus(last) : COOLDOWN_MAX;
     }
 }

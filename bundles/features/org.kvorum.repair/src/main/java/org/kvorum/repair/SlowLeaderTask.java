@@ -20,43 +20,43 @@ final class SlowLeaderTask implements MaintenanceTask {
 
     private final RepairContext context;
     private final SupervisedMember supervised;
-    private volatile boolean resting;
+    private volatile boolean coolingDown;
 
     // These fields belong to the loop.
     private final Deque<ClusterSample> rounds = new ArrayDeque<>();
     private boolean paused;
-    private Duration rest = Duration.ZERO;
-    private long restSinceNanos;
+    private Duration cooldown = Duration.ZERO;
+    private long cooldownSinceNanos;
 
     SlowLeaderTask(RepairContext context, SupervisedMember supervised) {
         this.context = context;
         this.supervised = supervised;
-        this.restSinceNanos = context.nanos();
+        this.cooldownSinceNanos = context.nanos();
     }
 
     /** Any thread. */
-    boolean isResting() {
-        return resting;
+    boolean isCoolingDown() {
+        return coolingDown;
     }
 
     @Override
     public void round(ClusterSample now) {
-        resting = now.nanos() - restSinceNanos < rest.toNanos();
+        coolingDown = now.nanos() - cooldownSinceNanos < cooldown.toNanos();
         rounds.addLast(now);
         if (SlowLeaderPolicy.ROUNDS < rounds.size()) {
             rounds.removeFirst();
         }
         if (!paused) {
-            var pace = supervised.pace();
-            SlowLeaderPolicy.successor(pace, List.copyOf(rounds)).ifPresent(id -> handOver(id, pace));
+            var latency = supervised.latency();
+            SlowLeaderPolicy.successor(latency, List.copyOf(rounds)).ifPresent(id -> transferLeadership(id, latency));
         }
     }
 
-    private void handOver(long successor, WriteLatency pace) {
+    private void transferLeadership(long successor, WriteLatency latency) {
         paused = true;
-        rest = SlowLeaderPolicy.rest(rest, Duration.ofNanos(context.nanos() - restSinceNanos));
-        restSinceNanos = context.nanos();
-        resting = true;
+        cooldown = SlowLeaderPolicy.cooldown(cooldown, Duration.ofNanos(context.nanos() - cooldownSinceNanos));
+        cooldownSinceNanos = context.nanos();
+        coolingDown = true;
         var unused = supervised
                 .member()
                 .maintenance()
@@ -69,8 +69,8 @@ final class SlowLeaderTask implements MaintenanceTask {
                 });
         // Only now, because the journal may be on the slow disk.
         var reason = "transferring leadership to the faster member " + Long.toHexString(successor) + ", because "
-                + pace.step() + " has been slow for " + pace.slowFor().toMillis() + " ms; the latest latency is "
-                + pace.delay().toMillis() + " ms";
+                + latency.step() + " has been slow for " + latency.slowFor().toMillis() + " ms; the latest latency is "
+                + latency.delay().toMillis() + " ms";
         context.journal().record("hand-over", reason);
     }
 }

@@ -65,7 +65,7 @@ record SpaceAlarmPolicy(long requestBytesMax, long leastLeft, long tightNanos, l
     }
 
     /** Returns whether this member has the alarm, and has had enough space for long enough. */
-    boolean hasRoom(long nanos) {
+    boolean hasSpace(long nanos) {
         return (STEADY.toNanos() << relapses) <= nanos - tightNanos;
     }
 
@@ -88,7 +88,7 @@ record SpaceAlarmPolicy(long requestBytesMax, long leastLeft, long tightNanos, l
                 .equals(Optional.of(now.ownId()));
         return SpaceUsage.alarmed(now.status()).stream()
                 .filter(id -> voters.contains(id) ? id == now.ownId() : first)
-                .filter(id -> isRemoved(id, now) || reportsRoom(id, now))
+                .filter(id -> isRemoved(id, now) || reportsSpace(id, now))
                 .toList();
     }
 
@@ -96,8 +96,8 @@ record SpaceAlarmPolicy(long requestBytesMax, long leastLeft, long tightNanos, l
         return now.members().stream().noneMatch(member -> member.id() == id);
     }
 
-    private static boolean reportsRoom(long id, ClusterSample now) {
+    private static boolean reportsSpace(long id, ClusterSample now) {
         var report = now.reports().get(id);
-        return report != null && report.maintenance().hasRoom();
+        return report != null && report.maintenance().hasSpace();
     }
 }

@@ -16,7 +16,7 @@ final class SpaceAlarmTask implements MaintenanceTask {
 
     private final RepairContext context;
     private final SupervisedMember supervised;
-    private volatile boolean hasRoom;
+    private volatile boolean hasSpace;
 
     // These fields belong to the loop.
     private SpaceAlarmPolicy policy;
@@ -29,8 +29,8 @@ final class SpaceAlarmTask implements MaintenanceTask {
     }
 
     /** Any thread. */
-    boolean hasRoom() {
-        return hasRoom;
+    boolean hasSpace() {
+        return hasSpace;
     }
 
     @Override
@@ -38,7 +38,7 @@ final class SpaceAlarmTask implements MaintenanceTask {
         var memory = context.environment().memory();
         var room = SpaceUsage.of(now.status(), supervised.member().diagnostics().space());
         policy = policy.seeing(room, (double) memory.dataBytes() / memory.bytes(Share.DATA), now.nanos());
-        hasRoom = policy.hasRoom(now.nanos());
+        hasSpace = policy.hasSpace(now.nanos());
         if (!clearing && now.status().leader() != 0) {
             SpaceAlarmPolicy.toClear(now).stream()
                     .findFirst()
@@ -64,7 +64,7 @@ final class SpaceAlarmTask implements MaintenanceTask {
         if (id == supervised.member().memberId()) {
             // The alarm may be back before the next round.
             policy = policy.withoutAlarm(context.nanos());
-            hasRoom = false;
+            hasSpace = false;
         }
         var reason = "cleared the NOSPACE alarm, because member " + Long.toHexString(id) + " " + why;
         context.journal().record("clear-nospace", reason);

@@ -30,14 +30,14 @@ final class SlowLeaderPolicyTest {
         var rounds = new ArrayList<>(List.of(MaintenanceRows.situation("self leader;" + first)));
         rounds.addAll(
                 Collections.nCopies(SlowLeaderPolicy.ROUNDS - 1, MaintenanceRows.situation("self leader;" + later)));
-        var pace = new WriteLatency(Duration.ofMillis(400), Duration.ofMillis(slowFor), "");
-        assertThat(SlowLeaderPolicy.successor(pace, rounds).orElse(0L)).isEqualTo(successor);
+        var latency = new WriteLatency(Duration.ofMillis(400), Duration.ofMillis(slowFor), "");
+        assertThat(SlowLeaderPolicy.successor(latency, rounds).orElse(0L)).isEqualTo(successor);
     }
 
     @ParameterizedTest
     @CsvSource({"0, 0, 30", "30, 40, 60", "30, 120, 30", "960, 1000, 1920", "1920, 2000, 1920"})
     void theRestGrowsWhileHandOversRepeat(long last, long since, long expected) {
-        assertThat(SlowLeaderPolicy.rest(Duration.ofSeconds(last), Duration.ofSeconds(since)))
+        assertThat(SlowLeaderPolicy.cooldown(Duration.ofSeconds(last), Duration.ofSeconds(since)))
                 .hasSeconds(expected);
     }
 }

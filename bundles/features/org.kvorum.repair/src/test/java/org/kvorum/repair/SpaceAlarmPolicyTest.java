@@ -32,7 +32,7 @@ final class SpaceAlarmPolicyTest {
         var policy = SpaceAlarmPolicy.at(0, REQUEST_MAX)
                 .seeing(alarmed(before, quota), 1, 0)
                 .seeing(alarmed(size, quota), heapUse, SECOND);
-        assertThat(policy.hasRoom(SECOND)).isEqualTo(expected);
+        assertThat(policy.hasSpace(SECOND)).isEqualTo(expected);
     }
 
     @Test
@@ -44,7 +44,7 @@ final class SpaceAlarmPolicyTest {
             now += pause * SECOND;
             policy = policy.withoutAlarm(now);
             long raised = now;
-            while (!policy.hasRoom(now)) {
+            while (!policy.hasSpace(now)) {
                 now += SECOND;
                 policy = policy.seeing(alarmed(0, 1000), 0, now);
             }

@@ -91,7 +91,7 @@ final class StateMachinesTest {
                 RepairState.NONE.running(1, 2).replacing(1, MARK).joining(1).running(1, 3);
 
         assertThat(replaced.running(1, 3).replacement()).isEqualTo(MARK);
-        assertThat(replaced.vacant()).isFalse();
+        assertThat(replaced.replacementPending()).isFalse();
         assertThat(replaced.joining(1).running(1, 4).replacement()).isNull();
     }
 }

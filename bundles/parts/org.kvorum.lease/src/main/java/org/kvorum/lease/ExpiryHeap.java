@@ -70,7 +70,7 @@ final class ExpiryHeap {
         while (at > 0) {
             int above = (at - 1) >>> 1;
             var parent = get(above);
-            if (parent.lookNanos - lease.lookNanos <= 0) {
+            if (parent.checkNanos - lease.checkNanos <= 0) {
                 break;
             }
             place(parent, at);
@@ -83,11 +83,11 @@ final class ExpiryHeap {
         int at = lease.heapIndex;
         while (2 * at + 1 < size) {
             int below = 2 * at + 1;
-            if (below + 1 < size && get(below + 1).lookNanos - get(below).lookNanos < 0) {
+            if (below + 1 < size && get(below + 1).checkNanos - get(below).checkNanos < 0) {
                 below++;
             }
             var child = get(below);
-            if (child.lookNanos - lease.lookNanos >= 0) {
+            if (child.checkNanos - lease.checkNanos >= 0) {
                 break;
             }
             place(child, at);

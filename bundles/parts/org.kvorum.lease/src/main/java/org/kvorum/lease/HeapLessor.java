@@ -122,7 +122,7 @@ final class HeapLessor implements Lessor {
             if (primary) {
                 long now = ticker.nanos();
                 lease.deadlineNanos = now + nanos(lease.ttlSeconds);
-                lease.lookNanos = lease.deadlineNanos;
+                lease.checkNanos = lease.deadlineNanos;
                 expiries.add(lease);
                 queueCheckpoint(lease, now);
             }
@@ -184,7 +184,7 @@ final class HeapLessor implements Lessor {
                 deadline = earliest - deadline > 0 ? earliest : deadline;
             }
             lease.deadlineNanos = deadline;
-            lease.lookNanos = deadline;
+            lease.checkNanos = deadline;
         }
         expiries.reset(sorted);
         checkpoints.clear();
@@ -240,7 +240,7 @@ final class HeapLessor implements Lessor {
             // After a change of leadership, the lease had more than its full time. Only then does a renewal shorten the
             // time, so the heap must be updated immediately.
             expiries.remove(lease);
-            lease.lookNanos = deadline;
+            lease.checkNanos = deadline;
             lease.deadlineNanos = deadline;
             expiries.add(lease);
         }
@@ -281,14 +281,14 @@ final class HeapLessor implements Lessor {
         long now = ticker.nanos();
         while (expired.size() < max && expiries.size() > 0) {
             var first = expiries.get(0);
-            if (first.lookNanos - now > 0) {
+            if (first.checkNanos - now > 0) {
                 break;
             }
             if (first.deadlineNanos - now > 0) {
-                first.lookNanos = first.deadlineNanos;
+                first.checkNanos = first.deadlineNanos;
             } else {
                 expired.add(first.id);
-                first.lookNanos = now + Math.max(1, retryAfter.toNanos());
+                first.checkNanos = now + Math.max(1, retryAfter.toNanos());
             }
             expiries.firstMoved();
         }

@@ -22,7 +22,7 @@ final class Lease {
      * already reported as expired. A renewal changes only the deadline. The heap notices that at the old time, so
      * renewals do not have to reorder it.
      */
-    long lookNanos;
+    long checkNanos;
 
     int heapIndex = -1;
     boolean checkpointQueued;

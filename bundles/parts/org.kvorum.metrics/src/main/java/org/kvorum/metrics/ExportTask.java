@@ -21,7 +21,7 @@ final class ExportTask {
     private final MetricsSource source;
     private final Duration interval;
     private final EventLoop loop;
-    private final Set<Class<?>> toldFailures = new HashSet<>();
+    private final Set<Class<?>> loggedFailures = new HashSet<>();
     private volatile boolean over;
 
     /**
@@ -74,7 +74,7 @@ final class ExportTask {
         try {
             exporting.run();
         } catch (RuntimeException | Error failure) {
-            if (toldFailures.add(failure.getClass())) {
+            if (loggedFailures.add(failure.getClass())) {
                 LOG.atWarn()
                         .addKeyValue("exporter", name)
                         .setCause(failure)

@@ -42,7 +42,7 @@ final class Compactor {
      */
     private static final int OPEN_READS_WAITS = 300;
 
-    private static final Duration OPEN_READS_PAUSE = Duration.ofMillis(100);
+    private static final Duration OPEN_READS_INTERVAL = Duration.ofMillis(100);
 
     private final Backend backend;
     private final Supplier<PublishedState> published;
@@ -117,7 +117,7 @@ final class Compactor {
     private void begin(Job job, int waits) {
         if (openReads.needs(job.revision)) {
             if (waits > 0) {
-                var unused = loop.schedule(OPEN_READS_PAUSE, () -> begin(job, waits - 1));
+                var unused = loop.schedule(OPEN_READS_INTERVAL, () -> begin(job, waits - 1));
                 return;
             }
             openReads.abandon(job.revision);

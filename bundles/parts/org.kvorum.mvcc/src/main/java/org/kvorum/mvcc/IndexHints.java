@@ -175,11 +175,11 @@ final class IndexHints {
             previous = Bytes.EMPTY;
             boolean ended = state.root().walk(next, null, false, entry -> {
                 next = entry.keyBytes();
-                boolean hasRoom = costBytes + block.length() < limit;
-                if (hasRoom) {
+                boolean hasSpace = costBytes + block.length() < limit;
+                if (hasSpace) {
                     add(entry);
                 }
-                return hasRoom;
+                return hasSpace;
             });
             costBytes += block.length();
             draft.add(block.toBytes());

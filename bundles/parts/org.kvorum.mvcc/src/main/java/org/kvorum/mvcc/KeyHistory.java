@@ -32,7 +32,7 @@ final class KeyHistory extends KeyEntry {
      * The initial capacity of each chunk after the first. A key with so many changes will get more, and each larger
      * copy prolongs the next garbage collections.
      */
-    private static final int LATER_ROOM = CHUNK / 4;
+    private static final int LATER_CAPACITY = CHUNK / 4;
 
     /** The header of a chunk: the revision from which its changes are counted. */
     private static final int BASE = 0;
@@ -237,7 +237,7 @@ final class KeyHistory extends KeyEntry {
             number++;
             size = 0;
             since = 0;
-            chunk = replace(number, chunk(change, LATER_ROOM));
+            chunk = replace(number, chunk(change, LATER_CAPACITY));
         } else if (HEADER + size == chunk.length) {
             chunk = replace(number, Arrays.copyOf(chunk, HEADER + Math.min(CHUNK, size * 2)));
         }

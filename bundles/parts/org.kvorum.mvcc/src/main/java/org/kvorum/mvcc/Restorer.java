@@ -125,7 +125,7 @@ final class Restorer {
         try {
             var checksum = hints.read(IndexHint.name(hint.slot()), block -> {
                 IndexHint.read(block, (entry, lease) -> add(entry.compacted(compacted), lease));
-                requireRoom();
+                requireSpace();
             });
             if (!checksum.equals(OptionalInt.of(hint.checksum()))) {
                 return unusable("the hint file is missing, or hint files are disabled");
@@ -214,10 +214,10 @@ final class Restorer {
         batch.sort(Found::compareKeys);
         batch.forEach(this::add);
         batch.clear();
-        requireRoom();
+        requireSpace();
     }
 
-    private void requireRoom() {
+    private void requireSpace() {
         if (bytesMax < tree.bytes() + (long) ATTACHED_BYTES * attached.size()) {
             throw new StorageException("the key index does not fit into the heap: it exceeded the available "
                     + bytesMax / MIB + " MiB after loading revisions up to " + newest

@@ -67,7 +67,7 @@ final class CopyPosition {
     /** Reads the next records of a view with all writes so far, and moves the position after them. */
     WriteBatch next(StoreView view) {
         var chunk = new Chunk();
-        while (!isAtEnd() && chunk.hasRoom()) {
+        while (!isAtEnd() && chunk.hasSpace()) {
             if (readBucket(view, chunk)) {
                 place++;
                 lastKey = null;
@@ -82,7 +82,7 @@ final class CopyPosition {
         boolean whole = bucket.equals(Bucket.META);
         var last = lastKey;
         try (var cursor = view.cursor(bucket, last == null ? Bytes.EMPTY : last.concat(ZERO), Bytes.EMPTY)) {
-            while (whole || chunk.hasRoom()) {
+            while (whole || chunk.hasSpace()) {
                 if (!cursor.next()) {
                     return true;
                 }
@@ -125,7 +125,7 @@ final class CopyPosition {
         private final WriteBatch batch = new WriteBatch();
         private long bytes;
 
-        boolean hasRoom() {
+        boolean hasSpace() {
             return batch.size() < recordsMax && bytes < CHUNK_BYTES_MAX;
         }
 

@@ -13,7 +13,7 @@ final class RecordHeader {
         /** The header is complete and matches the length of the frame. */
         SOUND,
         /** The bytes end within the header. */
-        CUT,
+        TRUNCATED,
         /** The header does not match the length. */
         WRONG
     }
@@ -43,7 +43,7 @@ final class RecordHeader {
         boolean withData = position - from < recordBytes;
         long dataBytes = withData ? field(3 << 3 | 2) : 0;
         if (position > end) {
-            return Verdict.CUT;
+            return Verdict.TRUNCATED;
         }
         if (typeNumber <= 0 || TYPES.length <= typeNumber || crcNumber >>> Integer.SIZE != 0) {
             return Verdict.WRONG;

@@ -28,7 +28,7 @@ final class Segment implements Closeable {
     private final WalSeries series;
     private Path path;
     private volatile long position;
-    private FileWal.@Nullable Step beforeCut;
+    private FileWal.@Nullable Step beforeTruncate;
     /** The end of the allocated blocks. */
     private long reserved;
 
@@ -58,14 +58,14 @@ final class Segment implements Closeable {
     /**
      * Opens a segment for writing from the position on, and changes nothing yet.
      *
-     * @param beforeCut runs before {@link #prepare} truncates the content after the position
+     * @param beforeTruncate runs before {@link #prepare} truncates the content after the position
      */
     static Segment open(
-            Disk disk, Path path, WalOptions options, long position, WalSeries series, FileWal.Step beforeCut)
+            Disk disk, Path path, WalOptions options, long position, WalSeries series, FileWal.Step beforeTruncate)
             throws IOException {
         var segment =
                 new Segment(disk.openForWriting(path), path, options.segmentBytes(), position, options.fsync(), series);
-        segment.beforeCut = beforeCut;
+        segment.beforeTruncate = beforeTruncate;
         return segment;
     }
 
@@ -74,9 +74,9 @@ final class Segment implements Closeable {
      * the first write.
      */
     void prepare() throws IOException {
-        if (beforeCut != null) {
-            beforeCut.run();
-            beforeCut = null;
+        if (beforeTruncate != null) {
+            beforeTruncate.run();
+            beforeTruncate = null;
             file.truncate(position);
             if (position < bytes) {
                 file.write(ByteBuffer.allocate(1), bytes - 1);
@@ -85,7 +85,7 @@ final class Segment implements Closeable {
     }
 
     boolean isPrepared() {
-        return beforeCut == null;
+        return beforeTruncate == null;
     }
 
     /** Writes the frames and clears the encoder. After a failure, truncates what was written, if possible. */

@@ -18,7 +18,7 @@ import org.kvorum.raft.Entry;
 import org.kvorum.raft.HardState;
 
 /**
- * Corruptions every byte of the last records: each time, either all acknowledged data is there, or the log refuses to
+ * Corrupts every byte of the last records: each time, either all acknowledged data is there, or the log refuses to
  * open.
  */
 final class CorruptionTest {

@@ -18,7 +18,7 @@ final class ChangeFeed implements KvListener {
     private List<Change> waiting = new ArrayList<>();
     private long waitingBytes;
     private long waitingEvents;
-    private long toldRevision;
+    private long reportedRevision;
     private boolean awake;
 
     /**
@@ -30,7 +30,7 @@ final class ChangeFeed implements KvListener {
     ChangeFeed(HubLimits limits, long revision, BooleanSupplier heard, Runnable wake) {
         this.limits = limits;
         this.heard = heard;
-        this.toldRevision = revision;
+        this.reportedRevision = revision;
         this.wake = wake;
     }
 
@@ -38,7 +38,7 @@ final class ChangeFeed implements KvListener {
     public void changed(long revision, List<KvEvent> events) {
         boolean asleep;
         synchronized (this) {
-            toldRevision = Math.max(toldRevision, revision);
+            reportedRevision = Math.max(reportedRevision, revision);
             if (!heard.getAsBoolean()) {
                 return;
             }
@@ -58,12 +58,12 @@ final class ChangeFeed implements KvListener {
 
     /** Reports a revision without its changes; the hub reads them from the store. */
     synchronized void missed(long revision) {
-        toldRevision = Math.max(toldRevision, revision);
+        reportedRevision = Math.max(reportedRevision, revision);
     }
 
     /** Returns all queued changes; the next change wakes the hub again. */
     synchronized Taken take() {
-        var taken = new Taken(waiting, toldRevision);
+        var taken = new Taken(waiting, reportedRevision);
         waiting = new ArrayList<>();
         waitingBytes = 0;
         waitingEvents = 0;
@@ -76,5 +76,5 @@ final class ChangeFeed implements KvListener {
     }
 
     /** Changes in order, perhaps with gaps, and the latest known revision. */
-    record Taken(List<Change> changes, long toldRevision) {}
+    record Taken(List<Change> changes, long reportedRevision) {}
 }

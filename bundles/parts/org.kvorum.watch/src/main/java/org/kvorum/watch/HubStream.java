@@ -342,7 +342,7 @@ final class HubStream implements WatchStream {
 
     private void sendParts(Watcher watcher, long revision, Delivery delivery) {
         int events = delivery.events().size();
-        int roomBytes = hub.messageBytesMax() - MESSAGE_OVERHEAD_BYTES;
+        int spaceBytes = hub.messageBytesMax() - MESSAGE_OVERHEAD_BYTES;
         int from = 0;
         int begin = 0;
         while (from < events) {
@@ -351,7 +351,7 @@ final class HubStream implements WatchStream {
             do {
                 end += Delivery.fieldBytes(delivery.events().get(to++));
             } while (to < events
-                    && end - begin + Delivery.fieldBytes(delivery.events().get(to)) < roomBytes);
+                    && end - begin + Delivery.fieldBytes(delivery.events().get(to)) < spaceBytes);
             send(new WatchMessage(
                     revision,
                     watcher.id,

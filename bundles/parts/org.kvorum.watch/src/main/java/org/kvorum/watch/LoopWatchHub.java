@@ -61,7 +61,7 @@ final class LoopWatchHub implements WatchHub {
 
     private volatile boolean closed;
     private long processed;
-    private long toldRevision;
+    private long reportedRevision;
     private long round;
     private long sliceBytes;
     private boolean drainAgain;
@@ -79,7 +79,7 @@ final class LoopWatchHub implements WatchHub {
         this.random = random;
         this.loop = loop;
         this.processed = store.revision();
-        this.toldRevision = processed;
+        this.reportedRevision = processed;
         // The trees need many random numbers, which need not be secure: use a fast generator.
         var weights = new SplittableRandom(random.nextLong());
         this.synced = new WatcherIndex(weights);
@@ -134,8 +134,8 @@ final class LoopWatchHub implements WatchHub {
     /** Continues at the current revision, because the feed has dropped the changes that no stream could receive. */
     private void skipUnheard() {
         backlog.clear();
-        toldRevision = feed.take().toldRevision();
-        processed = Math.max(processed, toldRevision);
+        reportedRevision = feed.take().reportedRevision();
+        processed = Math.max(processed, reportedRevision);
         recent.clear(processed);
     }
 
@@ -207,7 +207,7 @@ final class LoopWatchHub implements WatchHub {
             if (backlog.isEmpty()) {
                 var taken = feed.take();
                 backlog.addAll(taken.changes());
-                toldRevision = taken.toldRevision();
+                reportedRevision = taken.reportedRevision();
                 // Check after taking the changes: those that came after a change of permissions must not reach callers
                 // that have lost theirs.
                 checkAccess();
@@ -232,7 +232,7 @@ final class LoopWatchHub implements WatchHub {
             }
             return 1;
         }
-        long until = head == null ? toldRevision : head.revision() - 1;
+        long until = head == null ? reportedRevision : head.revision() - 1;
         return processed < until ? fillGap(until) : 0;
     }
 

@@ -357,7 +357,7 @@ final class MemberAssembly {
             var loop = runtime.environment().newEventLoop("kvorum-repair", runtime::fail);
             repairLoop = loop;
             repair.supervise(new Supervised(
-                    member, loop, runtime, data.membership(), raft.peers, cluster.reconfiguration, raft::pace));
+                    member, loop, runtime, data.membership(), raft.peers, cluster.reconfiguration, raft::latency));
         }
         if (backup != null) {
             startBackup(backup, member);
@@ -406,8 +406,8 @@ final class MemberAssembly {
         }
 
         @Override
-        public CompletableFuture<SnapshotContent> snapshot(Runnable atThatMoment) {
-            return snapshots.take(atThatMoment).thenApply(DatabaseSnapshots.Snapshot::snapshot);
+        public CompletableFuture<SnapshotContent> snapshot(Runnable onCapture) {
+            return snapshots.take(onCapture).thenApply(DatabaseSnapshots.Snapshot::snapshot);
         }
     }
 

@@ -59,7 +59,7 @@ public final class MemberStart implements StartedMember {
 
     private @Nullable EventLoop searchLoop;
     private @Nullable CompletableFuture<DiscoveredCluster> search;
-    private @Nullable RecoveryHost idle;
+    private @Nullable RecoveryHost recovering;
     private @Nullable RunningMember running;
     private boolean ended;
 
@@ -102,7 +102,7 @@ public final class MemberStart implements StartedMember {
 
                 runOrRecover(new Repairing(repair, new RecoveryOutcome.Restart()));
             } else if (hasLog()) {
-                refuseIfFound();
+                rejectIfFindingExists();
                 run(config, null);
             } else {
                 LastBackup.requireNoneUnfinished(parts, new ServerSettings(config));
@@ -139,7 +139,7 @@ public final class MemberStart implements StartedMember {
                 : findingFile().read();
     }
 
-    private void refuseIfFound() {
+    private void rejectIfFindingExists() {
         finding().ifPresent(found -> {
             throw new StartException(found.part(), found.finding(), "start with --auto-repair, or replace this member");
         });
@@ -190,9 +190,13 @@ public final class MemberStart implements StartedMember {
     private void runOrRecover(Repairing how) {
         LastBackup.requireNoneUnfinished(parts, new ServerSettings(config));
         try {
-            refuseIfFound();
+            rejectIfFindingExists();
             // The recovery has run the discovery before it lets a member bootstrap a cluster.
-            run(how.recovered() instanceof RecoveryOutcome.Found ? discover().join() : config, how);
+            run(
+                    how.recovered() instanceof RecoveryOutcome.Bootstrap
+                            ? discover().join()
+                            : config,
+                    how);
         } catch (NoDataException e) {
             recover(how.repair(), null);
         } catch (RuntimeException e) {
@@ -220,14 +224,14 @@ public final class MemberStart implements StartedMember {
                             .thenApply(bootstrapped ->
                                     InitialMembers.initialMembers(parts, new ServerSettings(bootstrapped))),
                     this::failed);
-            idle = waiting;
+            recovering = waiting;
             recovered = waiting.recover();
         }
         failStartWith(recovered.thenAcceptAsync(
                 how -> {
                     waiting.close();
                     synchronized (lock) {
-                        idle = null;
+                        recovering = null;
                     }
                     if (how instanceof RecoveryOutcome.Removed) {
                         failure.accept(new RemovedException());
@@ -283,8 +287,8 @@ public final class MemberStart implements StartedMember {
     }
 
     @Override
-    public void handOver() {
-        running().ifPresent(RunningMember::handOver);
+    public void stepDown() {
+        running().ifPresent(RunningMember::stepDown);
     }
 
     @Override
@@ -307,8 +311,8 @@ public final class MemberStart implements StartedMember {
             running = null;
             asked = search;
             loop = searchLoop;
-            if (idle != null) {
-                idle.cancel();
+            if (recovering != null) {
+                recovering.cancel();
             }
         }
         if (asked != null) {
@@ -322,8 +326,8 @@ public final class MemberStart implements StartedMember {
         }
         RecoveryHost waiting;
         synchronized (lock) {
-            waiting = idle;
-            idle = null;
+            waiting = recovering;
+            recovering = null;
         }
         if (waiting != null) {
             waiting.close();

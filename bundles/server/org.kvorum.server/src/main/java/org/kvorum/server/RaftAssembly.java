@@ -81,7 +81,7 @@ final class RaftAssembly {
     }
 
     /** Returns how fast entries pass the log and the applier. */
-    WriteLatency pace() {
-        return slowDisk.writes().pace().and(applying.pace());
+    WriteLatency latency() {
+        return slowDisk.writes().latency().and(applying.latency());
     }
 }

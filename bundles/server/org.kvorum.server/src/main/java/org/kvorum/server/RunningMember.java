@@ -148,7 +148,7 @@ public final class RunningMember implements KvorumMember, AutoCloseable {
     }
 
     /** Like {@link #resign}, but blocks. */
-    public void handOver() {
+    public void stepDown() {
         try {
             // The limit is for a loop of the consensus that is stalled.
             resign().get(options.requestTimeout().toMillis(), TimeUnit.MILLISECONDS);
@@ -162,7 +162,7 @@ public final class RunningMember implements KvorumMember, AutoCloseable {
     /** Transfers the leadership, stops accepting requests, writes committed entries to disk, and closes all files. */
     @Override
     public void close() {
-        handOver();
+        stepDown();
         abort();
     }
 

@@ -67,7 +67,7 @@ public final class LocalCluster implements AutoCloseable {
             KvorumMember member,
             CompletableFuture<Void> ready,
             CompletableFuture<Throwable> ended,
-            Runnable handOver,
+            Runnable stepDown,
             Runnable stop) {}
 
     public LocalCluster(Path directory) {
@@ -267,7 +267,7 @@ public final class LocalCluster implements AutoCloseable {
         var parts = exchange.apply(RealParts.of(engine, environment, metrics, moreEngines));
         var ended = new CompletableFuture<Throwable>();
         var started = RunningMember.start(parts, config(name, state), ended::complete);
-        nodes.put(name, new Node(started, started.ready(), ended, started::handOver, started::close));
+        nodes.put(name, new Node(started, started.ready(), ended, started::stepDown, started::close));
     }
 
     @Override

@@ -174,7 +174,7 @@ final class StoppingTest {
             }
             long term = leader.term();
 
-            cluster.node("a").handOver().run();
+            cluster.node("a").stepDown().run();
 
             assertThat(leader.leader()).isNotIn(0L, leader.memberId());
             assertThat(leader.term()).isEqualTo(term + 1);

@@ -46,7 +46,7 @@ public final class Stop {
      * Registers a listener. It is called once by the thread that gives the signal, or immediately if the signal was
      * given before.
      */
-    public void whenTold(Runnable listener) {
+    public void onStop(Runnable listener) {
         if (armed.compareAndSet(false, true)) {
             arm.run();
         }

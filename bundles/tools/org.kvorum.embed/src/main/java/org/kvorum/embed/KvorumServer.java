@@ -296,7 +296,7 @@ public final class KvorumServer implements AutoCloseable {
      */
     @Override
     public void close() {
-        started.handOver();
+        started.stepDown();
         end(StartedMember::close);
     }
 

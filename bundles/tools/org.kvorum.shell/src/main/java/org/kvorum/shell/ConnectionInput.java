@@ -82,7 +82,7 @@ final class ConnectionInput {
             var in = connection.getInputStream();
             var piece = new byte[PIECE];
             for (int read = in.read(piece); read >= 0; read = in.read(piece)) {
-                awaitRoom(read, gone);
+                awaitSpace(read, gone);
                 said.write(piece, 0, read);
                 said.flush();
             }
@@ -95,7 +95,7 @@ final class ConnectionInput {
      * Waits for space in the pipe. A plain write would block while a command runs that reads nothing, and not notice a
      * closed connection.
      */
-    private void awaitRoom(int bytes, Runnable gone) throws IOException, InterruptedException {
+    private void awaitSpace(int bytes, Runnable gone) throws IOException, InterruptedException {
         for (int pauses = 1; unread.available() + bytes > PIECE; pauses++) {
             if (ended.await(PAUSE_MILLIS, TimeUnit.MILLISECONDS)) {
                 return;

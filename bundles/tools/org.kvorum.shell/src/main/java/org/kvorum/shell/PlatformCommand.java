@@ -46,7 +46,7 @@ final class PlatformCommand {
         subcommand.framework();
         subcommand.member(settings, member);
         subcommand.plugins();
-        subcommand.idleBundles();
+        subcommand.inactiveBundles();
         return subcommand.rows;
     }
 
@@ -127,7 +127,7 @@ final class PlatformCommand {
                         rows.add("plugin", plugin.file(), plugin.state().word(), plugin.detail()));
     }
 
-    private void idleBundles() {
+    private void inactiveBundles() {
         for (var bundle : context.getBundles()) {
             if (String.valueOf(bundle.getSymbolicName()).startsWith("org.kvorum.")
                     && bundle.getState() != Bundle.ACTIVE

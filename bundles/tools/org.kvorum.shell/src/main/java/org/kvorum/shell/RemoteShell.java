@@ -45,7 +45,7 @@ public final class RemoteShell {
             "refused: " + SESSIONS_MAX + " sessions are open, or the process has too few free file descriptors\n";
 
     /** The backoff after accept has failed, for example because the process has no free file descriptors. */
-    private static final long PAUSE_NANOS = 100_000_000;
+    private static final long BACKOFF_NANOS = 100_000_000;
 
     private final ShellSessions sessions;
     private final Environment environment;
@@ -128,7 +128,7 @@ public final class RemoteShell {
                 // the socket was closed by close(), or the client has disconnected early
                 LOG.atDebug().setCause(e).log("remote shell failed to accept a connection");
                 if (!socket.isClosed()) {
-                    LockSupport.parkNanos(PAUSE_NANOS);
+                    LockSupport.parkNanos(BACKOFF_NANOS);
                 }
             }
         }

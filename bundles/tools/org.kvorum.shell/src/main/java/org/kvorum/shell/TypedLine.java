@@ -21,7 +21,7 @@ final class TypedLine {
     private static final Set<String> BEFORE_COMMAND = Set.of("|", ";", "&&", "||", "&");
     private static final Set<String> BEFORE_FILE = Set.of(">", ">>", "<");
     private static final String COMMENT = "#";
-    private static final String BLANKS = " \t\r\n";
+    private static final String WHITESPACE = " \t\r\n";
 
     private static final Pattern OPENING_QUOTE = Pattern.compile("(--[a-z-]+=)?(['\"])");
     private static final Pattern WORD_OF_GOGO = Pattern.compile("(?:'[^']*+'|\"(?:[^\"\\\\]|\\\\.)*+\"|\\S)++");
@@ -99,7 +99,7 @@ final class TypedLine {
     }
 
     private boolean isEnd(int index) {
-        return index == line.length() || BLANKS.indexOf(line.charAt(index)) >= 0;
+        return index == line.length() || WHITESPACE.indexOf(line.charAt(index)) >= 0;
     }
 
     private List<String> words() {

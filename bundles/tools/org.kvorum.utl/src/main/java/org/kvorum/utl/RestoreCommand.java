@@ -70,7 +70,7 @@ final class RestoreCommand {
         var flags = call.values();
         var target = BackupFlags.targetAnd(call).get(0);
         var now = call.execution().host().now();
-        var moment = moment(flags, now);
+        var recoveryTarget = recoveryTarget(flags, now);
         boolean bumps = !flags.isGiven("bump-revision") || flags.number("bump-revision") != 0;
         if (flags.isGiven("mark-compacted") && flags.is("mark-compacted") != bumps) {
             throw CommandFailure.badArguments("the history is marked as compacted unless --bump-revision is 0");
@@ -78,7 +78,7 @@ final class RestoreCommand {
         var member = MemberFlags.newMember(flags);
         tools.maintenance().requireRestorable(member);
         try (var backup = tools.backup(target)) {
-            var plan = backup.plan(moment, flags.text("timeline"));
+            var plan = backup.plan(recoveryTarget, flags.text("timeline"));
             long bump = flags.isGiven("bump-revision") ? flags.number("bump-revision") : plan.defaultBump();
             describe(plan, bump, now).forEach(call.output()::line);
             if (flags.is("dry-run")) {
@@ -100,7 +100,7 @@ final class RestoreCommand {
         return 0;
     }
 
-    private static RecoveryTarget moment(Values flags, Instant now) {
+    private static RecoveryTarget recoveryTarget(Values flags, Instant now) {
         long given = Stream.of(
                         flags.is("latest"),
                         flags.isGiven("to"),

@@ -26,7 +26,7 @@ import org.kvorum.text.FileFailure;
 
 /** The parts that one command works with, and the output of its result. Not thread-safe. */
 final class Tools {
-    private static final Duration LOCK_PAUSE = Duration.ofMillis(100);
+    private static final Duration LOCK_RETRY_DELAY = Duration.ofMillis(100);
 
     private final Invocation call;
     private final OutputFormat format;
@@ -106,7 +106,7 @@ final class Tools {
             try {
                 return work.run();
             } catch (DiskLockedException e) {
-                if ((timeout != 0 && timeout <= call.nanoTime() - start) || call.stop(LOCK_PAUSE)) {
+                if ((timeout != 0 && timeout <= call.nanoTime() - start) || call.stop(LOCK_RETRY_DELAY)) {
                     throw new IOException("the data directory is in use; stop its member first: " + e.getMessage(), e);
                 }
             }

@@ -20,7 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
-import org.kvorum.bench.h2.FirstAnswers;
+import org.kvorum.bench.h2.FirstResponses;
 import org.kvorum.bench.load.LeaderSearch;
 import org.kvorum.bench.load.ProcessUsage;
 import org.kvorum.bench.load.Ticks;
@@ -143,8 +143,8 @@ public final class Cluster implements AutoCloseable {
     /** Waits until all members serve clients. */
     Start awaitReady() throws IOException, InterruptedException {
         boolean alone = members.size() == 1;
-        try (FirstAnswers answers =
-                alone ? FirstAnswers.ofReads(addresses()) : FirstAnswers.ofReadsAndPuts(addresses())) {
+        try (FirstResponses answers =
+                alone ? FirstResponses.ofReads(addresses()) : FirstResponses.ofReadsAndPuts(addresses())) {
             CompletableFuture<Double> all = answers.all().thenApply(done -> sinceStart());
             CompletableFuture<Double> put = alone ? all : answers.firstPut().thenApply(done -> sinceStart());
             await(all, members);
@@ -178,7 +178,7 @@ public final class Cluster implements AutoCloseable {
     void restart(int index) throws IOException, InterruptedException {
         members.set(index, process(seats.get(index)));
         ServerProcess member = members.get(index);
-        try (FirstAnswers answers = FirstAnswers.ofReads(List.of(member.address()))) {
+        try (FirstResponses answers = FirstResponses.ofReads(List.of(member.address()))) {
             await(answers.all(), List.of(member));
         }
     }
@@ -205,7 +205,7 @@ public final class Cluster implements AutoCloseable {
         others.remove(leader);
         List<InetSocketAddress> addresses =
                 others.stream().map(ServerProcess::address).toList();
-        try (FirstAnswers answers = FirstAnswers.ofReadsAndPuts(addresses)) {
+        try (FirstResponses answers = FirstResponses.ofReadsAndPuts(addresses)) {
             await(answers.all(), others);
         }
         return addresses;

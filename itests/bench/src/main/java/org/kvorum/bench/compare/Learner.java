@@ -23,7 +23,7 @@ import org.kvorum.bench.load.WireReader;
 final class Learner implements AutoCloseable {
 
     private static final Duration ANSWER_LIMIT = Duration.ofMinutes(1);
-    private static final long LOOK_MILLIS = 50;
+    private static final long POLL_MILLIS = 50;
     private static final int APPLIED_INDEX = 7;
 
     private final Link leader;
@@ -74,7 +74,7 @@ final class Learner implements AutoCloseable {
                 .whenComplete((done, refused) -> {
                     if (!caughtUp.isDone() && !link.loop().isShuttingDown()) {
                         var unusedTimer =
-                                link.loop().schedule(() -> look(link, index), LOOK_MILLIS, TimeUnit.MILLISECONDS);
+                                link.loop().schedule(() -> look(link, index), POLL_MILLIS, TimeUnit.MILLISECONDS);
                     }
                 });
     }

@@ -41,7 +41,7 @@ public interface Backup extends AutoCloseable {
      * @return the first rows, a few megabytes at most and all in memory; their revision is that of the point in time.
      *     Fails with {@link BackupException}, also while too many such calls wait
      */
-    CompletableFuture<RangeResult.Rows> range(RecoveryTarget moment, RangeRequest request);
+    CompletableFuture<RangeResult.Rows> range(RecoveryTarget recoveryTarget, RangeRequest request);
 
     /**
      * Writes the last entries if that is quick, and stops. Call it after the apply loop has stopped, and before the

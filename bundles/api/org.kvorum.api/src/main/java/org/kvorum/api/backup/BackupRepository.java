@@ -38,7 +38,7 @@ public interface BackupRepository extends AutoCloseable {
      * @throws BackupException if the target is outside the recovery window or is ambiguous, if no key matches, or if no
      *     timeline is given although histories overlap
      */
-    Plan plan(RecoveryTarget moment, String timeline) throws IOException;
+    Plan plan(RecoveryTarget recoveryTarget, String timeline) throws IOException;
 
     /**
      * Writes the state of a plan to {@link OfflineTools#RESTORING} in a data directory. Uses an older snapshot if the
@@ -73,7 +73,7 @@ public interface BackupRepository extends AutoCloseable {
     /**
      * The objects that are needed to restore to a recovery target.
      *
-     * @param moment a revision or a log index; never a time, and never the latest point in time
+     * @param recoveryTarget a revision or a log index; never a time, and never the latest point in time
      * @param timeline the id of their timeline
      * @param clusterId the cluster that has written that timeline; 0 if that is unknown
      * @param writers the members that have written its snapshots
@@ -84,7 +84,7 @@ public interface BackupRepository extends AutoCloseable {
      * @param sizeBytes how much is read from the target
      */
     record Plan(
-            RecoveryTarget moment,
+            RecoveryTarget recoveryTarget,
             String timeline,
             long clusterId,
             Set<Long> writers,

@@ -24,7 +24,7 @@ public interface BackupSource {
     /**
      * Returns a snapshot of the database; the caller must close it.
      *
-     * @param atThatMoment runs on the apply loop, when the state is exactly that of the snapshot
+     * @param onCapture runs on the apply loop, when the state is exactly that of the snapshot
      */
-    CompletableFuture<SnapshotContent> snapshot(Runnable atThatMoment);
+    CompletableFuture<SnapshotContent> snapshot(Runnable onCapture);
 }

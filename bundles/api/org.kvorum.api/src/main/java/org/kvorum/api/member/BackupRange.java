@@ -18,9 +18,9 @@ import org.kvorum.command.KeyRange;
  *
  * @param keys the keys; the page has the first ones
  * @param limit the most pairs; 0 for as many as the member allows. It may respond with fewer
- * @param moment the point in time at which they are read
+ * @param recoveryTarget the point in time at which they are read
  */
-public record BackupRange(KeyRange keys, long limit, RecoveryTarget moment) {
+public record BackupRange(KeyRange keys, long limit, RecoveryTarget recoveryTarget) {
     private static final int NUMBERS_BYTES = 48;
 
     /**
@@ -32,11 +32,11 @@ public record BackupRange(KeyRange keys, long limit, RecoveryTarget moment) {
                 .bytes(1, keys.key())
                 .bytes(2, keys.rangeEnd())
                 .varint(3, limit);
-        if (moment instanceof RecoveryTarget.Revision at) {
+        if (recoveryTarget instanceof RecoveryTarget.Revision at) {
             out.varintPresent(4, at.revision());
-        } else if (moment instanceof RecoveryTarget.Time at) {
+        } else if (recoveryTarget instanceof RecoveryTarget.Time at) {
             out.varintPresent(5, at.time().toEpochMilli());
-        } else if (moment instanceof RecoveryTarget.Index at) {
+        } else if (recoveryTarget instanceof RecoveryTarget.Index at) {
             out.varintPresent(6, at.index());
         }
         return out.toBytes();
@@ -51,19 +51,19 @@ public record BackupRange(KeyRange keys, long limit, RecoveryTarget moment) {
         Bytes key = Bytes.EMPTY;
         Bytes rangeEnd = Bytes.EMPTY;
         long limit = 0;
-        RecoveryTarget moment = new RecoveryTarget.Latest();
+        RecoveryTarget recoveryTarget = new RecoveryTarget.Latest();
         var in = new WireReader(message);
         while (in.next()) {
             switch (in.tag()) {
                 case BYTES + 1 -> key = in.bytes();
                 case BYTES + 2 -> rangeEnd = in.bytes();
                 case VARINT + 3 -> limit = in.varint();
-                case VARINT + 4 -> moment = new RecoveryTarget.Revision(in.varint());
-                case VARINT + 5 -> moment = new RecoveryTarget.Time(Instant.ofEpochMilli(in.varint()));
-                case VARINT + 6 -> moment = new RecoveryTarget.Index(in.varint());
+                case VARINT + 4 -> recoveryTarget = new RecoveryTarget.Revision(in.varint());
+                case VARINT + 5 -> recoveryTarget = new RecoveryTarget.Time(Instant.ofEpochMilli(in.varint()));
+                case VARINT + 6 -> recoveryTarget = new RecoveryTarget.Index(in.varint());
                 default -> in.skip();
             }
         }
-        return new BackupRange(new KeyRange(key, rangeEnd), limit, moment);
+        return new BackupRange(new KeyRange(key, rangeEnd), limit, recoveryTarget);
     }
 }

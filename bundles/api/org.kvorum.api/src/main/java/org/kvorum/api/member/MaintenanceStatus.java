@@ -5,11 +5,12 @@ package org.kvorum.api.member;
  * The state that peers need to coordinate maintenance tasks with a running member.
  *
  * @param defragmentation how far its automatic defragmentation is
- * @param hasRoom whether it has the alarm {@code NOSPACE}, but enough space again
+ * @param hasSpace whether it has the alarm {@code NOSPACE}, but enough space again
  * @param delayMillis how long it has taken to write or to apply the latest entries
- * @param resting whether it has recently transferred leadership because it was slow, and must not get it back yet
+ * @param coolingDown whether it has recently transferred leadership because it was slow, and must not get it back yet
  */
-public record MaintenanceStatus(Defragmentation defragmentation, boolean hasRoom, long delayMillis, boolean resting) {
+public record MaintenanceStatus(
+        Defragmentation defragmentation, boolean hasSpace, long delayMillis, boolean coolingDown) {
     /** The maintenance of a member that does not run. */
     public static final MaintenanceStatus NONE = new MaintenanceStatus(Defragmentation.NONE, false, 0, false);
 

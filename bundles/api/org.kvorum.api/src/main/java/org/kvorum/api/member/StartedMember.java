@@ -21,7 +21,7 @@ public interface StartedMember extends AutoCloseable {
      * Transfers leadership if this member is the leader, and declines it from now on. Blocks until that is done or has
      * failed. Call it while clients are still served.
      */
-    void handOver();
+    void stepDown();
 
     /**
      * Closes this member, and starts it again with its repair. For the owner of a member that has failed with a

@@ -89,7 +89,7 @@ public interface RecoveringMember {
      * @param doubtful whether the data may have writes that the cluster lacks; only an operator deletes it then
      * @return the directory
      */
-    Path setAside(Corruption.Part part, boolean doubtful) throws IOException;
+    Path quarantine(Corruption.Part part, boolean doubtful) throws IOException;
 
     /**
      * Returns whether the target of {@code --backup-to} has a timeline. Blocks.

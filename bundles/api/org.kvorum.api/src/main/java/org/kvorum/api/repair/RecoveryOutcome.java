@@ -17,7 +17,7 @@ public sealed interface RecoveryOutcome {
      * @param term the highest term that another initial member has reached; the member does not vote in it
      * @param clusterId the ID of the new history, on which the initial members have agreed
      */
-    record Found(long term, long clusterId) implements RecoveryOutcome {}
+    record Bootstrap(long term, long clusterId) implements RecoveryOutcome {}
 
     /** Not at all: the cluster has confirmed that the member was removed, and expects none at its address. */
     record Removed() implements RecoveryOutcome {}

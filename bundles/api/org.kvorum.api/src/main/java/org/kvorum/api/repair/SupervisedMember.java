@@ -38,7 +38,7 @@ public interface SupervisedMember {
     List<Path> quarantined() throws IOException;
 
     /** Returns how fast the member writes and applies entries. */
-    WriteLatency pace();
+    WriteLatency latency();
 
     /** Returns the corruption that the member has found. */
     Optional<Corruption> corruption();

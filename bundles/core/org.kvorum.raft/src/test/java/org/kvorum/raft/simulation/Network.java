@@ -31,7 +31,7 @@ final class Network {
             }
         }
         underWay.add(RaftCodec.decodeMessage(RaftCodec.encode(message)));
-        return !isCut(message.from(), message.to());
+        return !isTruncated(message.from(), message.to());
     }
 
     boolean isEmpty() {
@@ -50,7 +50,7 @@ final class Network {
 
     /** Returns whether the message is lost. */
     boolean loses(Message message, double loss) {
-        return random.nextDouble() < loss || isCut(message.from(), message.to());
+        return random.nextDouble() < loss || isTruncated(message.from(), message.to());
     }
 
     /** Separates these members from all others. */
@@ -63,7 +63,7 @@ final class Network {
         cutOff.clear();
     }
 
-    private boolean isCut(long from, long to) {
+    private boolean isTruncated(long from, long to) {
         return cutOff.contains(from) != cutOff.contains(to);
     }
 }

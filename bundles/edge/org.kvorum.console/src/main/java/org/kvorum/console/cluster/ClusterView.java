@@ -23,7 +23,7 @@ public final class ClusterView implements AutoCloseable {
     private static final Duration TICK = Duration.ofMillis(250);
 
     /** The interval between two rounds of queries to the other members. */
-    private static final long PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
+    private static final long POLL_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
 
     /** An older round is not used. */
     private static final long USABLE_NANOS = Duration.ofSeconds(4).toNanos();
@@ -89,7 +89,7 @@ public final class ClusterView implements AutoCloseable {
             return;
         }
         var usable = round != null && ticker.nanos() - round.endNanos() < USABLE_NANOS ? round : null;
-        if (!asking && (usable == null || ticker.nanos() - usable.endNanos() >= PAUSE_NANOS)) {
+        if (!asking && (usable == null || ticker.nanos() - usable.endNanos() >= POLL_INTERVAL_NANOS)) {
             ask(usable == null ? OptionalLong.empty() : usable.commit());
         }
         if (usable != null) {

@@ -42,7 +42,7 @@ public final class EventLog {
         this.member = member;
         this.loop = loop;
         this.environment = environment;
-        loop.schedule(INTERVAL, this::look);
+        loop.schedule(INTERVAL, this::poll);
     }
 
     /** Returns the events, newest first. Thread-safe. */
@@ -50,7 +50,7 @@ public final class EventLog {
         return events;
     }
 
-    private void look() {
+    private void poll() {
         long time = environment.clock().millis();
         var state = state();
         if (state == null) {
@@ -62,7 +62,7 @@ public final class EventLog {
         var backup = member.diagnostics().backup();
         backup.lastSnapshot().ifPresent(made -> noteBackup(made, "A snapshot was saved to the backup."));
         backup.lastVerification().ifPresent(made -> noteBackup(made, "Backup verified: a test restore succeeded."));
-        loop.schedule(INTERVAL, this::look);
+        loop.schedule(INTERVAL, this::poll);
     }
 
     /** Returns {@code null} without a leader. */

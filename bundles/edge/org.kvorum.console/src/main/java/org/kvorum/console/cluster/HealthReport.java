@@ -32,7 +32,7 @@ record HealthReport(ClusterObservations facts, List<List<Event>> timelines) {
     private static final Set<String> ROUTINE = Set.of("defragment", "promote", "clear-nospace");
 
     /** The inspection of a member with this name. */
-    private record Told(String name, Inspection inspection) {}
+    private record Reported(String name, Inspection inspection) {}
 
     /**
      * Returns the response for a page.
@@ -43,7 +43,7 @@ record HealthReport(ClusterObservations facts, List<List<Event>> timelines) {
         var diagnosis = Diagnosis.of(names ? facts : withoutPrefixes());
         var told = diagnosis.members().stream()
                 .flatMap(member -> member.observation().flatMap(Observation::inspection).stream()
-                        .map(inspection -> new Told(member.name(), inspection)))
+                        .map(inspection -> new Reported(member.name(), inspection)))
                 .toList();
         var json = new Gson().toJsonTree(new DiagnosisFields(diagnosis).json()).getAsJsonObject();
         json.remove("actions");
@@ -71,7 +71,7 @@ record HealthReport(ClusterObservations facts, List<List<Event>> timelines) {
         return new ClusterObservations(observations, facts.failures(), facts.earlierCommits(), facts.hashes());
     }
 
-    private static Stream<Event> repairs(Told member) {
+    private static Stream<Event> repairs(Reported member) {
         return member.inspection().repairs().history().stream()
                 .map(repair -> new Event(
                         repair.time().toEpochMilli(),
@@ -80,7 +80,7 @@ record HealthReport(ClusterObservations facts, List<List<Event>> timelines) {
                         !ROUTINE.contains(repair.action())));
     }
 
-    private static Optional<JsonObject> backup(List<Told> told) {
+    private static Optional<JsonObject> backup(List<Reported> told) {
         var all = told.stream()
                 .map(member -> member.inspection().backup())
                 .filter(status -> !status.target().isEmpty())
@@ -112,7 +112,7 @@ record HealthReport(ClusterObservations facts, List<List<Event>> timelines) {
     }
 
     /** Returns the limit that is reached first, or without growth the one with the least free space. */
-    private static Optional<JsonObject> space(List<Told> told) {
+    private static Optional<JsonObject> space(List<Reported> told) {
         var order = Comparator.comparingLong(SpaceStatus.Forecast::secondsUntilFull)
                 .thenComparingLong(SpaceStatus.Forecast::freeBytes);
         return told.stream()

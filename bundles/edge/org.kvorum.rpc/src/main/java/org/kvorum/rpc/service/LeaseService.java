@@ -144,7 +144,7 @@ public final class LeaseService extends MemberRpcService {
             synchronized (this) {
                 if (waiting.size() == WAITING_MAX) {
                     refusal = RpcException.of(ErrorCode.TOO_MANY_REQUESTS);
-                } else if (!makeRoom()) {
+                } else if (!makeSpace()) {
                     refusal = MemberGate.ERRORS.noMemory();
                 } else if (!over) {
                     waiting.add(id);
@@ -157,7 +157,7 @@ public final class LeaseService extends MemberRpcService {
             renewAll();
         }
 
-        private synchronized boolean makeRoom() {
+        private synchronized boolean makeSpace() {
             if (waiting.size() < groups * GROUP) {
                 return true;
             }

@@ -23,7 +23,7 @@ import org.kvorum.api.member.BackupStatus;
  * @param members those with {@code --backup-to}
  * @param others the names of the Kvorum members without it
  */
-record BackupChecks(List<Told> members, List<String> others) {
+record BackupChecks(List<Reported> members, List<String> others) {
     /** After a leader change, there is briefly no writer. */
     private static final Duration LAG_MAX = Duration.ofSeconds(15);
 
@@ -35,17 +35,17 @@ record BackupChecks(List<Told> members, List<String> others) {
      *
      * @param time its clock
      */
-    record Told(String name, Instant time, BackupStatus status) {}
+    record Reported(String name, Instant time, BackupStatus status) {}
 
     static BackupChecks of(ClusterMembers roster) {
-        var members = new ArrayList<Told>();
+        var members = new ArrayList<Reported>();
         var others = new ArrayList<String>();
         for (var seen : roster.observations()) {
             seen.inspection().ifPresent(inspection -> {
                 if (inspection.backup().target().isEmpty()) {
                     others.add(roster.name(seen.id()));
                 } else {
-                    members.add(new Told(roster.name(seen.id()), inspection.time(), inspection.backup()));
+                    members.add(new Reported(roster.name(seen.id()), inspection.time(), inspection.backup()));
                 }
             });
         }
@@ -161,7 +161,7 @@ record BackupChecks(List<Told> members, List<String> others) {
                 WARNING,
                 Topic.BACKUP,
                 "",
-                writers.stream().map(Told::name).collect(Collectors.joining(", ")) + " each write the backup to "
+                writers.stream().map(Reported::name).collect(Collectors.joining(", ")) + " each write the backup to "
                         + writers.get(0).status().target()
                         + ", but see different snapshots there: the target is not shared storage.",
                 "Mount the same file system on all hosts, or check the endpoint of the object store. A"

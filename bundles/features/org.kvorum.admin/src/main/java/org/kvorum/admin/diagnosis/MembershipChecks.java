@@ -47,14 +47,14 @@ final class MembershipChecks {
         var clusters = roster.observations().stream()
                 .map(seen -> seen.status().clusterId())
                 .toList();
-        for (var stranger : roster.strangers()) {
-            long cluster = stranger.status().clusterId();
+        for (var nonMember : roster.strangers()) {
+            long cluster = nonMember.status().clusterId();
             findings.add(
                     cluster != 0 && !clusters.contains(cluster)
                             ? new Finding(
                                     CRITICAL,
                                     Topic.MEMBERSHIP,
-                                    stranger.endpoint(),
+                                    nonMember.endpoint(),
                                     "It belongs to a different cluster, " + Long.toHexString(cluster)
                                             + ", and serves different data.",
                                     "Correct the endpoints of your clients. If it should be a"
@@ -62,8 +62,8 @@ final class MembershipChecks {
                             : new Finding(
                                     CRITICAL,
                                     Topic.MEMBERSHIP,
-                                    stranger.endpoint(),
-                                    "It is running as member " + Long.toHexString(stranger.id())
+                                    nonMember.endpoint(),
+                                    "It is running as member " + Long.toHexString(nonMember.id())
                                             + ", which is not in the member list, and serves different data.",
                                     "Stop it, and do not start it on this data again."));
         }
@@ -89,7 +89,7 @@ final class MembershipChecks {
     }
 
     private void learners() {
-        for (var learner : idleLearners()) {
+        for (var learner : unmanagedLearners()) {
             if (learner.works()) {
                 findings.add(new Finding(
                         NOTE,
@@ -103,17 +103,17 @@ final class MembershipChecks {
 
     /** A learner that is down may be in the middle of a repair, and then votes when it is back. */
     private boolean areVotersKnown() {
-        return idleLearners().stream().noneMatch(learner -> learner.condition() == Condition.DOWN);
+        return unmanagedLearners().stream().noneMatch(learner -> learner.condition() == Condition.DOWN);
     }
 
     private int votersAfterRepairs() {
         return roster.members().size()
-                - idleLearners().size()
+                - unmanagedLearners().size()
                 + roster.pendingReplacements().size();
     }
 
     /** Returns the learners that are not part of a repair. */
-    private List<MemberState> idleLearners() {
+    private List<MemberState> unmanagedLearners() {
         return roster.members().stream()
                 .filter(member -> member.info().learner())
                 .filter(member -> member.condition() != Condition.REPAIRING && member.condition() != Condition.WAITING)
@@ -188,7 +188,7 @@ final class MembershipChecks {
                         "--auto-repair cannot repair corrupt data: that requires a quorum without the corrupt member.",
                         "Run at least three voters."));
             }
-        } else if (idleLearners().size() >= learnersMax) {
+        } else if (unmanagedLearners().size() >= learnersMax) {
             findings.add(new Finding(
                     WARNING,
                     Topic.REPAIR,

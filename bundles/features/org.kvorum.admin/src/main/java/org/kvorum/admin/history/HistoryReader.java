@@ -194,9 +194,10 @@ public final class HistoryReader {
     }
 
     /** Reads the pairs from a key on in the member's backup; empty if it has none. */
-    Optional<RangeResponse> inBackup(RecoveryTarget moment, ByteString from, long limit) {
-        var request =
-                new BackupRange(new KeyRange(Bytes.wrap(from.toByteArray()), keys.rangeEnd()), limit, moment).encode();
+    Optional<RangeResponse> inBackup(RecoveryTarget recoveryTarget, ByteString from, long limit) {
+        var request = new BackupRange(
+                        new KeyRange(Bytes.wrap(from.toByteArray()), keys.rangeEnd()), limit, recoveryTarget)
+                .encode();
         try {
             var response = calls.call(BACKUP_TIMEOUT, ApiMethod.RANGE_BACKUP, request);
             return Optional.of(BlockingRpc.parse(RangeResponse.parser(), response));

@@ -61,9 +61,9 @@ record TimeSearch(HistoryReader past, RevisionTimes times, Consumer<String> say)
      */
     private long inBackup(Instant time, boolean optional) {
         // The backup truncates its times to milliseconds, so an entry in the same one may be later.
-        var moment = new RecoveryTarget.Time(time.minusMillis(1));
+        var recoveryTarget = new RecoveryTarget.Time(time.minusMillis(1));
         try {
-            return past.inBackup(moment, past.firstKey(), 1)
+            return past.inBackup(recoveryTarget, past.firstKey(), 1)
                     .map(page -> page.getHeader().getRevision())
                     .orElse(0L);
         } catch (KvorumException refusal) {

@@ -149,12 +149,12 @@ public final class Catalog implements AutoCloseable {
     /** Returns the given snapshots with the chunks that end at an index or later. */
     public Contents contents(TimelineName timeline, List<StoredSnapshot> snapshots, long fromIndex) throws IOException {
         var chunks = new ArrayList<ChunkName>();
-        var cut = new ArrayList<ChunkName>();
+        var truncated = new ArrayList<ChunkName>();
         for (var object : list(timeline.logDirectory(), ObjectNames.index(fromIndex))) {
             ChunkName.parse(object.name())
-                    .ifPresent(name -> (name.sizeBytes() == object.sizeBytes() ? chunks : cut).add(name));
+                    .ifPresent(name -> (name.sizeBytes() == object.sizeBytes() ? chunks : truncated).add(name));
         }
-        return new Contents(timeline, snapshots, chunks, cut);
+        return new Contents(timeline, snapshots, chunks, truncated);
     }
 
     /** Returns all objects of a timeline. */

@@ -26,9 +26,9 @@ public record Contents(
     }
 
     /** Returns one sentence for each snapshot that is truncated. */
-    public List<String> cutSnapshots() {
+    public List<String> truncatedSnapshots() {
         return snapshots.stream()
-                .filter(StoredSnapshot::isCut)
+                .filter(StoredSnapshot::isTruncated)
                 .map(snapshot -> "the object " + snapshot.object() + " is corrupt or truncated")
                 .toList();
     }
@@ -159,7 +159,7 @@ public record Contents(
     /** Returns the timeline as the API describes it. */
     public Timeline describe() {
         var problems = new ArrayList<>(gaps());
-        problems.addAll(cutSnapshots());
+        problems.addAll(truncatedSnapshots());
         if (usable().isEmpty()) {
             problems.add("the timeline has no usable snapshot");
         }

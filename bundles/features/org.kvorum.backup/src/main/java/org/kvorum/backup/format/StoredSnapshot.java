@@ -35,7 +35,7 @@ public record StoredSnapshot(TimelineName timeline, SnapshotName name, long size
     }
 
     /** Returns whether the object has another size than it was written with. */
-    public boolean isCut() {
+    public boolean isTruncated() {
         return marks.stream().anyMatch(mark -> mark.startsWith(SIZE) && !mark.equals(sizeOf(sizeBytes)));
     }
 
@@ -49,7 +49,7 @@ public record StoredSnapshot(TimelineName timeline, SnapshotName name, long size
     }
 
     public boolean isUsable() {
-        return !marks.contains(EXCLUDED) && !isCut();
+        return !marks.contains(EXCLUDED) && !isTruncated();
     }
 
     /** Returns the time of the last verification. */

@@ -26,7 +26,7 @@ record BackupVerifier(Repository.Means means, Contents contents, TemporaryDataba
         var snapshot = route.snapshot();
         long index = snapshot.at().index();
         Verification verification;
-        scratch.requireRoom(means.room(route));
+        scratch.requireSpace(means.room(route));
         try (var replay = new RestoreReplay(means, route, scratch.file(), progress)) {
             replay.openSnapshot();
             replay.applyLog(Long.MAX_VALUE);
@@ -38,7 +38,7 @@ record BackupVerifier(Repository.Means means, Contents contents, TemporaryDataba
                     replay.position());
         }
         var before = contents.newest(older -> older.at().index() < index)
-                .map(older -> RestorePlan.from(contents, older, route.moment(), end -> index <= end.index()))
+                .map(older -> RestorePlan.from(contents, older, route.recoveryTarget(), end -> index <= end.index()))
                 .filter(found -> index <= found.end().index());
         if (before.isEmpty()) {
             return verification;

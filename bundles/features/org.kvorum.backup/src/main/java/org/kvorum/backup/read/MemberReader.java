@@ -55,18 +55,18 @@ public final class MemberReader {
     private volatile boolean closed;
 
     /** Loop only. */
-    private @Nullable Past past;
+    private @Nullable RestoredState restored;
 
     private @Nullable Cancellable expiry;
 
     /** Ends the wait for the request of a next page; {@code null} if none is expected. */
     private @Nullable Cancellable paging;
 
-    private record Past(RecoveryTarget moment, TemporaryDatabase scratch, RestoreReplay replay) {
+    private record RestoredState(RecoveryTarget recoveryTarget, TemporaryDatabase scratch, RestoreReplay replay) {
         boolean is(RecoveryTarget wanted) {
             return wanted instanceof RecoveryTarget.Revision revision
                     ? revision.revision() == replay.position().revision()
-                    : wanted instanceof RecoveryTarget.Time && wanted.equals(moment);
+                    : wanted instanceof RecoveryTarget.Time && wanted.equals(recoveryTarget);
         }
     }
 
@@ -101,9 +101,9 @@ public final class MemberReader {
 
     /** Reads keys at a point in time of a timeline or of its ancestors; see {@link Backup#range}. */
     public CompletableFuture<RangeResult.Rows> range(
-            TimelineName timeline, RecoveryTarget moment, RangeRequest request) {
-        return run(kept -> kept.is(moment), () -> {
-            var state = restore(timeline, moment).replay.state();
+            TimelineName timeline, RecoveryTarget recoveryTarget, RangeRequest request) {
+        return run(kept -> kept.is(recoveryTarget), () -> {
+            var state = restore(timeline, recoveryTarget).replay.state();
             if (expiry != null) {
                 expiry.cancel();
             }
@@ -133,16 +133,17 @@ public final class MemberReader {
         paging = expected ? loop.schedule(NEXT_PAGE_WITHIN, () -> expectNextPage(false)) : null;
     }
 
-    private Past restore(TimelineName timeline, RecoveryTarget moment) throws IOException {
-        if (past != null && past.is(moment)) {
-            return past;
+    private RestoredState restore(TimelineName timeline, RecoveryTarget recoveryTarget) throws IOException {
+        if (restored != null && restored.is(recoveryTarget)) {
+            return restored;
         }
         var lineage = timeline.lineage(repository.means().catalog().timelines(), any -> true);
         forget();
         var scratch = new TemporaryDatabase(repository.means().environment().disk(), directory);
         try {
-            past = new Past(moment, scratch, repository.replay(lineage, moment, scratch, Progress.NONE));
-            return past;
+            restored = new RestoredState(
+                    recoveryTarget, scratch, repository.replay(lineage, recoveryTarget, scratch, Progress.NONE));
+            return restored;
         } catch (IOException | RuntimeException e) {
             try (scratch) {
                 throw e;
@@ -152,8 +153,8 @@ public final class MemberReader {
 
     /** Deletes the copy, also one that a crash has left. */
     private void forget() {
-        var old = past;
-        past = null;
+        var old = restored;
+        restored = null;
         var disk = repository.means().environment().disk();
         try {
             if (old != null) {
@@ -168,7 +169,7 @@ public final class MemberReader {
         }
     }
 
-    private <T> CompletableFuture<T> run(Predicate<Past> usesCopy, Callable<T> job) {
+    private <T> CompletableFuture<T> run(Predicate<RestoredState> usesCopy, Callable<T> job) {
         var result = new CompletableFuture<T>();
         waiting.removeIf(CompletableFuture::isDone);
         waiting.add(result);
@@ -182,11 +183,12 @@ public final class MemberReader {
         return result;
     }
 
-    private <T> void attempt(Predicate<Past> usesCopy, Callable<T> job, CompletableFuture<T> result, int retries) {
+    private <T> void attempt(
+            Predicate<RestoredState> usesCopy, Callable<T> job, CompletableFuture<T> result, int retries) {
         if (result.isDone()) {
             return;
         }
-        if (0 < retries && paging != null && past != null && !usesCopy.test(past)) {
+        if (0 < retries && paging != null && restored != null && !usesCopy.test(restored)) {
             loop.schedule(RETRY, () -> attempt(usesCopy, job, result, retries - 1));
             return;
         }

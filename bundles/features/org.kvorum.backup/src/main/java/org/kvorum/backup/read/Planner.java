@@ -25,8 +25,8 @@ record Planner(List<Contents> timelines, boolean offersTimeline) {
     private static final int CANDIDATES_MAX = 10;
 
     /** Returns the index from which the chunks of a timeline matter for a recovery target. */
-    static long firstIndex(List<StoredSnapshot> snapshots, RecoveryTarget moment) {
-        if (moment instanceof RecoveryTarget.Time) {
+    static long firstIndex(List<StoredSnapshot> snapshots, RecoveryTarget recoveryTarget) {
+        if (recoveryTarget instanceof RecoveryTarget.Time) {
             // A clock may have shown that time anywhere.
             return 0;
         }
@@ -34,32 +34,32 @@ record Planner(List<Contents> timelines, boolean offersTimeline) {
                 .filter(StoredSnapshot::isUsable)
                 .map(StoredSnapshot::at)
                 .toList();
-        var earlier = moment instanceof RecoveryTarget.Revision wanted
+        var earlier = recoveryTarget instanceof RecoveryTarget.Revision wanted
                 ? new RecoveryTarget.Revision(wanted.revision() - 1)
-                : moment;
+                : recoveryTarget;
         var before = usable.stream().filter(at -> !isAfter(at, earlier)).toList();
         var candidates = before.isEmpty() ? usable : before;
         // A first snapshot may have the wanted revision itself; then no chunk is needed.
         return candidates.isEmpty() ? 0 : candidates.get(candidates.size() - 1).index();
     }
 
-    RestorePlan route(RecoveryTarget moment) throws BackupException {
-        return find(moment).orElseThrow(() -> new BackupException(refusal(moment)));
+    RestorePlan route(RecoveryTarget recoveryTarget) throws BackupException {
+        return find(recoveryTarget).orElseThrow(() -> new BackupException(refusal(recoveryTarget)));
     }
 
-    Optional<RestorePlan> find(RecoveryTarget moment) {
-        if (moment instanceof RecoveryTarget.Time time) {
+    Optional<RestorePlan> find(RecoveryTarget recoveryTarget) {
+        if (recoveryTarget instanceof RecoveryTarget.Time time) {
             var crossings = crossings(time.time());
-            return crossings.size() == 1 ? between(crossings.get(0), moment) : Optional.empty();
+            return crossings.size() == 1 ? between(crossings.get(0), recoveryTarget) : Optional.empty();
         }
-        if (moment instanceof RecoveryTarget.Revision revision) {
+        if (recoveryTarget instanceof RecoveryTarget.Revision revision) {
             return toRevision(revision);
         }
-        if (moment instanceof RecoveryTarget.Index wanted) {
-            return between(lastHistory(), wanted.index(), wanted.index(), moment);
+        if (recoveryTarget instanceof RecoveryTarget.Index wanted) {
+            return between(lastHistory(), wanted.index(), wanted.index(), recoveryTarget);
         }
         return latest().flatMap(last -> last.newest(any -> true)
-                .map(snapshot -> RestorePlan.from(last, snapshot, moment, never -> false))
+                .map(snapshot -> RestorePlan.from(last, snapshot, recoveryTarget, never -> false))
                 .filter(RestorePlan::isComplete));
     }
 
@@ -114,21 +114,23 @@ record Planner(List<Contents> timelines, boolean offersTimeline) {
         return all;
     }
 
-    private static Optional<RestorePlan> between(Crossing crossing, RecoveryTarget moment) {
-        return between(crossing.history, crossing.before.index(), crossing.after.index(), moment);
+    private static Optional<RestorePlan> between(Crossing crossing, RecoveryTarget recoveryTarget) {
+        return between(crossing.history, crossing.before.index(), crossing.after.index(), recoveryTarget);
     }
 
     /** Returns a plan that covers two log indexes, in the newest timeline that has one. */
-    private static Optional<RestorePlan> between(List<Contents> history, long first, long last, RecoveryTarget moment) {
+    private static Optional<RestorePlan> between(
+            List<Contents> history, long first, long last, RecoveryTarget recoveryTarget) {
         return history.stream()
                 .flatMap(timeline -> timeline.newest(snapshot -> snapshot.at().index() <= first).stream()
-                        .map(snapshot -> RestorePlan.from(timeline, snapshot, moment, end -> last <= end.index())))
+                        .map(snapshot ->
+                                RestorePlan.from(timeline, snapshot, recoveryTarget, end -> last <= end.index())))
                 .filter(route -> last <= route.end().index())
                 .reduce((older, newer) -> newer);
     }
 
-    private Optional<RestorePlan> toRevision(RecoveryTarget.Revision moment) {
-        long revision = moment.revision();
+    private Optional<RestorePlan> toRevision(RecoveryTarget.Revision recoveryTarget) {
+        long revision = recoveryTarget.revision();
         for (int i = timelines.size() - 1; i >= 0; i--) {
             var timeline = timelines.get(i);
             // A snapshot of that revision may have later users and leases, so it is the second choice.
@@ -140,7 +142,7 @@ record Planner(List<Contents> timelines, boolean offersTimeline) {
             if (!snapshots.isEmpty() && revision <= lastRevision(timeline)) {
                 return snapshots.stream()
                         .map(snapshot ->
-                                RestorePlan.from(timeline, snapshot, moment, end -> revision <= end.revision()))
+                                RestorePlan.from(timeline, snapshot, recoveryTarget, end -> revision <= end.revision()))
                         .filter(route -> revision <= route.end().revision())
                         .findFirst();
             }
@@ -156,21 +158,22 @@ record Planner(List<Contents> timelines, boolean offersTimeline) {
                 .orElse(0);
     }
 
-    private String refusal(RecoveryTarget moment) {
-        var crossings = moment instanceof RecoveryTarget.Time time ? crossings(time.time()) : List.<Crossing>of();
+    private String refusal(RecoveryTarget recoveryTarget) {
+        var crossings =
+                recoveryTarget instanceof RecoveryTarget.Time time ? crossings(time.time()) : List.<Crossing>of();
         if (1 < crossings.size()) {
             return ambiguity(
-                    moment,
+                    recoveryTarget,
                     crossings.stream().map(each -> advice(each.history.get(each.history.size() - 1), each.before)));
         }
-        var text = new StringBuilder("the backup cannot be restored to " + text(moment));
+        var text = new StringBuilder("the backup cannot be restored to " + text(recoveryTarget));
         latest().flatMap(Contents::end)
-                .filter(end ->
-                        moment instanceof RecoveryTarget.Time time && end.time().isBefore(time.time()))
+                .filter(end -> recoveryTarget instanceof RecoveryTarget.Time time
+                        && end.time().isBefore(time.time()))
                 .ifPresent(end ->
                         text.append(": it ends earlier, because the cluster was idle or the backup had stopped"));
 
-        var concerned = moment instanceof RecoveryTarget.Latest ? latest().stream() : timelines.stream();
+        var concerned = recoveryTarget instanceof RecoveryTarget.Latest ? latest().stream() : timelines.stream();
         var problems = concerned
                 .flatMap(each -> each.describe().problems().stream())
                 .limit(3)
@@ -178,16 +181,16 @@ record Planner(List<Contents> timelines, boolean offersTimeline) {
         if (!problems.isEmpty()) {
             text.append(": ").append(String.join("; ", problems));
         }
-        return text + ". " + nearest(moment);
+        return text + ". " + nearest(recoveryTarget);
     }
 
     /** Returns a sentence with the nearest recoverable points in time. */
-    String nearest(RecoveryTarget moment) {
+    String nearest(RecoveryTarget recoveryTarget) {
         String before = "";
         String after = "";
         for (var timeline : timelines) {
             for (var span : timeline.spans()) {
-                if (isAfter(span.from(), moment)) {
+                if (isAfter(span.from(), recoveryTarget)) {
                     after = after.isEmpty() ? advice(timeline, span.from()) : after;
                 } else {
                     before = advice(timeline, span.to());
@@ -201,19 +204,20 @@ record Planner(List<Contents> timelines, boolean offersTimeline) {
     }
 
     /** Returns the error for a time that belongs to several positions. */
-    static String ambiguity(RecoveryTarget moment, Stream<String> candidates) {
-        return text(moment) + " is ambiguous in the backup, because a clock was adjusted or timelines overlap. Choose a"
+    static String ambiguity(RecoveryTarget recoveryTarget, Stream<String> candidates) {
+        return text(recoveryTarget)
+                + " is ambiguous in the backup, because a clock was adjusted or timelines overlap. Choose a"
                 + " recovery target: " + candidates.limit(CANDIDATES_MAX).collect(Collectors.joining(", or "));
     }
 
-    private static boolean isAfter(Position position, RecoveryTarget moment) {
-        if (moment instanceof RecoveryTarget.Time time) {
+    private static boolean isAfter(Position position, RecoveryTarget recoveryTarget) {
+        if (recoveryTarget instanceof RecoveryTarget.Time time) {
             return position.time().isAfter(time.time());
         }
-        if (moment instanceof RecoveryTarget.Index wanted) {
+        if (recoveryTarget instanceof RecoveryTarget.Index wanted) {
             return position.index() > wanted.index();
         }
-        return moment instanceof RecoveryTarget.Revision revision && position.revision() > revision.revision();
+        return recoveryTarget instanceof RecoveryTarget.Revision revision && position.revision() > revision.revision();
     }
 
     /** Returns a position with the flags that choose it. */
@@ -224,14 +228,14 @@ record Planner(List<Contents> timelines, boolean offersTimeline) {
                         : position.revision() == 0 ? "" : " (--to-revision " + position.revision() + ")");
     }
 
-    private static String text(RecoveryTarget moment) {
-        if (moment instanceof RecoveryTarget.Time time) {
+    private static String text(RecoveryTarget recoveryTarget) {
+        if (recoveryTarget instanceof RecoveryTarget.Time time) {
             return time.time().toString();
         }
-        if (moment instanceof RecoveryTarget.Index wanted) {
+        if (recoveryTarget instanceof RecoveryTarget.Index wanted) {
             return "log index " + wanted.index();
         }
-        return moment instanceof RecoveryTarget.Revision revision
+        return recoveryTarget instanceof RecoveryTarget.Revision revision
                 ? "revision " + revision.revision()
                 : "its latest state";
     }

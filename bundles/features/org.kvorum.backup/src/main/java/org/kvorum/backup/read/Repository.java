@@ -65,18 +65,18 @@ public record Repository(Means means) implements BackupRepository {
     }
 
     /** Lists only the chunks since the base snapshot of a recovery target. That is enough unless something is wrong. */
-    private Planner near(List<TimelineName> names, RecoveryTarget moment) throws IOException {
+    private Planner near(List<TimelineName> names, RecoveryTarget recoveryTarget) throws IOException {
         var all = new ArrayList<Contents>();
         for (var name : names) {
             var snapshots = means.catalog.snapshots(name);
-            all.add(means.catalog.contents(name, snapshots, Planner.firstIndex(snapshots, moment)));
+            all.add(means.catalog.contents(name, snapshots, Planner.firstIndex(snapshots, recoveryTarget)));
         }
         return means.planner(all);
     }
 
-    private RestorePlan route(List<TimelineName> names, RecoveryTarget moment) throws IOException {
-        var route = near(names, moment).find(moment);
-        return route.isPresent() ? route.get() : whole(names).route(moment);
+    private RestorePlan route(List<TimelineName> names, RecoveryTarget recoveryTarget) throws IOException {
+        var route = near(names, recoveryTarget).find(recoveryTarget);
+        return route.isPresent() ? route.get() : whole(names).route(recoveryTarget);
     }
 
     /** Returns a timeline with those that it continues; if the id is empty, the current history with its ancestors. */
@@ -119,19 +119,21 @@ public record Repository(Means means) implements BackupRepository {
     }
 
     @Override
-    public Plan plan(RecoveryTarget moment, String timeline) throws IOException {
+    public Plan plan(RecoveryTarget recoveryTarget, String timeline) throws IOException {
         var names = names(timeline);
         long lastRevision =
                 near(means.catalog.timelinesAndDirectories(), new RecoveryTarget.Latest()).timelines().stream()
                         .mapToLong(Planner::lastRevision)
                         .max()
                         .orElse(0);
-        return onAnyRoute(names, moment, Progress.NONE, route -> {
+        return onAnyRoute(names, recoveryTarget, Progress.NONE, route -> {
             route.testKeys(means);
             var target = route.target(means);
             var contents = route.contents();
             return new Plan(
-                    moment instanceof RecoveryTarget.Revision ? moment : new RecoveryTarget.Index(target.index()),
+                    recoveryTarget instanceof RecoveryTarget.Revision
+                            ? recoveryTarget
+                            : new RecoveryTarget.Index(target.index()),
                     contents.name().id(),
                     contents.name().clusterId(),
                     contents.snapshots().stream()
@@ -148,7 +150,7 @@ public record Repository(Means means) implements BackupRepository {
     @Override
     public Prepared prepare(Plan plan, Path dataDirectory, Progress progress) throws IOException {
         var scratch = new TemporaryDatabase(means.environment.disk(), dataDirectory);
-        try (var replay = replay(names(plan.timeline()), plan.moment(), scratch, progress)) {
+        try (var replay = replay(names(plan.timeline()), plan.recoveryTarget(), scratch, progress)) {
             return new Restored(means, plan.timeline(), scratch, replay.position());
         } catch (IOException | RuntimeException | Error e) {
             try (scratch) {
@@ -180,11 +182,12 @@ public record Repository(Means means) implements BackupRepository {
     }
 
     /** Returns the state of a point in time; the caller closes it. */
-    RestoreReplay replay(List<TimelineName> names, RecoveryTarget moment, TemporaryDatabase scratch, Progress progress)
+    RestoreReplay replay(
+            List<TimelineName> names, RecoveryTarget recoveryTarget, TemporaryDatabase scratch, Progress progress)
             throws IOException {
-        return onAnyRoute(names, moment, progress, route -> {
+        return onAnyRoute(names, recoveryTarget, progress, route -> {
             scratch.clear();
-            scratch.requireRoom(means.room(route));
+            scratch.requireSpace(means.room(route));
             long index = lastIndex(route);
             var replay = new RestoreReplay(means, route, scratch.file(), progress);
             try {
@@ -203,10 +206,10 @@ public record Repository(Means means) implements BackupRepository {
      * Returns the last entry to apply. Only a time needs the last chunk for that; a revision ends the replay itself.
      */
     private long lastIndex(RestorePlan route) throws IOException {
-        if (route.moment() instanceof RecoveryTarget.Time) {
+        if (route.recoveryTarget() instanceof RecoveryTarget.Time) {
             return route.target(means).index();
         }
-        return route.moment() instanceof RecoveryTarget.Index wanted ? wanted.index() : Long.MAX_VALUE;
+        return route.recoveryTarget() instanceof RecoveryTarget.Index wanted ? wanted.index() : Long.MAX_VALUE;
     }
 
     private interface Work<T> {
@@ -214,18 +217,19 @@ public record Repository(Means means) implements BackupRepository {
     }
 
     /** Runs an action on the plan for a recovery target. If an object is corrupt, it retries with another plan. */
-    private <T> T onAnyRoute(List<TimelineName> names, RecoveryTarget moment, Progress progress, Work<T> work)
+    private <T> T onAnyRoute(List<TimelineName> names, RecoveryTarget recoveryTarget, Progress progress, Work<T> work)
             throws IOException {
         Planner planner = null;
-        var route = route(names, moment);
+        var route = route(names, recoveryTarget);
         while (true) {
             try {
                 return work.on(route);
             } catch (CorruptObjectException corruption) {
                 planner = (planner == null ? whole(names) : planner).without(corruption.object());
-                var other = planner.find(moment);
+                var other = planner.find(recoveryTarget);
                 if (other.isEmpty()) {
-                    throw new BackupException(corruption.getMessage() + ". " + planner.nearest(moment), corruption);
+                    throw new BackupException(
+                            corruption.getMessage() + ". " + planner.nearest(recoveryTarget), corruption);
                 }
                 route = other.get();
                 progress.skipped(String.valueOf(corruption.getMessage()));

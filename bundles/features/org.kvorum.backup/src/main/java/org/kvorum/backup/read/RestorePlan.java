@@ -23,10 +23,10 @@ import org.kvorum.raft.EntryType;
  *
  * @param chunks those after the snapshot, in order; the target is in the last one, or at its end
  */
-record RestorePlan(Contents contents, StoredSnapshot snapshot, List<ChunkName> chunks, RecoveryTarget moment) {
+record RestorePlan(Contents contents, StoredSnapshot snapshot, List<ChunkName> chunks, RecoveryTarget recoveryTarget) {
     /** Returns the plan from a snapshot to the first chunk whose end is far enough, or else as far as the log goes. */
     static RestorePlan from(
-            Contents contents, StoredSnapshot snapshot, RecoveryTarget moment, Predicate<Position> farEnough) {
+            Contents contents, StoredSnapshot snapshot, RecoveryTarget recoveryTarget, Predicate<Position> farEnough) {
         var chunks = new ArrayList<ChunkName>();
         var reached = snapshot.at();
         for (var chunk : contents.chain(reached.index())) {
@@ -36,7 +36,7 @@ record RestorePlan(Contents contents, StoredSnapshot snapshot, List<ChunkName> c
             chunks.add(chunk);
             reached = chunk.end();
         }
-        return new RestorePlan(contents, snapshot, chunks, moment);
+        return new RestorePlan(contents, snapshot, chunks, recoveryTarget);
     }
 
     Position end() {
@@ -50,7 +50,7 @@ record RestorePlan(Contents contents, StoredSnapshot snapshot, List<ChunkName> c
      * @throws BackupException if the clock has shown the time twice within that chunk, or if the next write has no time
      */
     Position target(Repository.Means means) throws IOException {
-        if (chunks.isEmpty() || moment instanceof RecoveryTarget.Latest) {
+        if (chunks.isEmpty() || recoveryTarget instanceof RecoveryTarget.Latest) {
             return end();
         }
         var reached = chunks.size() == 1
@@ -64,14 +64,14 @@ record RestorePlan(Contents contents, StoredSnapshot snapshot, List<ChunkName> c
             if (at.index() <= reached.index()) {
                 continue;
             }
-            if (moment instanceof RecoveryTarget.Index wanted && wanted.index() == at.index()) {
+            if (recoveryTarget instanceof RecoveryTarget.Index wanted && wanted.index() == at.index()) {
                 return at;
             }
-            if (moment instanceof RecoveryTarget.Revision wanted && wanted.revision() <= at.revision()) {
+            if (recoveryTarget instanceof RecoveryTarget.Revision wanted && wanted.revision() <= at.revision()) {
                 return new Position(at.index(), wanted.revision(), at.time());
             }
             // Only requests have a time of their own.
-            if (moment instanceof RecoveryTarget.Time time
+            if (recoveryTarget instanceof RecoveryTarget.Time time
                     && record.entry().type() == EntryType.NORMAL
                     && !record.entry().data().isEmpty()) {
                 boolean later = at.time().isAfter(time.time());
@@ -97,7 +97,7 @@ record RestorePlan(Contents contents, StoredSnapshot snapshot, List<ChunkName> c
         if (1 < candidates.size()) {
             var planner = means.planner(List.of(contents));
             throw new BackupException(
-                    Planner.ambiguity(moment, candidates.stream().map(at -> planner.advice(contents, at))));
+                    Planner.ambiguity(recoveryTarget, candidates.stream().map(at -> planner.advice(contents, at))));
         }
         return candidates.get(0);
     }

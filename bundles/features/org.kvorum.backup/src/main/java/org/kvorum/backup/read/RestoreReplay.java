@@ -118,7 +118,8 @@ final class RestoreReplay implements Closeable {
     }
 
     private boolean hasRevision() {
-        return route.moment() instanceof RecoveryTarget.Revision wanted && wanted.revision() <= position.revision();
+        return route.recoveryTarget() instanceof RecoveryTarget.Revision wanted
+                && wanted.revision() <= position.revision();
     }
 
     private void apply(BackupEntry record, ChunkName name) throws IOException {

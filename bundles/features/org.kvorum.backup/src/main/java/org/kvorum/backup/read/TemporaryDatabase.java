@@ -45,7 +45,7 @@ final class TemporaryDatabase implements Closeable {
     }
 
     /** Rejects a restore that would fill the disk. */
-    void requireRoom(long bytes) throws BackupException {
+    void requireSpace(long bytes) throws BackupException {
         var directory = Objects.requireNonNull(file.getParent());
         long free = disk.freeBytes(directory).orElse(Long.MAX_VALUE);
         if (free < bytes) {

@@ -37,7 +37,7 @@ final class MaintenanceScheduler {
     private boolean snapshotting;
     private boolean verifying;
     private boolean verificationFailed;
-    private long snapshotPauseNanos;
+    private long snapshotBackoffNanos;
 
     MaintenanceScheduler(
             BackupContext context,
@@ -53,7 +53,7 @@ final class MaintenanceScheduler {
     }
 
     void consider(Contents recent, long headIndex) {
-        recent.cutSnapshots().forEach(context.problems()::gap);
+        recent.truncatedSnapshots().forEach(context.problems()::gap);
         if (SnapshotPolicy.hasGap(recent)) {
             recent.gaps().forEach(context.problems()::gap);
         }
@@ -87,20 +87,20 @@ final class MaintenanceScheduler {
                 .whenCompleteAsync(
                         (done, failure) -> {
                             if (failure == null) {
-                                snapshotPauseNanos = 0;
+                                snapshotBackoffNanos = 0;
                                 verificationFailed = false;
                                 context.problems().succeeded(Step.SNAPSHOT);
                             } else {
                                 // Each attempt reads the whole database.
-                                snapshotPauseNanos = Math.min(
-                                        2 * snapshotPauseNanos
+                                snapshotBackoffNanos = Math.min(
+                                        2 * snapshotBackoffNanos
                                                 + context.options()
                                                         .logInterval()
                                                         .toNanos(),
                                         5 * context.options().checkNanos());
                                 context.problems().failed(Step.SNAPSHOT, "write a snapshot", Futures.unwrap(failure));
                             }
-                            after(Duration.ofNanos(snapshotPauseNanos), () -> snapshotting = false);
+                            after(Duration.ofNanos(snapshotBackoffNanos), () -> snapshotting = false);
                         },
                         loop);
     }

@@ -198,14 +198,14 @@ public final class MemberBackup implements Backup {
     }
 
     @Override
-    public CompletableFuture<RangeResult.Rows> range(RecoveryTarget moment, RangeRequest request) {
+    public CompletableFuture<RangeResult.Rows> range(RecoveryTarget recoveryTarget, RangeRequest request) {
         var now = running.get();
         var timeline = shipper().flatMap(Shipper::recent);
         if (now == null || timeline.isEmpty()) {
             return CompletableFuture.failedFuture(
                     new BackupException("this member has not found its backup at " + logs.url() + " yet"));
         }
-        return now.reader.range(timeline.get().name(), moment, request);
+        return now.reader.range(timeline.get().name(), recoveryTarget, request);
     }
 
     @Override

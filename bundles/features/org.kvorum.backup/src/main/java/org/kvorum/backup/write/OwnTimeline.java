@@ -38,7 +38,7 @@ final class OwnTimeline {
 
     private final BackupContext context;
     private final Catalog catalog;
-    private final TimelineTracker survey;
+    private final TimelineTracker tracker;
 
     private List<TimelineName> all = List.of();
     private @Nullable Ancestry ancestry;
@@ -65,7 +65,7 @@ final class OwnTimeline {
      * @param rivals see {@link Lineage#rivals}
      * @param seemsReplaced see {@link Lineage#seemsReplaced}
      */
-    record Look(
+    record Poll(
             Set<Long> writers,
             boolean behind,
             Lineage.Verdict verdict,
@@ -75,7 +75,7 @@ final class OwnTimeline {
     OwnTimeline(BackupContext context, Catalog catalog) {
         this.context = context;
         this.catalog = catalog;
-        this.survey = new TimelineTracker(context, catalog);
+        this.tracker = new TimelineTracker(context, catalog);
     }
 
     /** Returns what is known of the timeline; any thread. */
@@ -113,11 +113,11 @@ final class OwnTimeline {
      * @param thorough whether to list all chunks since the last snapshot again, to find a gap
      * @param wary whether to poll the timelines of other histories too
      */
-    Look look(boolean thorough, boolean wary) throws IOException {
+    Poll look(boolean thorough, boolean wary) throws IOException {
         var from = ancestry();
         all = catalog.timelines();
         if (from.origin() == Origin.RESTORED) {
-            all.stream().filter(each -> each.id().equals(from.parent())).forEach(survey::markForeign);
+            all.stream().filter(each -> each.id().equals(from.parent())).forEach(tracker::markForeign);
         }
         var known = recent;
         if (known != null && !all.contains(known.name())) {
@@ -134,7 +134,7 @@ final class OwnTimeline {
             }
         }
         writers.remove(context.member().memberId());
-        var others = survey.others();
+        var others = tracker.others();
         var lineage = new Lineage(
                 all, others, ancestry(), catalog.url(), context.member().clusterId(), displaced);
         var own = recent().map(Contents::name);
@@ -145,7 +145,7 @@ final class OwnTimeline {
             save(new Ancestry(from.origin(), from.parent(), from.target(), from.object(), true));
         }
         var rivals = own.map(name -> lineage.rivals(name, Map.of())).orElse(List.of());
-        return new Look(
+        return new Poll(
                 Set.copyOf(writers),
                 (own.isPresent() && headMatch == Match.AHEAD)
                         || others.stream().anyMatch(other -> other.match() == Match.AHEAD),
@@ -161,8 +161,8 @@ final class OwnTimeline {
     private boolean pollOthers(boolean everyOne, Set<Long> writers) throws IOException {
         var own = recent().map(Contents::name);
         var candidates = own.isPresent() ? outside(own.get()) : catalog.timelinesAndDirectories();
-        survey.retain(candidates);
-        var ahead = survey.others().stream()
+        tracker.retain(candidates);
+        var ahead = tracker.others().stream()
                 .filter(other -> other.match() == Match.AHEAD)
                 .map(Lineage.Other::name)
                 .toList();
@@ -172,10 +172,10 @@ final class OwnTimeline {
             if (!everyOne
                     && own.isPresent()
                     && !ahead.contains(candidate)
-                    && (!newer || (survey.isForeign(candidate) && survey.hasSeen(candidate)))) {
+                    && (!newer || (tracker.isForeign(candidate) && tracker.hasSeen(candidate)))) {
                 continue;
             }
-            var last = survey.poll(candidate, writers)
+            var last = tracker.poll(candidate, writers)
                     .filter(seen -> seen.match() == Match.SAME)
                     .flatMap(TimelineTracker.Seen::head)
                     .filter(entry -> entry.requestId() != 0);
@@ -214,16 +214,16 @@ final class OwnTimeline {
                     head = chunk.last();
                     headMatch = Match.GONE;
                 } else {
-                    survey.match(timeline, chunk.last());
+                    tracker.match(timeline, chunk.last());
                 }
             }
         }
         if (headMatch != Match.SAME) {
-            headMatch = survey.match(timeline, head);
+            headMatch = tracker.match(timeline, head);
         }
         lookedIndex = head.index();
         recent = whole ? listed : known.replacedFrom(from, listed);
-        if (survey.isForeign(timeline)) {
+        if (tracker.isForeign(timeline)) {
             LOG.atWarn()
                     .addKeyValue("timeline", timeline.id())
                     .log("another cluster, such as a copy of this one, is writing to this timeline; leaving the"
@@ -297,7 +297,7 @@ final class OwnTimeline {
     /** The order of timelines must not depend on a clock that is behind. */
     private Instant afterAll(Instant time) {
         var ends = Stream.concat(
-                survey.others().stream().map(Lineage.Other::endTime),
+                tracker.others().stream().map(Lineage.Other::endTime),
                 recent().flatMap(Contents::end).map(Position::time).stream());
         return Stream.concat(all.stream().map(TimelineName::begun), ends)
                 .map(earlier -> earlier.plusMillis(1))
@@ -318,7 +318,7 @@ final class OwnTimeline {
         lookedIndex = last.index();
         headMatch = Match.SAME;
         context.backlog().saved(last.index());
-        survey.retain(outside(timeline));
+        tracker.retain(outside(timeline));
     }
 
     private void save(Ancestry next) throws IOException {

@@ -14,7 +14,7 @@ import org.kvorum.backup.format.Catalog;
 import org.kvorum.backup.format.Contents;
 import org.kvorum.backup.read.MemberReader;
 import org.kvorum.backup.write.LogMatcher.Match;
-import org.kvorum.backup.write.OwnTimeline.Look;
+import org.kvorum.backup.write.OwnTimeline.Poll;
 import org.kvorum.backup.write.ProblemReporter.Step;
 import org.kvorum.command.AlarmRequest;
 import org.kvorum.concurrent.EventLoop;
@@ -44,7 +44,7 @@ final class Shipper {
             ShipperState state,
             long sinceNanos,
             boolean writer,
-            @Nullable Look look) {}
+            @Nullable Poll look) {}
 
     private final BackupContext context;
     private final Catalog catalog;
@@ -143,17 +143,17 @@ final class Shipper {
     /** Returns whether it has written an object. */
     private boolean step(boolean last) {
         try {
-            boolean looks = polling.isDue(context.member().isLeader(), pollNanos());
-            if (looks) {
+            boolean polls = polling.isDue(context.member().isLeader(), pollNanos());
+            if (polls) {
                 look();
             }
             boolean wrote =
                     switch (phase.state) {
-                        case BEGINNING -> !last && begin(looks);
+                        case BEGINNING -> !last && begin(polls);
                         case WRITING -> !isLeftBehind() && ship(last);
                         case SEARCHING, STANDING_BY, PAUSED, REFUSED, MISSING -> false;
                     };
-            if (looks || wrote) {
+            if (polls || wrote) {
                 polling.succeeded();
                 context.problems().succeeded(Step.LOG);
                 findings = find();
@@ -250,7 +250,7 @@ final class Shipper {
         }
     }
 
-    private void enter(ShipperState state, boolean writer, Look look) {
+    private void enter(ShipperState state, boolean writer, Poll look) {
         var before = phase;
         phase = new Phase(state, state == before.state ? before.sinceNanos : context.nanos(), writer, look);
         if (state != ShipperState.BEGINNING) {

@@ -17,7 +17,7 @@ import org.osgi.service.component.annotations.Component;
 public final class EtcdDiscovery implements Discovery {
     static final String NAME = "etcd";
 
-    private static final Duration PAUSE_UNIT = Duration.ofSeconds(1);
+    private static final Duration BACKOFF_UNIT = Duration.ofSeconds(1);
 
     /** Called by the framework and the service loader. */
     public EtcdDiscovery() {}
@@ -29,7 +29,7 @@ public final class EtcdDiscovery implements Discovery {
 
     @Override
     public CompletableFuture<DiscoveredCluster> discover(DiscoveryRequest request) {
-        return discover(request, PAUSE_UNIT);
+        return discover(request, BACKOFF_UNIT);
     }
 
     CompletableFuture<DiscoveredCluster> discover(DiscoveryRequest request, Duration pauseUnit) {

@@ -29,7 +29,7 @@ import org.kvorum.tls.TestCertificates;
 
 final class EtcdDiscoveryTest {
     private static final String REGISTRY = "/_etcd/registry/t/";
-    private static final Duration PAUSE_UNIT = Duration.ofMillis(5);
+    private static final Duration BACKOFF_UNIT = Duration.ofMillis(5);
 
     private final BackendMembershipFactory memberships = new BackendMembershipFactory();
     private final EtcdDiscovery discovery = new EtcdDiscovery();
@@ -221,7 +221,7 @@ final class EtcdDiscoveryTest {
                 loop,
                 (self, token) ->
                         memberships.initial(self, token).members().get(0).id());
-        return discovery.discover(request, PAUSE_UNIT);
+        return discovery.discover(request, BACKOFF_UNIT);
     }
 
     private static DiscoveredCluster get(CompletableFuture<DiscoveredCluster> search) throws Exception {

@@ -50,7 +50,7 @@ final class PageWriter implements PageSink {
         try {
             if (flags == Layout.LEAF && pages * pageBytes <= PIECE_BYTES) {
                 // Not cached: most leaves are not read soon, and pages that live for seconds are expensive garbage.
-                makeRoom(position, (int) pages * pageBytes);
+                makeSpace(position, (int) pages * pageBytes);
                 int start = piece.position();
                 PageEncoder.encode(id, flags, items, (int) pages, pageBytes, piece);
                 space.written(id, (int) pages, true, Castagnoli.update(0, piece.array(), start, (int) bytes));
@@ -81,7 +81,7 @@ final class PageWriter implements PageSink {
     }
 
     /** Writes the piece if the next bytes do not follow it in the file, or do not fit. */
-    private void makeRoom(long position, int length) throws IOException {
+    private void makeSpace(long position, int length) throws IOException {
         if (pieceStart + piece.position() != position || piece.remaining() < length) {
             flush();
             pieceStart = position;
@@ -89,7 +89,7 @@ final class PageWriter implements PageSink {
     }
 
     private void write(ByteBuffer buffer, long position) throws IOException {
-        makeRoom(position, buffer.remaining());
+        makeSpace(position, buffer.remaining());
         if (buffer.remaining() <= piece.remaining()) {
             piece.put(buffer);
         } else {

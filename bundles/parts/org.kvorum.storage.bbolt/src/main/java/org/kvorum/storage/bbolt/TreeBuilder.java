@@ -40,7 +40,7 @@ final class TreeBuilder {
         }
 
         void add(Item item) {
-            if (!open.isEmpty() && !hasRoom(item)) {
+            if (!open.isEmpty() && !hasSpace(item)) {
                 write(full);
                 full = open;
                 open = new ArrayList<>();
@@ -50,7 +50,7 @@ final class TreeBuilder {
             openBytes += item.bytes();
         }
 
-        private boolean hasRoom(Item item) {
+        private boolean hasSpace(Item item) {
             long together = openBytes + item.bytes();
             // as in etcd for ascending keys, a tenth of the page stays free for later changes
             if (together <= pageBytes * 9L / 10) {

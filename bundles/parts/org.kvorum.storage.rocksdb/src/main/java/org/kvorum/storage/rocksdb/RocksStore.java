@@ -22,7 +22,7 @@ import org.rocksdb.WriteOptions;
 /** A store in a RocksDB database. Closing it also closes its views, and later calls fail with an exception. */
 final class RocksStore implements Store {
     /** More than the write buffers and the files of one step of a compaction. */
-    private static final long ROOM_BYTES = 512L << 20;
+    private static final long RESERVE_BYTES = 512L << 20;
 
     private final Database database;
     private final BatchCount batches;
@@ -134,12 +134,12 @@ final class RocksStore implements Store {
      * Returns the free space without which no optional work may write files. After a flush or a compaction has found
      * the disk full, RocksDB rejects all writes.
      */
-    private long roomBytes() {
-        return Math.min(ROOM_BYTES, 2 * diskBytes());
+    private long spaceBytes() {
+        return Math.min(RESERVE_BYTES, 2 * diskBytes());
     }
 
     private FullCompaction startCompaction() {
-        long needed = roomBytes();
+        long needed = spaceBytes();
         long free = freeBytes.getAsLong();
         if (free < needed) {
             throw new StorageException("the store " + database.directory() + " was not defragmented: that needs "
@@ -157,7 +157,7 @@ final class RocksStore implements Store {
                 return new ScrubResult(0, Bytes.EMPTY);
             }
             // After a flush, no record depends on the write-ahead log, which is not verified.
-            if (from.isEmpty() && roomBytes() <= freeBytes.getAsLong()) {
+            if (from.isEmpty() && spaceBytes() <= freeBytes.getAsLong()) {
                 database.flush();
             }
             return new FileScrub(database).step(from, bytesMax);

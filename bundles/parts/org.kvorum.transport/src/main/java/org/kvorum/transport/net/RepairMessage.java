@@ -40,9 +40,9 @@ public final class RepairMessage {
         json.add("cluster", write(report.cluster()));
         json.addProperty(
                 "defragmentation", report.maintenance().defragmentation().name());
-        json.addProperty("hasRoom", report.maintenance().hasRoom());
+        json.addProperty("hasRoom", report.maintenance().hasSpace());
         json.addProperty("delayMillis", report.maintenance().delayMillis());
-        json.addProperty("resting", report.maintenance().resting());
+        json.addProperty("resting", report.maintenance().coolingDown());
         return json.toString();
     }
 

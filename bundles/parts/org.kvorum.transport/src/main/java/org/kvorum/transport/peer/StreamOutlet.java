@@ -88,7 +88,7 @@ public final class StreamOutlet {
         if (attached == null) {
             return;
         }
-        while (!queue.isEmpty() && attached.hasRoom()) {
+        while (!queue.isEmpty() && attached.hasSpace()) {
             var message = queue.removeFirst();
             queuedBytes -= bytes(message);
             attached.write(message);
@@ -101,7 +101,7 @@ public final class StreamOutlet {
         if (attached == null) {
             return Offer.DETACHED;
         }
-        if (queue.isEmpty() && attached.hasRoom()) {
+        if (queue.isEmpty() && attached.hasSpace()) {
             attached.write(message);
             return Offer.TAKEN;
         }
@@ -199,7 +199,7 @@ public final class StreamOutlet {
             this.encoder = encoder;
         }
 
-        boolean hasRoom() {
+        boolean hasSpace() {
             return channel.isWritable();
         }
 

@@ -89,7 +89,7 @@ public final class ReceivedSnapshotFile {
             if (SYNC_BYTES <= length - synced) {
                 open.sync();
                 synced = length;
-                requireRoom();
+                requireSpace();
             }
         } catch (IOException e) {
             failure = String.valueOf(e);
@@ -97,7 +97,7 @@ public final class ReceivedSnapshotFile {
         return failure == null;
     }
 
-    private void requireRoom() throws IOException {
+    private void requireSpace() throws IOException {
         long needed = sizeBytes.orElse(length) - length;
         long free = disk.freeBytes(directory).orElse(Long.MAX_VALUE);
         if (free - RESERVE_BYTES < needed) {

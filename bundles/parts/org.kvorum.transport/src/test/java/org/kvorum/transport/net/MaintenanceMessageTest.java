@@ -18,8 +18,8 @@ final class MaintenanceMessageTest {
     @ParameterizedTest
     @CsvSource({"WAITING, true, 300, false", "NONE, false, 0, true"})
     void theMaintenanceArrivesWithTheReport(
-            MaintenanceStatus.Defragmentation step, boolean room, long delay, boolean resting) {
-        var maintenance = new MaintenanceStatus(step, room, delay, resting);
+            MaintenanceStatus.Defragmentation step, boolean room, long delay, boolean coolingDown) {
+        var maintenance = new MaintenanceStatus(step, room, delay, coolingDown);
         var report = new RepairReport(
                 -1,
                 RepairReport.State.HEALTHY,

@@ -89,7 +89,7 @@ public final class Applier {
     private final SkippedEntries skipped;
     private final Proposals<ApplyResult> proposals;
     private final Effects effects;
-    private final LatencyMeter pace;
+    private final LatencyMeter latency;
     private final FailPoints failPoints;
     private final Supplier<@Nullable Tracer> tracer;
 
@@ -128,7 +128,7 @@ public final class Applier {
             Proposals<ApplyResult> proposals,
             Effects effects,
             AtomicLong appliedIndex,
-            LatencyMeter pace,
+            LatencyMeter latency,
             FailPoints failPoints,
             Supplier<@Nullable Tracer> tracer) {
         this.failPoints = failPoints;
@@ -141,7 +141,7 @@ public final class Applier {
         this.skipped = skipped;
         this.proposals = proposals;
         this.effects = effects;
-        this.pace = pace;
+        this.latency = latency;
         this.appliedIndex = appliedIndex;
         this.lastIndex = appliedIndex.get();
         this.lastTerm = backend.consistentTerm();
@@ -149,13 +149,13 @@ public final class Applier {
 
     /** Enqueues committed entries; any thread, but in order. */
     public void apply(List<Entry> committed) {
-        incoming.add(new Work(committed, null, pace.now()));
+        incoming.add(new Work(committed, null, latency.now()));
         schedule();
     }
 
     /** Enqueues a snapshot, which replaces the state; any thread, but in order with the entries. */
     public void install(Snapshot snapshot) {
-        incoming.add(new Work(List.of(), snapshot, pace.now()));
+        incoming.add(new Work(List.of(), snapshot, latency.now()));
         schedule();
     }
 
@@ -181,7 +181,7 @@ public final class Applier {
                 begin(snapshot);
                 return;
             }
-            pace.begin(work.sinceNanos());
+            latency.begin(work.sinceNanos());
             for (var entry : work.entries()) {
                 applyEntry(entry);
                 if (++count % BATCH_MAX == 0) {
@@ -319,7 +319,7 @@ public final class Applier {
         store.publish();
         compactIndexSoon();
         appliedIndex.set(lastIndex);
-        pace.end();
+        latency.end();
         effects.applied(lastIndex, lastTerm, bytes);
         bytes = 0;
         for (var answer : answers) {

@@ -29,12 +29,12 @@ public record Quota(Backend backend, LongSupplier bytesMax, HeapUse heap) {
     /** Returns whether there is space for the command. */
     public boolean admits(Command command) {
         long cost = cost(command);
-        return cost == 0 || (hasRoom(cost) && heap.hasRoom());
+        return cost == 0 || (hasSpace(cost) && heap.hasSpace());
     }
 
     /** Returns a message for operators: which limit is reached, and how to continue. */
     public String shortage() {
-        return heap.hasRoom()
+        return heap.hasSpace()
                 ? "the database has reached --quota-backend-bytes=" + bytesMax.getAsLong()
                         + "; compact and defragment it, or raise the quota, then disarm the alarm"
                 : "keys, their revisions and leases use " + heap.bytes() / MIB
@@ -43,7 +43,7 @@ public record Quota(Backend backend, LongSupplier bytesMax, HeapUse heap) {
                         + " a larger heap, such as KVORUM_JAVA_OPTS=-Xmx4g, then disarm the alarm";
     }
 
-    private boolean hasRoom(long cost) {
+    private boolean hasSpace(long cost) {
         long limit = bytesMax.getAsLong();
         return limit < 0 || backend.sizeBytes() + cost < limit;
     }

@@ -126,8 +126,8 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
     }
 
     /** Transfers the leadership, because the process is about to exit. Blocks. */
-    void handOver() {
-        running().ifPresent(RunningMember::handOver);
+    void stepDown() {
+        running().ifPresent(RunningMember::stepDown);
     }
 
     private Optional<RunningMember> running() {
@@ -365,7 +365,7 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
             }
             boolean wasRunning = start.running().isPresent();
             // First, because closing the client ports takes time.
-            start.handOver();
+            start.stepDown();
             if (registered != null) {
                 registered.unregister();
             }

@@ -83,9 +83,9 @@ public final class Members implements ServiceTrackerCustomizer<MemberDefinition,
     @Activate
     void begin() {
         // The launcher runs this before it stops any bundle.
-        Runnable handOver = () -> settings.getTracked().values().forEach(MemberRun::handOver);
+        Runnable stepDown = () -> settings.getTracked().values().forEach(MemberRun::stepDown);
         beforeExit = context.registerService(
-                Runnable.class, handOver, FrameworkUtil.asDictionary(Map.of("kvorum.before.exit", "true")));
+                Runnable.class, stepDown, FrameworkUtil.asDictionary(Map.of("kvorum.before.exit", "true")));
         settings.open();
     }
 

@@ -103,11 +103,11 @@ public record LeaderLeases(
     }
 
     private CompletableFuture<PeerLeaseResponse> here(
-            Supplier<CompletableFuture<Void>> proof, Supplier<CompletableFuture<PeerLeaseResponse>> job) {
+            Supplier<CompletableFuture<Void>> barrier, Supplier<CompletableFuture<PeerLeaseResponse>> job) {
         if (cluster.leader().getAsLong() != cluster.memberId()) {
             return CompletableFuture.completedFuture(refused());
         }
-        return proof.get().thenCompose(proven -> job.get()).exceptionally(LeaderLeases::refusal);
+        return barrier.get().thenCompose(confirmed -> job.get()).exceptionally(LeaderLeases::refusal);
     }
 
     private static PeerLeaseResponse refusal(Throwable failure) {

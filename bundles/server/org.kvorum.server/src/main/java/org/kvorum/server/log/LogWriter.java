@@ -26,7 +26,7 @@ import org.kvorum.raft.Snapshot;
  * afterwards.
  */
 public final class LogWriter {
-    private static final Duration RECLAIM_PAUSE = Duration.ofMillis(50);
+    private static final Duration RECLAIM_INTERVAL = Duration.ofMillis(50);
 
     private final EventLoop loop;
     private final EventLoop background;
@@ -145,7 +145,7 @@ public final class LogWriter {
     private void reclaim() {
         try {
             if (wal.reclaim()) {
-                background.schedule(RECLAIM_PAUSE, this::reclaim);
+                background.schedule(RECLAIM_INTERVAL, this::reclaim);
             }
         } catch (IOException e) {
             failure.accept(e);

@@ -121,7 +121,7 @@ final class NewMember {
             }
         }
         disk.syncDirectory(log);
-        EngineStores.deleteWhole(disk, making);
+        EngineStores.deleteRecursively(disk, making);
         disk.syncDirectory(log);
         return dropped;
     }

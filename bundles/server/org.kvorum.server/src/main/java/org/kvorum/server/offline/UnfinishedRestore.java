@@ -40,10 +40,10 @@ public record UnfinishedRestore(MemberParts parts, ServerSettings options) {
             disk.delete(options.ownDirectory().resolve(BackupRepository.TIMELINE_FILE));
             disk.delete(new EngineRecord(disk, options.ownDirectory()).restoredMark());
             disk.syncDirectory(options.ownDirectory());
-            EngineStores.deleteWhole(disk, options.snapDirectory());
+            EngineStores.deleteRecursively(disk, options.snapDirectory());
             disk.syncDirectory(options.memberDirectory());
 
-            EngineStores.deleteWhole(disk, directory());
+            EngineStores.deleteRecursively(disk, directory());
             disk.syncDirectory(options.wal().walDirectory());
         }
         disk.delete(database());

@@ -112,7 +112,7 @@ public final class LastBackup {
                 return Optional.empty();
             }
             unchanged.require();
-            files.locked(this::setEmptyStoreAside);
+            files.locked(this::quarantineEmptyStore);
             install(ready.database, plan.defaultBump());
             return Optional.of(ready.database.position());
         }
@@ -141,7 +141,7 @@ public final class LastBackup {
     }
 
     /** The start that found no data has made an empty store, and deleted it again. A crash may bring that back. */
-    private boolean setEmptyStoreAside() throws IOException {
+    private boolean quarantineEmptyStore() throws IOException {
         var disk = parts.environment().disk();
         disk.syncDirectory(options.ownDirectory());
         boolean found = !parts.wals().exists(disk, options.wal())

@@ -70,7 +70,7 @@ record Quarantine(Environment environment, ServerSettings options) {
             // It may be on another disk.
             var beside = log.resolveSibling(
                     log.getFileName() + ".quarantine" + (doubtful ? "-" + directory.getFileName() : ""));
-            EngineStores.deleteWhole(disk(), beside);
+            EngineStores.deleteRecursively(disk(), beside);
             move(log, beside);
         }
         move(options.memberDirectory(), directory.resolve("member"));
@@ -166,14 +166,14 @@ record Quarantine(Environment environment, ServerSettings options) {
                 number = Integer.parseInt(name.substring(0, name.indexOf('-'))) + 1;
                 if (disk().list(parent.resolve(name)).stream().allMatch(KEEP::equals)) {
                     // An attempt that has failed must not push out real data.
-                    EngineStores.deleteWhole(disk(), parent.resolve(name));
+                    EngineStores.deleteRecursively(disk(), parent.resolve(name));
                 } else if (!disk().exists(parent.resolve(name).resolve(KEEP))) {
                     used.add(name);
                 }
             }
         }
         for (var name : used.subList(0, Math.max(0, used.size() + 1 - KEPT))) {
-            EngineStores.deleteWhole(disk(), parent.resolve(name));
+            EngineStores.deleteRecursively(disk(), parent.resolve(name));
         }
         var directory = parent.resolve(String.format(
                 Locale.ROOT, "%06d-%s", number, TIME.format(environment.clock().instant())));

@@ -456,7 +456,7 @@ public final class RecoveryHost implements RecoveringMember, RecoveringPeerHandl
     }
 
     @Override
-    public Path setAside(Corruption.Part part, boolean doubtful) throws IOException {
+    public Path quarantine(Corruption.Part part, boolean doubtful) throws IOException {
         var directory =
                 change(() -> part == Corruption.Part.STORE ? files.moveStore(0, doubtful) : files.moveAll(doubtful));
         if (part != Corruption.Part.STORE) {

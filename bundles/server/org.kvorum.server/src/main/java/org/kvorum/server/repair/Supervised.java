@@ -29,7 +29,7 @@ public record Supervised(
         Membership membership,
         Peers connections,
         Reconfiguration reconfiguration,
-        Supplier<WriteLatency> paceMeters)
+        Supplier<WriteLatency> latencyMeters)
         implements SupervisedMember {
     @Override
     public PeerClient peers() {
@@ -47,8 +47,8 @@ public record Supervised(
     }
 
     @Override
-    public WriteLatency pace() {
-        return paceMeters.get();
+    public WriteLatency latency() {
+        return latencyMeters.get();
     }
 
     @Override

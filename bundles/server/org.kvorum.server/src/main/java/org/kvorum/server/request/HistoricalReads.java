@@ -47,11 +47,11 @@ public record HistoricalReads(
         return new RangeRequest(keys.key(), keys.rangeEnd(), limit, 0, 0, 0, false, false, false, 0, 0, 0, 0);
     }
 
-    CompletableFuture<RangeResult.Rows> range(RecoveryTarget moment, RangeRequest page, Caller caller) {
+    CompletableFuture<RangeResult.Rows> range(RecoveryTarget recoveryTarget, RangeRequest page, Caller caller) {
         if (backup == null) {
             return RequestException.failed(ErrorCode.NO_BACKUP);
         }
-        return lifecycle.track(backup.range(moment, page)
+        return lifecycle.track(backup.range(recoveryTarget, page)
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(refusalOf(failure)))
                 .thenApply(rows -> {
                     // The restore may have taken minutes.

@@ -51,7 +51,7 @@ public record KeyRequests(Dispatcher dispatcher, Reads reads, HistoricalReads pa
         var asked = new AdmissionRequest(ApiMethod.RANGE_BACKUP, page.touches(), () -> RequestText.of(page));
         return dispatcher
                 .admission()
-                .run(asked, caller, true, permitted -> past.range(request.moment(), page, permitted));
+                .run(asked, caller, true, permitted -> past.range(request.recoveryTarget(), page, permitted));
     }
 
     @Override

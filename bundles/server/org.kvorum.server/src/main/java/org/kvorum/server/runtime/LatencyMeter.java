@@ -55,7 +55,7 @@ public final class LatencyMeter {
         }
     }
 
-    public synchronized WriteLatency pace() {
+    public synchronized WriteLatency latency() {
         long now = now();
         long age = running ? now - begunNanos : 0;
         long delay = Math.max(age, lastDelay(now));

@@ -10,7 +10,7 @@ import org.kvorum.api.env.MemoryBudget.Share;
  */
 public record HeapUse(MemoryBudget memory) {
     /** Returns whether there is space for more data. */
-    public boolean hasRoom() {
+    public boolean hasSpace() {
         return bytes() < limit();
     }
 

@@ -21,7 +21,7 @@ record SpaceWarning(double seconds, Forecast forecast) {
     private static final Logger LOG = LoggerFactory.getLogger(SpaceWarning.class);
     private static final long SOON_SECONDS = Duration.ofDays(1).toSeconds();
     private static final long REMINDER_SECONDS = Duration.ofHours(1).toSeconds();
-    private static final long PAUSE_SECONDS = 60;
+    private static final long INTERVAL_SECONDS = 60;
 
     /**
      * Returns whether to give this warning: once an hour, whenever the time that is left has halved, and when freed
@@ -37,7 +37,7 @@ record SpaceWarning(double seconds, Forecast forecast) {
                 || 2 * left < last.forecast.secondsUntilFull()
                 || (forecast.limit() == last.forecast.limit()
                         && last.forecast.freeBytes() < forecast.freeBytes() / 2
-                        && PAUSE_SECONDS <= seconds - last.seconds);
+                        && INTERVAL_SECONDS <= seconds - last.seconds);
     }
 
     void log(Instant now, List<PrefixSize> prefixes) {

@@ -155,7 +155,7 @@ public final class Bootstrap {
         backend.holdCommits();
         for (var path : stores.paths()) {
             if (!before.contains(path)) {
-                created.add(() -> stores.deleteWhole(path));
+                created.add(() -> stores.deleteRecursively(path));
             }
         }
         if (backend.consistentIndex() == 0) {

@@ -59,7 +59,7 @@ public final class InitialMembers {
             throw new NoDataException();
         }
         var initial = new InitialMembers(parts, options);
-        if (recovered instanceof RecoveryOutcome.Found found) {
+        if (recovered instanceof RecoveryOutcome.Bootstrap found) {
             return initial.found(found.term(), found.clusterId());
         }
         if (!options.get(Setting.INITIAL_CLUSTER_STATE).equals("new")) {

@@ -31,11 +31,11 @@ public record DatabaseSnapshots(StateLoops loops, Backend backend, Membership me
     }
 
     /** Like {@link #take()}, and runs a task on the apply loop at that time. */
-    public CompletableFuture<Snapshot> take(Runnable atThatMoment) {
+    public CompletableFuture<Snapshot> take(Runnable onCapture) {
         var taken = new CompletableFuture<Snapshot>();
         loops.apply().execute(() -> {
             // Read all of this on the apply loop, so that the index, the members and the records are consistent.
-            atThatMoment.run();
+            onCapture.run();
             var confState = membership.confState();
             var legacyStore = membership.legacyStore();
             var view = backend.view();

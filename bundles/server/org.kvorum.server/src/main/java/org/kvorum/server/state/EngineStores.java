@@ -90,7 +90,7 @@ public final class EngineStores {
 
     /** Deletes the directory of another engine with all its contents. */
     public void deleteRemains(String name) throws IOException {
-        deleteWhole(parent.resolve(name));
+        deleteRecursively(parent.resolve(name));
     }
 
     /** An open store and the name of its directory, or of its file if it was adopted. */
@@ -99,7 +99,7 @@ public final class EngineStores {
     /** Opens the newest complete store, or creates one if there is none. The others stay until {@link #keepOnly}. */
     public Named openNewest() throws IOException {
         for (var name : filledNewestFirst()) {
-            if (isVacant(parent.resolve(name))) {
+            if (lacksStore(parent.resolve(name))) {
                 continue;
             }
             var store = open(name);
@@ -122,7 +122,7 @@ public final class EngineStores {
      * Returns whether a crash has left a directory without its store. Opening it would create one, even in a start that
      * is rejected.
      */
-    private boolean isVacant(Path directory) throws IOException {
+    private boolean lacksStore(Path directory) throws IOException {
         return isOfEtcd()
                 ? !disk.exists(directory.resolve(DATABASE))
                 : disk.list(directory).isEmpty();
@@ -296,17 +296,17 @@ public final class EngineStores {
 
     private void deleteTree(Path path) throws IOException {
         if (engine.durable()) {
-            deleteWhole(path);
+            deleteRecursively(path);
         }
     }
 
     /** Deletes a file, or a directory with all its contents. */
-    public void deleteWhole(Path path) throws IOException {
-        deleteWhole(disk, path);
+    public void deleteRecursively(Path path) throws IOException {
+        deleteRecursively(disk, path);
     }
 
     /** Deletes a file, or a directory with all its contents. */
-    public static void deleteWhole(Disk disk, Path path) throws IOException {
+    public static void deleteRecursively(Disk disk, Path path) throws IOException {
         List<String> children;
         try {
             children = disk.list(path);
@@ -314,7 +314,7 @@ public final class EngineStores {
             children = List.of();
         }
         for (var child : children) {
-            deleteWhole(disk, path.resolve(child));
+            deleteRecursively(disk, path.resolve(child));
         }
         disk.delete(path);
     }

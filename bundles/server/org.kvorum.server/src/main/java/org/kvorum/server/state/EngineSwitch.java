@@ -229,7 +229,7 @@ public final class EngineSwitch {
         loops.blocking().execute(() -> {
             try {
                 target.deleteAll();
-                handOver(begun, target, target.create(index));
+                passToApplyLoop(begun, target, target.create(index));
             } catch (IOException | StorageException e) {
                 loops.apply().execute(() -> {
                     making = false;
@@ -242,7 +242,7 @@ public final class EngineSwitch {
     /**
      * Closes the store if the apply loop has ended: it drops its tasks, so only this task or {@link #close} can do it.
      */
-    private void handOver(Run begun, EngineStores target, Store store) {
+    private void passToApplyLoop(Run begun, EngineStores target, Store store) {
         synchronized (leaderTransfer) {
             if (!closed) {
                 made = new Made(target, store);

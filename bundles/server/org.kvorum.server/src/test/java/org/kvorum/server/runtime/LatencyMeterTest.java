@@ -35,7 +35,7 @@ final class LatencyMeterTest {
                 meter.end();
             }
         }
-        assertThat(meter.pace())
+        assertThat(meter.latency())
                 .isEqualTo(new WriteLatency(Duration.ofMillis(delay), Duration.ofMillis(slowFor), "step"));
     }
 }

@@ -15,12 +15,12 @@ class HeapUseTest {
     void refusesDataBeforeTheHeapIsFull() {
         var heap = new HeapUse(memory);
         memory.join().measureData(() -> 400 * MIB);
-        assertThat(heap.hasRoom()).isTrue();
+        assertThat(heap.hasSpace()).isTrue();
         try (var second = memory.join()) {
             second.measureData(() -> 100 * MIB);
-            assertThat(heap.hasRoom()).isFalse();
+            assertThat(heap.hasSpace()).isFalse();
         }
-        assertThat(heap.hasRoom()).isTrue();
+        assertThat(heap.hasSpace()).isTrue();
     }
 
     @Test

@@ -117,7 +117,7 @@ public abstract class BackupTargetContract {
     }
 
     @Test
-    void anObjectIsInvisibleUntilItIsWhole() throws IOException {
+    void anObjectIsInvisibleUntilItIsComplete() throws IOException {
         try (var store = open(url("a"));
                 var other = open(url("a"))) {
             store.put("f/o", out -> {

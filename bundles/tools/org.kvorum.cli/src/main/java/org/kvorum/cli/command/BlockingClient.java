@@ -55,7 +55,7 @@ public final class BlockingClient implements AutoCloseable {
         this.requestBytesMax = requestBytesMax;
         this.log = log;
         this.stop = stop;
-        this.calls = new BlockingRpc(connections::any, this.timeout, stop::whenTold);
+        this.calls = new BlockingRpc(connections::any, this.timeout, stop::onStop);
     }
 
     public List<String> endpoints() {
@@ -145,7 +145,7 @@ public final class BlockingClient implements AutoCloseable {
 
     /** Starts a watch, which a stop of the command closes. The caller closes it. */
     public BlockingWatch watch(WatchCreateRequest request) {
-        return new BlockingWatch(patient(), request, stop::whenTold);
+        return new BlockingWatch(patient(), request, stop::onStop);
     }
 
     /** Calls a method with a stream of responses, at one endpoint or at any. The caller closes the result. */

@@ -8,7 +8,7 @@ enum Group {
     /** Keys and what happens to them. */
     KEYS("Keys", "put get del txn watch lease compaction"),
     /** Earlier states of keys. */
-    PAST("History and undo", "history diff undo"),
+    HISTORY("History and undo", "history diff undo"),
     /** Coordination of applications. */
     COORDINATION("Locks and elections", "lock elect"),
     /** Members and their storage. */

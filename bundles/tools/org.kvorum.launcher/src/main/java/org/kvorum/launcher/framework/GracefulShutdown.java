@@ -35,7 +35,7 @@ final class GracefulShutdown {
         if (context != null) {
             context.addBundleListener((SynchronousBundleListener) event -> progress.set(true));
             context.addServiceListener((AllServiceListener) event -> progress.set(true));
-            handOver(context);
+            transferLeadership(context);
         }
         framework.stop();
         while (framework.waitForStop(timeoutMillis).getType() == FrameworkEvent.WAIT_TIMEDOUT) {
@@ -47,7 +47,7 @@ final class GracefulShutdown {
     }
 
     /** Runs the services that must not wait for the bundles to stop. They limit their own time. */
-    private static void handOver(BundleContext context) {
+    private static void transferLeadership(BundleContext context) {
         try {
             for (var reference : context.getServiceReferences(Runnable.class, "(kvorum.before.exit=true)")) {
                 var step = context.getService(reference);

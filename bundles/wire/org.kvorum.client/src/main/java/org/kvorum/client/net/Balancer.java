@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 @SuppressWarnings("CollectionUndefinedEquality") // a future equals only itself
 public final class Balancer implements ChannelSource, AutoCloseable {
     private static final Duration HEAD_START = Duration.ofMillis(250);
-    private static final Duration PAUSE_MAX = Duration.ofSeconds(2);
+    private static final Duration BACKOFF_MAX = Duration.ofSeconds(2);
 
     /** How long {@link Policy#ROUND_ROBIN} skips a member that has failed. */
     private static final long AVOIDED_NANOS = TimeUnit.SECONDS.toNanos(5);
@@ -342,7 +342,7 @@ public final class Balancer implements ChannelSource, AutoCloseable {
                 var refused = List.copyOf(waiting);
                 scheduler.execute(() -> refused.forEach(waiter -> waiter.completeExceptionally(refusal)));
             }
-            scheduler.schedule(scheduler.backoff(subchannel.failures++ + 2, PAUSE_MAX), () -> connect(subchannel));
+            scheduler.schedule(scheduler.backoff(subchannel.failures++ + 2, BACKOFF_MAX), () -> connect(subchannel));
         }
     }
 

@@ -12,14 +12,14 @@ import org.kvorum.api.client.KvorumException;
  * @param timeout the time for the whole call, with connecting, login and retries; zero for no limit
  * @param metadata further values by lower-case name
  * @param idempotent whether the call may be retried after an unknown outcome, although its method can write
- * @param repeats whether the call is retried where that is safe; if not, only when it could not be sent
+ * @param retries whether the call is retried where that is safe; if not, only when it could not be sent
  * @param attempts is notified of each attempt that fails, also of the last one
  */
 public record CallOptions(
         Duration timeout,
         Map<String, String> metadata,
         boolean idempotent,
-        boolean repeats,
+        boolean retries,
         Consumer<KvorumException> attempts) {
     /** The metadata that makes a member without a leader reject a call immediately, and end a stream. */
     public static final Map<String, String> REQUIRE_LEADER = Map.of("hasleader", "true");
@@ -31,12 +31,12 @@ public record CallOptions(
 
     /** Returns these options with other metadata. */
     public CallOptions with(Map<String, String> otherMetadata) {
-        return new CallOptions(timeout, otherMetadata, idempotent, repeats, attempts);
+        return new CallOptions(timeout, otherMetadata, idempotent, retries, attempts);
     }
 
     /** Returns these options for a request that is idempotent, or for one that is not. */
     public CallOptions idempotent(boolean harmless) {
-        return new CallOptions(timeout, metadata, harmless, repeats, attempts);
+        return new CallOptions(timeout, metadata, harmless, retries, attempts);
     }
 
     /** Returns these options for a caller that retries calls itself, such as a proxy: the first response counts. */
@@ -46,6 +46,6 @@ public record CallOptions(
 
     /** Returns these options with a listener for failed attempts. */
     public CallOptions onFailure(Consumer<KvorumException> listener) {
-        return new CallOptions(timeout, metadata, idempotent, repeats, listener);
+        return new CallOptions(timeout, metadata, idempotent, retries, listener);
     }
 }

@@ -24,7 +24,7 @@ final class RetryingCall implements ResponseStream {
     private static final int ATTEMPTS_MAX = 100;
 
     private static final int LOGINS_MAX = 3;
-    private static final Duration PAUSE_MAX = Duration.ofMillis(250);
+    private static final Duration BACKOFF_MAX = Duration.ofMillis(250);
 
     /** The header {@code grpc-timeout} has at most eight digits. */
     private static final long TIMEOUT_MILLIS_MAX = 99_999_999;
@@ -141,14 +141,14 @@ final class RetryingCall implements ResponseStream {
             lastError = error;
         }
         if (again && (failures < ATTEMPTS_MAX || NOT_EXECUTED.contains(error.code()))) {
-            scheduler.schedule(scheduler.backoff(failures++, PAUSE_MAX), () -> serial.execute(this::send));
+            scheduler.schedule(scheduler.backoff(failures++, BACKOFF_MAX), () -> serial.execute(this::send));
         } else {
             result.completeExceptionally(lastError);
         }
     }
 
     private boolean isRepeatable(KvorumException error) {
-        if (!options.repeats()) {
+        if (!options.retries()) {
             return error.code() == ErrorCode.UNREACHABLE && channels.problem().isEmpty();
         }
         if (tokens.isStale(error.getMessage())) {

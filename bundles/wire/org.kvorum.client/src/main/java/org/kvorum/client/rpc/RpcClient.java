@@ -25,7 +25,7 @@ import org.kvorum.bytes.WireWriter;
  * member has rejected it before proposing it, or if it is idempotent.
  */
 public final class RpcClient {
-    private static final Duration WATCH_PAUSE_MAX = Duration.ofSeconds(1);
+    private static final Duration WATCH_BACKOFF_MAX = Duration.ofSeconds(1);
 
     private final ChannelSource channels;
     private final Scheduler scheduler;
@@ -109,7 +109,7 @@ public final class RpcClient {
                         || reason.code() == StatusCode.INTERNAL
                         || (reason.text().equals(ErrorCode.LEARNER_UNSUPPORTED.text()) && channels.size() > 1);
                 if (passes) {
-                    scheduler.schedule(scheduler.backoff(failures, WATCH_PAUSE_MAX), reopen);
+                    scheduler.schedule(scheduler.backoff(failures, WATCH_BACKOFF_MAX), reopen);
                 }
                 return passes;
             }

@@ -25,7 +25,7 @@ import org.kvorum.command.KeyRange;
  * last of them gives up. Requests whose failure would block a queue are retried here.
  */
 final class Contenders {
-    private static final Duration PAUSE_MAX = Duration.ofSeconds(1);
+    private static final Duration BACKOFF_MAX = Duration.ofSeconds(1);
 
     private final LockQueue queue;
     private final Watch watch;
@@ -148,7 +148,8 @@ final class Contenders {
             if (failure == null) {
                 result.complete(answer);
             } else if (Errors.isRetryable(failure)) {
-                scheduler.schedule(scheduler.backoff(failures, PAUSE_MAX), () -> retry(request, failures + 1, result));
+                scheduler.schedule(
+                        scheduler.backoff(failures, BACKOFF_MAX), () -> retry(request, failures + 1, result));
             } else {
                 result.completeExceptionally(failure);
             }

@@ -21,7 +21,7 @@ import org.kvorum.concurrent.Cancellable;
  */
 public final class LeaseKeeper implements HeldLease {
     private static final int TRUSTED_PERCENT = 95;
-    private static final Duration PAUSE_MAX = Duration.ofMillis(200);
+    private static final Duration BACKOFF_MAX = Duration.ofMillis(200);
 
     private final long id;
     private final Duration ttl;
@@ -183,7 +183,7 @@ public final class LeaseKeeper implements HeldLease {
             } else if (Errors.is(failure, ErrorCode.LEASE_NOT_FOUND)) {
                 abandon();
             } else {
-                renewAfter(scheduler.backoff(failures, PAUSE_MAX), failures + 1);
+                renewAfter(scheduler.backoff(failures, BACKOFF_MAX), failures + 1);
             }
         });
     }

@@ -74,7 +74,7 @@ final class WebSocketBridge extends ChannelDuplexHandler {
                 .set(HttpHeaderNames.CONNECTION, HttpHeaderValues.UPGRADE)
                 .set(
                         HttpHeaderNames.SEC_WEBSOCKET_ACCEPT,
-                        proof(request.headers().get(HttpHeaderNames.SEC_WEBSOCKET_KEY)));
+                        acceptKey(request.headers().get(HttpHeaderNames.SEC_WEBSOCKET_KEY)));
         if (request.headers().containsValue(HttpHeaderNames.SEC_WEBSOCKET_PROTOCOL, BEARER, false)) {
             response.headers().set(HttpHeaderNames.SEC_WEBSOCKET_PROTOCOL, BEARER);
         }
@@ -94,7 +94,7 @@ final class WebSocketBridge extends ChannelDuplexHandler {
         pipeline.context(bridge).fireChannelRead(post(request));
     }
 
-    private static String proof(String key) {
+    private static String acceptKey(String key) {
         try {
             var hash = MessageDigest.getInstance("SHA-1").digest((key + GUID).getBytes(StandardCharsets.US_ASCII));
             return Base64.getEncoder().encodeToString(hash);

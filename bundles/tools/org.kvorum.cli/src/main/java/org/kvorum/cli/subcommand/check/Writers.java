@@ -22,8 +22,8 @@ import org.kvorum.proto.etcdserverpb.PutRequest;
  * command does not wait for an unavailable server.
  */
 final class Writers implements AutoCloseable {
-    private static final long LOOK_MILLIS = 100;
-    private static final int LOOKS_AFTER_STOP = 20;
+    private static final long POLL_MILLIS = 100;
+    private static final int POLLS_AFTER_STOP = 20;
 
     private final Invocation call;
     private final RpcClient rpc;
@@ -45,7 +45,7 @@ final class Writers implements AutoCloseable {
         this.free = new Semaphore(clients);
         this.latencies = latencies;
         // registers a listener, since otherwise SIGINT exits the process immediately and the keys stay
-        call.execution().stop().whenTold(() -> {});
+        call.execution().stop().onStop(() -> {});
     }
 
     /** Sends a request, after waiting until the limit allows it; returns false if the command was stopped. */
@@ -61,7 +61,7 @@ final class Writers implements AutoCloseable {
 
     private boolean acquire(int permits) {
         try {
-            return free.tryAcquire(permits, LOOK_MILLIS, TimeUnit.MILLISECONDS);
+            return free.tryAcquire(permits, POLL_MILLIS, TimeUnit.MILLISECONDS);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             return false;
@@ -88,10 +88,10 @@ final class Writers implements AutoCloseable {
     @Override
     public void close() {
         boolean interrupted = false;
-        int looks = 0;
+        int polls = 0;
         while (!acquire(clients)) {
             interrupted |= Thread.interrupted();
-            if ((interrupted || call.stopped()) && ++looks > LOOKS_AFTER_STOP) {
+            if ((interrupted || call.stopped()) && ++polls > POLLS_AFTER_STOP) {
                 break;
             }
         }

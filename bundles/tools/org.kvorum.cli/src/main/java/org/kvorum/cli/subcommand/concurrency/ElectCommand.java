@@ -77,7 +77,7 @@ public final class ElectCommand implements CommandHandler {
                             leader -> leader.map(Messages::encode).ifPresent(leaders::send),
                             reason -> leaders.complete()));
             leaders.from(() -> {}, candidates::close);
-            call.execution().stop().whenTold(leaders::close);
+            call.execution().stop().onStop(leaders::close);
             for (var leader = leaders.next(); leader.isPresent(); leader = leaders.next()) {
                 // An entry has no header, but the formats other than the simple one print it.
                 var reply = RangeResponse.newBuilder().addKvs(leader.get());

@@ -40,7 +40,7 @@ final class QueueEntry implements AutoCloseable {
         services = KvorumClient.over(rpc, BlockingClient.PATIENT);
         queue = new LockQueue(services.keyValue(), rpc.watches(CallOptions.REQUIRE_LEADER), rpc.scheduler());
         lease = call.client().await(services.leases().hold(Duration.ofSeconds(ttlSeconds)));
-        call.execution().stop().whenTold(() -> stopped.complete(null));
+        call.execution().stop().onStop(() -> stopped.complete(null));
         contender = complete(() -> queue.enter(bytes(name), lease.id(), bytes(value)));
     }
 

@@ -41,7 +41,7 @@ final class Comparison {
     /** Parses {@code "key") op "value"}; returns false if a part is missing. */
     private boolean scan() {
         try {
-            int at = skipBlanks(0);
+            int at = skipSpaces(0);
             int end = quotedEnd(at);
             if (end < 0) {
                 return false;
@@ -50,7 +50,7 @@ final class Comparison {
             if (end >= rest.length() || rest.charAt(end) != ')') {
                 return false;
             }
-            at = skipBlanks(end + 1);
+            at = skipSpaces(end + 1);
             if (at == end + 1) {
                 return false;
             }
@@ -59,7 +59,7 @@ final class Comparison {
                 end++;
             }
             operator = rest.substring(at, end);
-            at = skipBlanks(end);
+            at = skipSpaces(end);
             end = quotedEnd(at);
             if (end < 0) {
                 return false;
@@ -71,7 +71,7 @@ final class Comparison {
         }
     }
 
-    private int skipBlanks(int from) {
+    private int skipSpaces(int from) {
         int at = from;
         while (at < rest.length() && Character.isWhitespace(rest.charAt(at))) {
             at++;

@@ -62,7 +62,7 @@ final class LeaseKeepAlive implements CommandHandler {
                     rpc.scheduler());
             renewals.from(() -> {}, lease::abandon);
             var unused = lease.lost().thenRun(renewals::complete);
-            call.execution().stop().whenTold(renewals::close);
+            call.execution().stop().onStop(renewals::close);
             for (var next = renewals.next(); next.isPresent(); next = renewals.next()) {
                 call.show(LeaseGrantReply.of(next.get()));
             }

@@ -17,7 +17,7 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.http.call.ServerErrors;
 
 /** Long messages that wait for others, whose clients read nothing. */
-final class LongAnswersWaitTest {
+final class LargeResponsesWaitTest {
     private final LargeMessageSender answers =
             new LargeMessageSender(64 << 20, new ServerErrors(""), Duration.ofMillis(200));
     private volatile boolean reads;

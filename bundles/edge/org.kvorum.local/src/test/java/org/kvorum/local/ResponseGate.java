@@ -14,14 +14,14 @@ import org.kvorum.api.member.MemberKeys;
 import org.kvorum.api.member.MemberLeases;
 
 /** Wraps a member, to delay its responses or to refuse requests. */
-final class AnswerGate implements InvocationHandler {
+final class ResponseGate implements InvocationHandler {
     private static final CompletableFuture<Void> OPEN = CompletableFuture.completedFuture(null);
 
     private final KvorumMember member;
     private final AtomicInteger refusals = new AtomicInteger();
     private volatile Function<String, CompletableFuture<Void>> gate = method -> OPEN;
 
-    AnswerGate(KvorumMember member) {
+    ResponseGate(KvorumMember member) {
         this.member = member;
     }
 

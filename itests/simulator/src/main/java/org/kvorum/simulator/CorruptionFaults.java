@@ -22,14 +22,13 @@ import org.kvorum.env.sim.MemoryDisk;
 import org.kvorum.simulator.Corruption.Kind;
 
 /**
- * Corruptions the files of one member at a time, and acts as its operator. The member may refuse to start, stop, or
- * answer with errors; all other checks stay in force. The operator then replaces the member, or puts the intact data
- * back.
+ * Corrupts the files of one member at a time, and acts as its operator. The member may refuse to start, stop, or answer
+ * with errors; all other checks stay in force. The operator then replaces the member, or puts the intact data back.
  *
  * <p>With {@code --auto-repair}, any minority may be corrupt at a time, and there is no operator. Only corruption that
  * a member has not noticed is taken back, so that the next one can follow.
  */
-final class Corruptions {
+final class CorruptionFaults {
     private static final Duration LOOK_INTERVAL = Duration.ofMillis(300);
     private static final int LOOKS_MAX = 10;
     private static final int CHOICES_MAX = 8;
@@ -78,7 +77,7 @@ final class Corruptions {
         }
     }
 
-    Corruptions(World world, Reshaping reshaping) {
+    CorruptionFaults(World world, Reshaping reshaping) {
         this.world = world;
         this.reshaping = reshaping;
         this.dice = world.dice("corruption");

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
         named = "KVORUM_ETCDS",
         matches = ".+",
         disabledReason = "needs etcd: set KVORUM_ETCDS to the directory that itests/mixed/build-etcd prints")
-final class PastOfEtcdTest extends PastContract {
+final class HistoryOfEtcdTest extends HistoryContract {
     @SuppressWarnings("NullAway.Init")
     private Process etcd;
 

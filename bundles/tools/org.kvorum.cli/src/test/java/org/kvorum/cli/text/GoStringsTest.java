@@ -8,7 +8,7 @@ import com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Test;
 import org.kvorum.text.HumanSize;
 
-class GoTextsTest {
+class GoStringsTest {
     @Test
     void invalidUtf8IsQuotedAsBytes() {
         ByteString bytes = ByteString.copyFrom(new byte[] {'a', (byte) 0xff, 0, '\n', (byte) 0xc3, (byte) 0xa9});

@@ -51,7 +51,7 @@ import org.kvorum.proto.v3lockpb.V3LockProto;
 /**
  * Calls every method of a real member by every route, and shows that permissions, limits and the audit log apply to it.
  */
-final class OneDoorTest {
+final class AdmissionCoverageTest {
     private static final String KEY = "\"aw==\"";
     private static final String LEADER = "{\"leader\":{\"key\":" + KEY + ",\"lease\":1}}";
     private static final String NAME = "{\"name\":" + KEY + ",\"lease\":1}";

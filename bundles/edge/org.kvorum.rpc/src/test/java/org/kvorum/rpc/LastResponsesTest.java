@@ -20,7 +20,7 @@ import org.kvorum.api.rpc.UnaryReply;
 import org.kvorum.bytes.Bytes;
 
 /** Answers at the end of a connection, which must arrive completely. */
-final class LastAnswersTest {
+final class LastResponsesTest {
     private static final int ANSWER_BYTES = 400_000;
     private static final int PIECE_BYTES = 64 * 1024;
     private static final byte[] WINDOW_UPDATE = {0, 0, 4, 8, 0, 0, 0, 0, 0, 0, 0, 1, 0};

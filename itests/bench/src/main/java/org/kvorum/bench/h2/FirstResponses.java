@@ -10,7 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** Repeats requests to starting servers, a few hundred times a second, until each of them has answered. */
-public final class FirstAnswers implements AutoCloseable {
+public final class FirstResponses implements AutoCloseable {
 
     private static final Duration RETRY = Duration.ofMillis(3);
 
@@ -18,21 +18,23 @@ public final class FirstAnswers implements AutoCloseable {
     private final List<CompletableFuture<Void>> reads = new ArrayList<>();
     private final List<CompletableFuture<Void>> puts = new ArrayList<>();
 
-    private FirstAnswers(Links links) {
+    private FirstResponses(Links links) {
         this.links = links;
     }
 
     /** Sends a linearizable read to each server. */
-    public static FirstAnswers ofReads(List<InetSocketAddress> servers) {
-        FirstAnswers answers = new FirstAnswers(Links.open(servers, servers.size(), 1, RETRY));
-        answers.links.all().forEach(link -> answers.reads.add(answers.begin(link, Method.RANGE, FirstAnswers::range)));
+    public static FirstResponses ofReads(List<InetSocketAddress> servers) {
+        FirstResponses answers = new FirstResponses(Links.open(servers, servers.size(), 1, RETRY));
+        answers.links
+                .all()
+                .forEach(link -> answers.reads.add(answers.begin(link, Method.RANGE, FirstResponses::range)));
         return answers;
     }
 
     /** Sends a linearizable read and a put to each server. The put creates the key {@code started}. */
-    public static FirstAnswers ofReadsAndPuts(List<InetSocketAddress> servers) {
-        FirstAnswers answers = ofReads(servers);
-        answers.links.all().forEach(link -> answers.puts.add(answers.begin(link, Method.PUT, FirstAnswers::put)));
+    public static FirstResponses ofReadsAndPuts(List<InetSocketAddress> servers) {
+        FirstResponses answers = ofReads(servers);
+        answers.links.all().forEach(link -> answers.puts.add(answers.begin(link, Method.PUT, FirstResponses::put)));
         return answers;
     }
 

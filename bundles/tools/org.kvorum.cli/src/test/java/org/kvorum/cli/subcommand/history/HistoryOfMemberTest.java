@@ -29,7 +29,7 @@ import org.kvorum.embed.KvorumConfig;
 import org.kvorum.embed.KvorumServer;
 
 /** With a member of Kvorum, which also knows times. */
-final class PastOfMemberTest extends PastContract {
+final class HistoryOfMemberTest extends HistoryContract {
     @SuppressWarnings("NullAway.Init")
     private KvorumServer server;
 

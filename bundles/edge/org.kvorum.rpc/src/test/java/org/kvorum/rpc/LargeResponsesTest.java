@@ -34,7 +34,7 @@ import org.kvorum.proto.etcdserverpb.RangeRequest;
 import org.kvorum.proto.etcdserverpb.RangeResponse;
 
 /** Long messages over real connections. They are produced only as fast as the client reads. */
-final class LongAnswersTest {
+final class LargeResponsesTest {
     private static final int PAIR_BYTES = 100_000;
     private static final long WAIT_SECONDS = 120;
 

@@ -15,7 +15,7 @@ import org.kvorum.client.rpc.Credentials;
 
 /** Holds for a member of Kvorum and for etcd. The server allows 10 operations and 20,000 bytes in a request. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
-abstract class PastContract {
+abstract class HistoryContract {
     static final Map<String, String> LIMITS = Map.of("max-txn-ops", "10", "max-request-bytes", "20000");
 
     abstract String endpoint();
