@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The HTTP/2 frames and HPACK, without sockets. Called by the network server and by the client. No object is
- * thread-safe: each belongs to one connection or one event loop.
+ * HTTP/2 frames and HPACK, without sockets. Called by the network server and by the client. No object is thread-safe:
+ * each belongs to one connection or one event loop.
  */
 @Export
 @Version("1.0.0")

@@ -130,8 +130,8 @@ sealed class PeerVerifier extends X509ExtendedTrustManager {
         } catch (CertificateRejectedException refusal) {
             throw announce(refusal, engine);
         }
-        // A resumed session would skip these checks, although the time or the address may be another one. But a TLS
-        // server 1.2 has already promised a ticket, and the JDK sends none for an invalid session; see OfClients.
+        // A resumed session would skip these checks, although the time or the address may be another one. But a TLS 1.2
+        // server has already promised a ticket, and the JDK sends none for an invalid session; see OfClients.
         var session = engine.getHandshakeSession();
         if (session != null
                 && (engine.getUseClientMode() || !session.getProtocol().equals("TLSv1.2"))) {

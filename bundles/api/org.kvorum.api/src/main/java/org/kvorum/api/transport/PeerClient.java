@@ -38,7 +38,10 @@ public interface PeerClient extends AutoCloseable {
     /** Promotes a learner ({@code POST /members/promote/<id>}), with the token of the requesting user. */
     CompletionStage<PromoteReply> promote(List<String> urls, long memberId, String token, Duration timeout);
 
-    /** Requests the hash of the key-value data ({@code GET /members/hashkv}); a peer of another cluster rejects. */
+    /**
+     * Requests the hash of the key-value data ({@code GET /members/hashkv}); a peer of another cluster rejects the
+     * request.
+     */
     CompletionStage<KvHash> hashKv(List<String> urls, long clusterId, long revision, Duration timeout);
 
     /** Requests whether a downgrade is running ({@code GET /downgrade/enabled}). */

@@ -148,7 +148,7 @@ final class Backlog {
                         .toList();
     }
 
-    /** Notes that the target has the log up to an index. */
+    /** Records that the target has the log up to an index. */
     synchronized void saved(long index) {
         savedIndex = index;
         if (!hasUnsaved()) {

@@ -105,7 +105,7 @@ final class PageSpace {
         return unhintedPages;
     }
 
-    /** Notes that a hint has all pages of the newest state. */
+    /** Records that a hint has all pages of the newest state. */
     void hinted() {
         unhinted.clear();
         unhintedPages = 0;

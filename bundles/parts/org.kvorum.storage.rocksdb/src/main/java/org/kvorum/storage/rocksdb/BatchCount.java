@@ -73,7 +73,7 @@ final class BatchCount implements AutoCloseable {
         batch.merge(KEY, ONE);
     }
 
-    /** Notes that one more batch is on disk. */
+    /** Records that one more batch is on disk. */
     void written() throws IOException {
         count++;
         file.seek(0);

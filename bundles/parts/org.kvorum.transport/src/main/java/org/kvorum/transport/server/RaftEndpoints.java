@@ -140,7 +140,7 @@ final class RaftEndpoints {
         return new SnapshotReceiver(exchange, local, this, transfers);
     }
 
-    /** Tells the sender of a broken transfer where to continue. */
+    /** Notifies the sender of a broken transfer where to continue. */
     void transfer(PeerExchange exchange) {
         if (refused(exchange, "GET")) {
             return;

@@ -192,7 +192,7 @@ final class SnapshotReceiver implements RequestBody {
             exchange.channel().config().setAutoRead(true);
         }
         if (!written) {
-            // The rest would be sent in vain.
+            // The rest need not be sent.
             end();
         }
     }

@@ -106,7 +106,7 @@ public final class RevisionClock {
         }
     }
 
-    /** Notes that the next revisions were written long ago, such as those of a snapshot. Apply loop. */
+    /** Records that the next revisions were written long ago, such as those of a snapshot. Apply loop. */
     public void fellBehind() {
         behind = true;
     }

@@ -159,7 +159,7 @@ public final class Invocation implements AutoCloseable {
         return execution.stop().told() || Thread.currentThread().isInterrupted();
     }
 
-    /** Waits; returns true at once if the command is stopped. */
+    /** Waits; returns true immediately if the command is stopped. */
     public boolean stop(Duration time) {
         return execution.stop().await(time);
     }

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-/** The catalogue of all commands, the way from a command line to one of them, and the commands about the executable. */
+/** The catalogue of all commands, how a command line selects one, and the commands about the executable. */
 @Export
 @Version("1.0.0")
 @NullMarked

@@ -59,12 +59,12 @@ final class EndpointSelector {
         return ranked.stream().map(Ranked::target).toList();
     }
 
-    /** Notes that an endpoint was not reachable. Returns whether it was reachable, or not tried, before. */
+    /** Records that an endpoint was not reachable. Returns whether it was reachable, or not tried, before. */
     synchronized boolean failed(Target target) {
         return failures.put(target, ticker.getAsLong()) == null;
     }
 
-    /** Notes that an endpoint was reached. Returns whether it was unreachable before. */
+    /** Records that an endpoint was reached. Returns whether it was unreachable before. */
     synchronized boolean reached(Target target) {
         return failures.remove(target) != null;
     }

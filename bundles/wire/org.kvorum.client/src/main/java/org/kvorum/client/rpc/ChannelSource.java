@@ -21,7 +21,7 @@ public interface ChannelSource {
      */
     CompletableFuture<RpcChannel> pick();
 
-    /** Notes that the member behind a channel has not served a call, so that the next calls prefer another one. */
+    /** Records that the member behind a channel has not served a call, so that the next calls prefer another one. */
     default void avoid(RpcChannel channel) {}
 
     /** Returns the number of members that calls can go to. */

@@ -189,7 +189,7 @@ public final class ConnectionMemory {
             return trusted;
         }
 
-        /** Notes that the client has shown credentials, or needs none. Thread-safe. */
+        /** Records that the client has shown credentials, or needs none. Thread-safe. */
         public void trust() {
             if (!trusted) {
                 trusted = true;
@@ -302,7 +302,7 @@ public final class ConnectionMemory {
         }
 
         /**
-         * Notes that the client has left while the server still works for it. The claim lasts until it is closed, at
+         * Records that the client has left while the server still works for it. The claim lasts until it is closed, at
          * most half a minute.
          *
          * @param bytes more memory that is in use already, so that it cannot be rejected

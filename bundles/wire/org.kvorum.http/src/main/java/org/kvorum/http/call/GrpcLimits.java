@@ -4,7 +4,7 @@ package org.kvorum.http.call;
 import java.time.Duration;
 
 /**
- * The gRPC limits connections.
+ * The limits of gRPC connections.
  *
  * @param messageBytesMax the largest message that is accepted, also after decompression
  * @param concurrentStreamsMax the most concurrent calls on one connection, 0 for no limit

@@ -30,7 +30,7 @@ final class UnaryCall extends GrpcCall implements UnaryReply, LargeMessageSender
     /** Releases the memory that was reserved for the response. */
     private volatile @Nullable Runnable whenSent;
 
-    /** Whether the request was rejected already, so that no handler may answer it; event loop only. */
+    /** Whether the request was rejected already, so that no handler may respond to it; event loop only. */
     private boolean refused;
 
     /** Whether the request is passed on; event loop only. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
- * The gRPC calls services, for any transport: finds their method, passes them through an interceptor to their handler,
- * counts them, and sends long responses as fast as the client reads. Messages stay encoded.
+ * The calls of gRPC services, for any transport: finds their method, passes them through an interceptor to their
+ * handler, counts them, and sends long responses as fast as the client reads. Messages stay encoded.
  */
 @Export
 @Version("1.0.0")

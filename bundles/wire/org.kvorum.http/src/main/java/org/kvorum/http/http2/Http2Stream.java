@@ -304,7 +304,7 @@ final class Http2Stream implements CallTransport, WebExchange {
         return true;
     }
 
-    /** Notes that the client sends nothing more. */
+    /** Records that the client sends nothing more. */
     void clientDone() {
         clientDone = true;
         deliver();

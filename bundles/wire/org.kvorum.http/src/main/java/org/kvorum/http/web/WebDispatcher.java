@@ -12,7 +12,7 @@ import org.kvorum.http.call.WebExchange;
 import org.kvorum.sockets.FailedWrites;
 import org.kvorum.sockets.RequestDecoder;
 
-/** Passes the HTTP/1.1 requests and HTTP/2 to a router. For the listeners of the server. Thread-safe. */
+/** Passes HTTP/1.1 and HTTP/2 requests to a router. For the listeners of the server. Thread-safe. */
 public final class WebDispatcher {
     /** The event that the server stops. A connection must close after the current response. */
     public static final Object STOP = new Object();
