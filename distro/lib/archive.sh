@@ -96,7 +96,7 @@ provide() {
         echo "$home" >"$cache/$kind.state"
         rm -f "$cache/$kind.log"
     else
-        log warn "the preparation has failed, so starts are slower; $kind.log in the cache directory has the reason"
+        log warn "the training run for the class-data cache failed, so startup is slower; $kind.log in the cache directory has the reason"
         # perhaps the JVM cannot start at all: bin/kvorum checks that
         echo "$training" >"$beginning"
     fi

@@ -73,7 +73,7 @@ else
     done
 fi
 if [ "$java_version" -lt 17 ]; then
-    echo "${self##*/}: needs a JDK 17 or newer, on PATH or below /usr/lib/jvm, where others cannot change it; KVORUM_JAVA_HOME may name one" >&2
+    echo "${self##*/}: needs a JDK 17 or newer, on PATH or below /usr/lib/jvm, that other users cannot modify; or set KVORUM_JAVA_HOME" >&2
     exit 1
 fi
 

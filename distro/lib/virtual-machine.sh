@@ -19,6 +19,6 @@ if ! reason=$("$java_home/bin/java" $options $KVORUM_JAVA_OPTS -version 2>&1); t
     # when the JVM can start again, try to create the archive again
     [ -e "$cache/classes.archive" ] || rm -f "$cache/classes.state"
     reason=$(printf %s "$reason" | tr '\n\t' '  ' | sed 's/[\\"]/\\&/g')
-    log fatal "the Java virtual machine does not start: $advice" "\"error\":\"$reason\""
+    log fatal "the JVM failed to start: $advice" "\"error\":\"$reason\""
     exit 1
 fi

@@ -9,15 +9,15 @@ groups:
         for: 3m
         labels: {severity: warning}
         annotations:
-          summary: '{{ $labels.instance }} does not answer.'
-          description: The cluster works as long as a majority of its members does.
+          summary: '{{ $labels.instance }} is unreachable.'
+          description: The cluster stays available as long as a quorum of its members is healthy.
       - alert: KvorumNoLeader
         expr: etcd_server_has_leader == 0
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: '{{ $labels.instance }} has no leader.'
-          description: Writes fail. Check that a majority of the members runs, and that they can reach each other.
+          description: Writes fail. Check that a quorum of members is running, and that they can reach each other.
       - alert: KvorumManyLeaderChanges
         expr: increase(etcd_server_leader_changes_seen_total[15m]) >= 4
         for: 5m
@@ -25,74 +25,74 @@ groups:
         annotations:
           summary: The leader has changed {{ $value }} times in 15 minutes.
           description: The usual reasons are a slow disk, a slow network, or too little CPU time.
-      - alert: KvorumSlowLog
+      - alert: KvorumHighFsyncLatency
         expr: histogram_quantile(0.99, rate(etcd_disk_wal_fsync_duration_seconds_bucket[5m])) > 0.5
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: The disk of {{ $labels.instance }} needs {{ $value }} s to sync the log.
-          description: Every write waits for this. Give the log a disk of its own (--wal-dir).
-      - alert: KvorumSlowStore
+          summary: The p99 WAL fsync latency of {{ $labels.instance }} is {{ $value }} s.
+          description: This delays every write. Put the WAL on a dedicated disk (--wal-dir).
+      - alert: KvorumHighCommitLatency
         expr: histogram_quantile(0.99, rate(etcd_disk_backend_commit_duration_seconds_bucket[5m])) > 1
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: The store of {{ $labels.instance }} needs {{ $value }} s for a commit.
-          description: Check the disk, and other programs that use it.
+          summary: The p99 backend commit latency of {{ $labels.instance }} is {{ $value }} s.
+          description: Check the disk, and other processes that use it.
       - alert: KvorumFailingProposals
         expr: increase(etcd_server_proposals_failed_total[15m]) > 5
         for: 15m
         labels: {severity: warning}
         annotations:
           summary: '{{ $value }} writes on {{ $labels.instance }} failed in 15 minutes.'
-          description: They had no leader, or it did not answer in time.
+          description: There was no leader, or it did not respond in time.
       - alert: KvorumDatabaseNearlyFull
         expr: etcd_mvcc_db_total_size_in_bytes / etcd_server_quota_backend_bytes > 0.9
         for: 10m
         labels: {severity: critical}
         annotations:
           summary: The database of {{ $labels.instance }} uses {{ $value | humanizePercentage }} of its quota.
-          description: At 100 % the cluster refuses writes. Compact the history and defragment, or raise --quota-backend-bytes.
+          description: At 100 % the cluster rejects writes. Compact the history and defragment, or raise --quota-backend-bytes.
       - alert: KvorumSpaceRunsOut
         expr: kvorum_space_seconds_until_full < 3 * 24 * 3600
         for: 1h
         labels: {severity: warning}
         annotations:
           summary: The {{ $labels.limit }} of {{ $labels.instance }} will be full in {{ $value | humanizeDuration }}.
-          description: The member's log and kvorumctl doctor name the largest prefixes. Delete keys, compact, or make room.
+          description: The member's log output and kvorumctl doctor list the largest prefixes. Delete keys, compact, or add capacity.
       - alert: KvorumSpaceRunsOutSoon
         expr: kvorum_space_seconds_until_full < 2 * 3600
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: The {{ $labels.limit }} of {{ $labels.instance }} will be full in {{ $value | humanizeDuration }}.
-          description: The cluster then refuses writes, or the member stops. The member's log names the largest prefixes.
+          description: The cluster then rejects writes, or the member stops. The member's log output lists the largest prefixes.
       - alert: KvorumRepairHeldBack
         expr: max without (instance, pod) (kvorum_repair_member_state{state="held_back"}) == 1
         labels: {severity: critical}
         annotations:
-          summary: Member {{ $labels.member }} needs one repair after the other.
-          description: Its disk is probably bad. Replace it.
+          summary: Member {{ $labels.member }} was repaired too often, so the next repair is delayed.
+          description: Its disk is probably failing. Replace it.
       - alert: KvorumRepairBlocked
         expr: max without (instance, pod) (kvorum_repair_member_state{state="blocked"}) == 1
         labels: {severity: critical}
         annotations:
           summary: Member {{ $labels.member }} cannot repair itself.
-          description: Run kvorumctl doctor, which names the cause.
+          description: Run kvorumctl doctor, which shows the cause.
       - alert: KvorumRepairWaits
         expr: max without (instance, pod) (kvorum_repair_member_state{state=~"corrupt|empty"}) == 1
         for: 5m
         labels: {severity: critical}
         annotations:
           summary: Member {{ $labels.member }} is {{ $labels.state }}, and is not being repaired.
-          description: A repair needs a healthy majority of the others. kvorumctl doctor says what the member waits for.
+          description: A repair requires a healthy quorum of other members. kvorumctl doctor shows what the member is waiting for.
       - alert: KvorumRepairTakesLong
         expr: max without (instance, pod) (kvorum_repair_member_state{state="repairing"}) == 1
         for: 30m
         labels: {severity: warning}
         annotations:
-          summary: The repair of member {{ $labels.member }} has not ended for 30 minutes.
-          description: The cluster tolerates one failure less meanwhile. Look at the log of that member.
+          summary: The repair of member {{ $labels.member }} has been running for 30 minutes.
+          description: Until it finishes, the failure tolerance is reduced by one. Check the log output of that member.
       - alert: KvorumScrubFoundCorruption
         expr: kvorum_scrub_errors_total > 0
         labels: {severity: warning}
@@ -105,28 +105,28 @@ groups:
         labels: {severity: warning}
         annotations:
           summary: The scrub of {{ $labels.instance }} has completed no pass for two days.
-          description: Corruption in data that nobody reads may stay unnoticed. Look at the member's log.
+          description: Corruption in data that nobody reads may stay unnoticed. Check the member's log output.
       - alert: KvorumBackupIsBehind
         expr: kvorum_backup_lag_seconds > 60 and kvorum_backup_problems > 0
         for: 5m
         labels: {severity: critical}
         annotations:
-          summary: For {{ $labels.instance }}, the backup lacks the writes of the last {{ $value | humanizeDuration }}.
-          description: They would be lost with the disks. Check the target; kvorumctl doctor says what is wrong.
+          summary: For {{ $labels.instance }}, the backup lag is {{ $value | humanizeDuration }}.
+          description: The most recent writes are not backed up. Check the backup target, and run kvorumctl doctor.
       - alert: KvorumBackupHasProblems
         expr: kvorum_backup_problems > 0
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: '{{ $labels.instance }} knows of a problem with the backup.'
-          description: A restore may fail now, or the member refuses to write to the target. kvorumctl doctor says why.
+          summary: '{{ $labels.instance }} reports a problem with the backup.'
+          description: A restore may fail now, or the member refuses to write to the target. kvorumctl doctor shows the cause.
       - alert: KvorumBackupIsNotWritten
         expr: max without (instance, pod) (kvorum_backup_writing) == 0 and max without (instance, pod) (kvorum_backup_lag_seconds) > 15
         for: 2m
         labels: {severity: critical}
         annotations:
           summary: No member writes the backup.
-          description: Look at the logs of the members. One that is corrupt, or finds another cluster in the target, writes nothing.
+          description: Check the members' log output. A member does not write if it is corrupt, or finds another cluster's backup in the target.
       - alert: KvorumBackupIsNotShared
         expr: max without (instance, pod) (kvorum_backup_last_snapshot_timestamp_seconds and kvorum_backup_writing == 1) != min without (instance, pod) (kvorum_backup_last_snapshot_timestamp_seconds and kvorum_backup_writing == 1)
         for: 10m
@@ -138,31 +138,31 @@ groups:
         expr: increase(kvorum_backup_gaps_total[1h]) > 0
         labels: {severity: warning}
         annotations:
-          summary: '{{ $labels.instance }} could not save a part of the log.'
-          description: The backup goes on from a new snapshot. kvorumutl backup list shows which moments can be restored.
+          summary: '{{ $labels.instance }} could not back up a part of the Raft log.'
+          description: The backup continues from a new snapshot. kvorumutl backup list shows the recovery window.
       - alert: KvorumBackupIsNotVerified
         expr: min without (instance, pod) (kvorum_backup_verification_age_seconds) > 3 * 24 * 3600
         for: 1h
         labels: {severity: warning}
         annotations:
           summary: No member has verified the backup for {{ $value | humanizeDuration }}.
-          description: Run kvorumutl backup verify. This rule is made for --backup-verify-interval=24h.
+          description: Run kvorumutl backup verify. This rule assumes --backup-verify-interval=24h.
       - alert: KvorumAlarm
         expr: etcd_debugging_server_alarms > 0
         labels: {severity: critical}
         annotations:
           summary: '{{ $labels.instance }} has the alarm {{ $labels.alarm_type }}.'
-          description: The cluster refuses writes. docs/operate/maintenance.md says what to do.
+          description: The cluster rejects writes. docs/operate/maintenance.md says what to do.
       - alert: KvorumFewFileDescriptors
         expr: process_open_fds / process_max_fds > 0.8
         for: 10m
         labels: {severity: warning}
         annotations:
           summary: '{{ $labels.instance }} uses {{ $value | humanizePercentage }} of its file descriptors.'
-          description: It refuses clients when none are left. Raise LimitNOFILE.
+          description: It rejects client connections when none are left. Raise LimitNOFILE.
       - alert: KvorumCertificateExpires
         expr: kvorum_tls_certificate_expiry_seconds < 14 * 24 * 3600
         labels: {severity: warning}
         annotations:
           summary: A certificate of {{ $labels.instance }} expires in {{ $value | humanizeDuration }}.
-          description: Replace its file. The member reads it without a restart.
+          description: Replace its file. The member reloads it without a restart.

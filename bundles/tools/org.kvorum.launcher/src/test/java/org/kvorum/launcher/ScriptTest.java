@@ -255,7 +255,7 @@ class ScriptTest {
 
     private static void assertCacheIsRefused(Path directory, String commands) throws Exception {
         assertThat(withCacheAfter(directory, commands))
-                .contains("other users could put code there", "-Dkvorum.cache=/dev/null/", "kvorumctl.jar")
+                .contains("other users can write to it", "-Dkvorum.cache=/dev/null/", "kvorumctl.jar")
                 .doesNotContain("SharedArchiveFile");
         assertThat(directory.resolve("victim")).hasContent("precious");
     }
@@ -344,7 +344,7 @@ class ScriptTest {
         assertThat(ended.status()).isEqualTo(1);
         assertThat(ended.err())
                 .startsWith("{\"level\":\"fatal\",")
-                .contains("the Java virtual machine does not start", "KVORUM_JAVA_OPTS")
+                .contains("the JVM failed to start", "KVORUM_JAVA_OPTS")
                 .endsWith("\"}\n");
         assertThat(run(Map.of(), "--help").status()).isZero();
     }

@@ -50,7 +50,7 @@ class RestoreTest {
         var data = directory.resolve("new");
 
         assertThat(succeeds("restore", "--from", target(), "--latest", "--data-dir", data, "--dry-run"))
-                .contains("Target:    revision 3 at ", "its last write was ", "Dry run");
+                .contains("Target:    revision 3 at ", "the last write was ", "Dry run");
         assertThat(data).doesNotExist();
         assertThat(succeeds("restore", "--from", target(), "--latest", "--data-dir", data))
                 .contains("Restored revision 3 at ", "Next: start the member");

@@ -164,7 +164,7 @@ class CompatibilityTest {
 
     /** Returns how a row of the table begins, by the description of a flag in the help text. */
     private static String state(String description) {
-        if (description.startsWith("Refused")) {
+        if (description.startsWith("Not supported")) {
             return "refused";
         }
         return description.contains("ccepted for compatibility; ") ? "accepted without effect, because" : "same effect";

@@ -108,7 +108,7 @@ class HostileEnvironmentTest {
         assertThat(member.log())
                 .singleElement()
                 .asString()
-                .contains("raise the limit of file descriptors", "\"limit\":60");
+                .contains("the file descriptor limit is too low", "\"limit\":60");
     }
 
     /**

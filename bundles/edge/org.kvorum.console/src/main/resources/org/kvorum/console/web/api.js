@@ -7,22 +7,22 @@ const UNAUTHORIZED = 401;
 
 /** The errors of etcd that people meet, each with what to do. */
 const ADVICE = [
-  [/authentication failed/, 'The user or the password is wrong.'],
-  [/permission denied/, 'Your user may not do this. An administrator can give it a role that allows it.'],
-  [/no leader/, 'The cluster has no leader. The overview says why.'],
+  [/authentication failed/, 'Invalid user name or password.'],
+  [/permission denied/, 'Permission denied. An administrator can grant your user a role that allows this.'],
+  [/no leader/, 'The cluster has no leader. See the overview for the cause.'],
   [
     /timed out|deadline exceeded/,
-    'The cluster has not answered in time. If this was a change, look whether it was made.',
+    'The request timed out. If it was a change, check whether it took effect.',
   ],
-  [/lease not found/, 'This lease has ended.'],
-  [/has been compacted/, 'This revision is compacted, so its values are gone.'],
+  [/lease not found/, 'This lease has expired or was revoked.'],
+  [/has been compacted/, 'This revision is compacted, so its values are no longer available.'],
   [/future revision/, 'This revision does not exist yet.'],
   [/space exceeded/, 'The database is full. Compact and defragment it, and then disarm the alarm.'],
   [/request is too large|larger than max/, 'The value is larger than the cluster allows (--max-request-bytes).'],
-  [/in sync with leader/, 'The learner has not caught up yet. Try again in a moment.'],
-  [/unhealthy cluster|not enough started/, 'This change could cost the majority. Start the missing members first.'],
-  [/root user does not/, 'First add the user root, and give it the role root.'],
-  [/invalid auth management/, 'The user root and its role must stay while authentication is on.'],
+  [/in sync with leader/, 'The learner has not caught up yet. Try again shortly.'],
+  [/unhealthy cluster|not enough started/, 'This change could cause quorum loss. Start the missing members first.'],
+  [/root user does not/, 'First add the user root, and grant it the role root.'],
+  [/invalid auth management/, 'The user root and its role cannot be removed while authentication is enabled.'],
   [/not supported for learner/, 'This member is a learner, and cannot do this. Open the console of a voter.'],
 ];
 
@@ -30,7 +30,7 @@ const ADVICE = [
 export function sentence(error) {
   const technical = /^(rpc error: code = \w+ desc = |etcdserver: |mvcc: |auth: )+/;
   const advice = technical.test(error) && ADVICE.find(([pattern]) => pattern.test(error))?.[1];
-  const text = advice || error.replace(technical, '').trim() || 'The member has refused the request';
+  const text = advice || error.replace(technical, '').trim() || 'The member rejected the request';
   return text[0].toUpperCase() + text.slice(1) + (/[.?]$/.test(text) ? '' : '.');
 }
 
@@ -58,7 +58,7 @@ async function connected(step, signal) {
     return await step;
   } catch (failure) {
     const given = signal?.aborted && signal.reason.name !== 'TimeoutError';
-    throw given ? failure : new Failure('The member does not answer.', 0);
+    throw given ? failure : new Failure('The member is unreachable.', 0);
   }
 }
 
@@ -66,7 +66,7 @@ async function connected(step, signal) {
 export function refusal(reason, status) {
   if (/user name is empty|invalid auth token|revision of auth store is old/.test(reason) || status === UNAUTHORIZED) {
     window.dispatchEvent(new Event('login-needed'));
-    return new Failure('Your login has ended. Log in again.', UNAUTHORIZED);
+    return new Failure('Your session has expired. Log in again.', UNAUTHORIZED);
   }
   return new Failure(reason, status);
 }

@@ -163,7 +163,7 @@ class Console extends Part {
         <p class="quiet">
           ${certificate && !valid
             ? `Your certificate names ${certificate}, which is not a user of this cluster.`
-            : `This is the console of ${member.name}. Your permissions decide what it shows.`}
+            : `This is the console of ${member.name}. Your permissions determine what it shows.`}
           ${state.drafts.size ? 'Your unsaved edits are kept.' : ''}
         </p>
         <label>User <input name="name" autocomplete="username" required autofocus></label>
@@ -190,7 +190,7 @@ class Console extends Part {
     const tag = `kvorum-${page.name}`;
     if (!customElements.get(tag)) {
       if (this.#broken.has(page.name)) {
-        return failed('The page could not be loaded. Reload it when the member runs.');
+        return failed('The page could not be loaded. Reload it when the member is running.');
       }
       this.load(page);
       return loading();
@@ -239,7 +239,7 @@ class Console extends Part {
   limits() {
     const {leader, members, self} = state.cluster ?? {};
     if (members && !leader) {
-      return notice('bad', 'This member has no leader, so the keys, leases and locks that it shows may be old.');
+      return notice('bad', 'This member has no leader, so the keys, leases and locks that it shows may be stale.');
     }
     return members?.find(one => one.id === self)?.learner
       ? notice('warn', 'This member is a learner. For values, users and actions, open the console of a voter.')

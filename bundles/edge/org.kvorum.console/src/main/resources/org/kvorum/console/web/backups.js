@@ -43,25 +43,25 @@ export default class Backups extends Part {
 
   tiles({target, writer, lagMillis, lastSnapshot, lastVerification, problems}) {
     const now = state.health?.now ?? Date.now();
-    const moment = (picture, name, millis) =>
+    const timeTile = (picture, name, millis) =>
       tile(picture, name, millis ? capital(ago(millis, now)) : 'Never', millis ? time(millis) : '');
-    const lag = lagMillis ? `${measured(lagMillis / 1000)} s behind` : problems.length ? 'Fails' : 'Up to date';
+    const lag = lagMillis ? `${measured(lagMillis / 1000)} s behind` : problems.length ? 'Failing' : 'Up to date';
     return html`<dl class="tiles">
       ${tile('archive', 'Continuous backup', writer ? lag : 'No writer',
         html`${writer ? `${writer} writes to` : ''} <code>${target}</code>`, problems.length || !writer ? 'bad' : '')}
-      ${moment('database', 'Last snapshot', lastSnapshot)}
-      ${moment('shield-check', 'Last verification', lastVerification)}
+      ${timeTile('database', 'Last snapshot', lastSnapshot)}
+      ${timeTile('shield-check', 'Last verification', lastVerification)}
     </dl>`;
   }
 
   /** A table of the spans of time. Each one is also a band on a common axis, with a mark for each snapshot. */
-  moments({timelines, history, unreadable}) {
+  recoveryWindow({timelines, history, unreadable}) {
     const spans = [
       {...history, source: 'History of the cluster', snapshots: []},
       ...timelines.flatMap(({spans, snapshots, current}) =>
         spans.map(span => ({
           ...span,
-          source: current ? 'Backup' : 'Backup of another history',
+          source: current ? 'Backup' : 'Backup of another timeline',
           snapshots: snapshots.filter(snapshot => snapshot.time >= span.from && snapshot.time <= span.to),
         })),
       ),
@@ -75,19 +75,19 @@ export default class Backups extends Part {
     </div>`;
     const row = span => html`<tr>
       <td class="unbroken">${span.source}</td>
-      <td class="unbroken">${span.from ? time(span.from) : 'Not known'}</td>
+      <td class="unbroken">${span.from ? time(span.from) : 'Unknown'}</td>
       <td class="unbroken">${span.to ? time(span.to) : 'Now'}</td>
       <td class="number">${revision(span.firstRevision)} to ${revision(span.lastRevision)}</td>
       <td class="wide">${span.from ? band(span) : ''}</td>
     </tr>`;
     const columns = ['Source', 'From', 'To', '#Revisions', '_Picture'];
     return html`${unreadable ? notice('bad', unreadable) : ''}
-      ${panel('Moments that can be reached', table('Moments', columns, spans.map(row)))}`;
+      ${panel('Recovery window', table('Recovery window', columns, spans.map(row)))}`;
   }
 
   snapshots({timelines}) {
     const snapshots = timelines.flatMap(timeline => timeline.snapshots).sort((left, right) => right.time - left.time);
-    const tested = verified => (verified ? badge('good', `Restored at ${clock(verified)}`) : badge('', 'Not tested'));
+    const tested = verified => (verified ? badge('good', `Verified at ${clock(verified)}`) : badge('', 'Not verified'));
     const verification = ({verified, usable}) => (usable ? tested(verified) : badge('bad', 'Not usable'));
     const row = snapshot => html`<tr>
       <td class="unbroken">${time(snapshot.time)}</td><td class="number">${revision(snapshot.revision)}</td>
@@ -98,22 +98,22 @@ export default class Backups extends Part {
       snapshots.length > SNAPSHOTS_MAX ? `The newest of ${count(snapshots.length, 'snapshot')}` : 'Snapshots',
       snapshots.length
         ? table('Snapshots', ['Time', '#Revision', '#Size', 'Verification'], snapshots.slice(0, SNAPSHOTS_MAX).map(row))
-        : empty('database', 'No snapshot yet', 'The first one follows the start of the backup.'),
+        : empty('database', 'No snapshot yet', 'The first one is taken when the backup starts.'),
     );
   }
 
   render() {
     const {received} = this;
     const download = received
-      ? html`<span>Received ${size(received.bytes)}${bar('The received part', received.fraction)}</span>`
+      ? html`<span>Received ${size(received.bytes)}${bar('Download progress', received.fraction)}</span>`
       : html`<button @click=${this.download}>${icon('download')}Download a snapshot</button>`;
     const off = html`No member has <code>--backup-to</code>, so only the history since the last compaction can be
-      reached, and only while the cluster lives.`;
-    return html`${heading('Backups', 'The way back, for a prefix or for the whole cluster.', download)}
+      restored, and only while the cluster is running.`;
+    return html`${heading('Backups', 'Point-in-time recovery, for a prefix or for the entire cluster.', download)}
       ${this.when(this.backup, backup => html`
         ${backup.target ? this.tiles(backup) : notice('warn', off)}
         ${[...new Set([backup, ...backup.timelines].flatMap(one => one.problems))].map(text => notice('bad', text))}
-        ${this.moments(backup)}
+        ${this.recoveryWindow(backup)}
         <kvorum-undo .query=${this.query}></kvorum-undo>
         ${backup.target ? this.snapshots(backup) : ''}`)}`;
   }

@@ -110,7 +110,7 @@ class Chart extends Part {
           line => html`<li><span class="dot" .style=${`color: var(${line.color})`}></span>
             ${line.label} <strong>${shown(line.values[at])}</strong></li>`,
         )}
-        ${times.length ? '' : html`<li>The first values come half a minute after the start.</li>`}
+        ${times.length ? '' : html`<li>The first values appear 30 seconds after startup.</li>`}
       </ul>
     </section>`;
   }

@@ -90,7 +90,7 @@ export default class Keys extends Part {
     const list = address('keys', {prefix: this.root, search});
     const wider = address('keys', {...this.query, prefix: undefined});
     const text = this.root
-      ? html`Those that begin with <code>${this.root}</code>. <a href=${wider}>Show all</a>`
+      ? html`Keys with the prefix <code>${this.root}</code>. <a href=${wider}>Show all</a>`
       : 'Browse, search and edit the data.';
     return html`${heading('Keys', text, this.actions())}
       ${this.notice()}
@@ -106,7 +106,7 @@ export default class Keys extends Part {
           ${key
             ? html`<a class="back" href=${list}>${icon('arrow-left')}All keys</a>
                 <kvorum-pair .name=${show(read(key))} .revision=${revision} @changed=${this.refresh}></kvorum-pair>`
-            : empty('key-round', 'No key is open', 'The arrow keys move in the tree, and / leads to the search.')}
+            : empty('key-round', 'No key is open', 'The arrow keys move in the tree, and / opens the search.')}
         </div>
       </div>`;
   }

@@ -11,7 +11,7 @@ const RENEWAL = 2000;
 const seconds = value => `${number(value)} s`;
 
 const remaining = ({id, ttl, remaining}) =>
-  remaining >= 0 ? html`${seconds(remaining)}${bar(`The time left of lease ${id}`, remaining / ttl)}` : '–';
+  remaining >= 0 ? html`${seconds(remaining)}${bar(`Remaining TTL of lease ${id}`, remaining / ttl)}` : '–';
 
 /** All leases in pages, or the one with the `id` in the address. */
 export default class Leases extends Part {
@@ -29,7 +29,7 @@ export default class Leases extends Part {
   }
 
   revoke(lease) {
-    const content = html`<p>Deletes its ${count(lease.count, 'key')} at once. Its owner may still work as if it had
+    const content = html`<p>Deletes its ${count(lease.count, 'key')} at once. Its owner may continue as if it still held
       the lease.</p>`;
     ask({title: `Revoke lease ${lease.id}`, content, action: 'Revoke', danger: true}, async () => {
       await member('lease/revoke', {ID: leaseId(lease.id)});
@@ -39,7 +39,7 @@ export default class Leases extends Part {
 
   one(lease) {
     if (!lease.exists) {
-      return html`<div class="panel">${empty('timer', 'There is no such lease', 'It may have ended.')}</div>`;
+      return html`<div class="panel">${empty('timer', 'There is no such lease', 'It may have expired.')}</div>`;
     }
     const whole = !lease.partly && lease.keys.length === lease.count;
     const revocable = may.administer || (whole && lease.keys.every(key => may.write(decode(key))));
@@ -47,8 +47,8 @@ export default class Leases extends Part {
     return html`${panel(
         html`Lease <code>${lease.id}</code>`,
         facts([
-          ['Granted for', seconds(lease.ttl)],
-          ['Ends in', remaining(lease)],
+          ['Granted TTL', seconds(lease.ttl)],
+          ['Expires in', remaining(lease)],
           ['Keys', number(lease.count)],
         ], 'across'),
         revocable ? html`<button class="danger" @click=${() => this.revoke(lease)}>Revoke</button>` : '',
@@ -67,14 +67,14 @@ export default class Leases extends Part {
       <td class="number">${number(lease.keys)}</td>
       <td class="wide">${lease.firstKey ? keyLink(nameOf(lease.firstKey)) : html`<span class="quiet">None</span>`}</td>
     </tr>`;
-    const columns = ['Lease', '#Granted for', 'Ends in', '#Keys', 'First key'];
+    const columns = ['Lease', '#Granted TTL', 'Expires in', '#Keys', 'First key'];
     const page = (text, after) => html`<a class="button" href=${address('leases', {after})}>${text}</a>`;
     return html`${partly ? notice('info', 'These are only the leases whose keys you may read.') : ''}
       ${panel(
         count(total, 'lease'),
         leases.length
           ? table('Leases', columns, leases.map(row))
-          : empty('timer', partly ? 'No lease that you may see' : 'No leases', 'A key with a lease ends with it.'),
+          : empty('timer', partly ? 'No lease that you may see' : 'No leases', 'Keys expire with their lease.'),
         [this.query.after ? page('First page') : '', next ? page('Next page', next) : ''],
       )}`;
   }
@@ -84,7 +84,7 @@ export default class Leases extends Part {
     const find = event => go('leases', {id: fieldsOf(event).search.trim()});
     const actions = id
       ? html`<a class="button" href=${address('leases')}>All leases</a>`
-      : html`<form role="search" @submit=${find}>${searchField('Id of a lease')}</form>`;
+      : html`<form role="search" @submit=${find}>${searchField('Lease ID')}</form>`;
     return html`${heading('Leases', 'A lease deletes its keys unless its owner renews it in time.', actions)}
       ${this.when(this.answer, answer => (id ? this.one(answer) : this.all(answer)))}`;
   }

@@ -27,8 +27,8 @@ export default class Locks extends Part {
 
   release(name, lease) {
     const content = html`<p>Revokes the lease <code>${lease}</code> with all its keys. The next client gets the lock,
-      although the holder may still work under it.</p>`;
-    ask({title: `Take ${name} away`, content, action: 'Take it away', danger: true}, async () => {
+      although the holder may continue as if it still held it.</p>`;
+    ask({title: `Release ${name}`, content, action: 'Release', danger: true}, async () => {
       await member('lease/revoke', {ID: leaseId(lease)});
       tell(`${name} is free for the next client`);
     });
@@ -48,12 +48,12 @@ export default class Locks extends Part {
             <summary>${waiting.length} waiting</summary>${waiting.map(one => html`<div>${leaseLink(one.lease)}</div>`)}
           </details>`
         : html`<span class="quiet">Nobody</span>`}</td>
-      <td class="number">${may.administer ? html`<button class="danger" @click=${release}>Take away</button>` : ''}</td>
+      <td class="number">${may.administer ? html`<button class="danger" @click=${release}>Release</button>` : ''}</td>
     </tr>`;
   }
 
   content({locks, partly, more}) {
-    const columns = ['Name', 'Lease of the holder', '#Asked at revision', '#Lease ends in', 'Queue', '_Actions'];
+    const columns = ['Name', 'Lease of the holder', '#Requested at revision', '#Lease expires in', 'Queue', '_Actions'];
     const none = partly
       ? empty('lock', 'No lock that you may see', 'There may be locks on keys that your user may not read.')
       : empty('lock', more ? 'No lock was found' : 'Nobody holds a lock', 'Elections appear here too.');

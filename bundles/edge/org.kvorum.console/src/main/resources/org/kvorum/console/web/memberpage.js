@@ -34,7 +34,7 @@ export class MemberPage extends Part {
   page(title, text) {
     const members = state.cluster?.members.filter(one => one.name) ?? [];
     const link = ({id, name}) => [name, address(this.name, {...this.query, member: id}), id === this.member];
-    const silent = empty('server', 'This member does not answer', 'It does not run, has just started, or is an etcd.');
+    const silent = empty('server', 'This member is unreachable', 'It is not running, has just started, or runs etcd.');
     return html`${heading(title, text, members.length > 1 ? choices('Member', members.map(link)) : nothing)}
       ${this.when(this.answer, answer => (answer.answers ? this.content(answer) : silent))}`;
   }

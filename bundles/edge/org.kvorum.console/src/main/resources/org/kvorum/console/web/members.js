@@ -21,10 +21,10 @@ export default class Members extends Part {
   }
 
   add() {
-    const content = html`<p>The new member gets its place at once. Start it afterwards with
+    const content = html`<p>The new member is added to the member list immediately. Start it afterwards with
         <code>--initial-cluster-state existing</code>.</p>
       <label>Its peer URLs, separated by commas <input name="urls" required placeholder="https://host:2380"></label>
-      <label class="line"><input type="checkbox" name="learner" checked>As a learner, without a vote (safer)</label>`;
+      <label class="line"><input type="checkbox" name="learner" checked>As a non-voting learner (safer)</label>`;
     ask({title: 'Add a member', content, action: 'Add'}, async ({urls, learner}) => {
       await member('cluster/member/add', {peerURLs: urls.split(',').map(url => url.trim()), isLearner: !!learner});
       tell('The member is added');
@@ -33,7 +33,7 @@ export default class Members extends Part {
 
   expel({id}) {
     const voters = state.cluster.members.filter(one => !one.learner && one.id !== id).length;
-    const content = html`<p>The member leaves the cluster for good, and stops. Its data cannot be used again.
+    const content = html`<p>The member is permanently removed, and stops. Its data cannot be used again.
       Afterwards, the cluster needs ${Math.floor(voters / 2) + 1} of ${count(voters, 'voter')}.</p>`;
     const name = memberName(id);
     ask({title: `Remove ${name}`, content, action: 'Remove', danger: true}, async () => {
@@ -43,7 +43,7 @@ export default class Members extends Part {
   }
 
   promote({id, name}) {
-    const content = html`<p>The learner gets a vote. It must have caught up for that.</p>`;
+    const content = html`<p>The learner becomes a voting member. It must have caught up first.</p>`;
     ask({title: `Promote ${name}`, content, action: 'Promote'}, async () => {
       await member('cluster/member/promote', {ID: decimal(id)});
       tell(`${name} votes`);
@@ -51,15 +51,15 @@ export default class Members extends Part {
   }
 
   lead({id, name}) {
-    const content = html`<p>Writes wait for a moment. Nothing is lost.</p>`;
-    ask({title: `Make ${name} the leader`, content, action: 'Move leadership'}, async () => {
+    const content = html`<p>Writes pause briefly. Nothing is lost.</p>`;
+    ask({title: `Make ${name} the leader`, content, action: 'Transfer leadership'}, async () => {
       await action('lead', {target: id});
       tell(`${name} leads`);
     });
   }
 
   defragment({id, name}) {
-    const content = html`<p>Gives the free space in the database back to the disk. Reads and writes go on.</p>`;
+    const content = html`<p>Returns the free space in the database to the file system. Reads and writes continue.</p>`;
     ask({title: `Defragment ${name}`, content, action: 'Defragment'}, async () => {
       await action('defragment', {member: id});
       tell(`${name} is defragmented`);
@@ -70,7 +70,7 @@ export default class Members extends Part {
     const {compacted, revision} = state.cluster;
     const least = Math.max(0, compacted) + 1;
     const content = html`<p>Deletes the older values of all keys before a revision, on all members. Watches, and an undo
-        without a backup, then no longer reach them.</p>
+        without a backup, can no longer read them.</p>
       <label>Revision <input name="revision" type="number" required min=${least} max=${revision}
         value=${Math.max(Math.ceil((least + revision) / 2), revision - HISTORY)}></label>`;
     ask({title: 'Compact the history', content, action: 'Compact', danger: true}, async given => {
@@ -81,14 +81,14 @@ export default class Members extends Part {
 
   alarm(alarm) {
     const name = ALARMS[alarm.alarm];
-    const content = html`<p>The cluster accepts writes again. If the reason remains, the alarm comes back.</p>`;
+    const content = html`<p>The cluster accepts writes again. If the cause persists, the alarm is raised again.</p>`;
     const disarm = () =>
       ask({title: `Disarm ${name}`, content, action: 'Disarm'}, () =>
         member('maintenance/alarm', {action: 'DEACTIVATE', memberID: decimal(alarm.member), alarm: name}),
       );
     return notice(
       'bad',
-      `${memberName(alarm.member)} has raised the alarm ${name}, so writes are refused.`,
+      `${memberName(alarm.member)} has raised the alarm ${name}, so writes are rejected.`,
       this.acts ? html`<button @click=${disarm}>Disarm</button>` : '',
     );
   }
@@ -118,13 +118,13 @@ export default class Members extends Part {
       </div>
       ${facts([
         ['Role', role(one)],
-        ['Log', lag(one)],
+        ['Raft log', lag(one)],
         ['Database', space(one)],
         ['In use', one.answers ? size(one.sizeInUse) : '–'],
         ['Version', version ?? '–'],
-        ['Id', html`<code>${one.id}</code>`],
-        ['For clients', urls(one.clientUrls)],
-        ['For peers', urls(one.peerUrls)],
+        ['ID', html`<code>${one.id}</code>`],
+        ['Client URLs', urls(one.clientUrls)],
+        ['Peer URLs', urls(one.peerUrls)],
         may.administer && one.answers && ['More', [page('platform', 'Platform'), ' · ', page('settings', 'Settings')]],
       ])}
       ${this.acts ? this.actions(one) : ''}
@@ -136,8 +136,8 @@ export default class Members extends Part {
     return panel(
       'Cluster',
       facts([
-        ['Id', html`<code>${cluster}</code>`],
-        ['Common version', clusterVersion.split('.', 2).join('.') || '–'],
+        ['ID', html`<code>${cluster}</code>`],
+        ['Cluster version', clusterVersion.split('.', 2).join('.') || '–'],
         ['Term', number(term)],
         ['Revision', revisionLink(revision)],
         ['History', compacted > 0 ? `Since revision ${number(compacted)}` : 'Complete'],

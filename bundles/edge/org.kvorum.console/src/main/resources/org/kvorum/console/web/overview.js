@@ -67,10 +67,10 @@ export default class Overview extends Part {
   toleranceTile({failuresTolerated}) {
     const shown = (text, tone) => tile('shield-check', 'Failures tolerated', failuresTolerated, text, tone);
     if (!verdictOf(state).writes) {
-      return shown('Writes do not work now', 'bad');
+      return shown('Writes are unavailable', 'bad');
     }
     return failuresTolerated
-      ? shown(`${failuresTolerated === 1 ? 'voter' : 'voters'} may fail, and writes go on`)
+      ? shown(`${failuresTolerated === 1 ? 'voter' : 'voters'} may fail, and writes continue`)
       : shown('The next failure stops writes', 'warn');
   }
 
@@ -83,10 +83,10 @@ export default class Overview extends Part {
       return shown('None', html`No member has <code>--backup-to</code>`, 'warn');
     }
     const age = backup.lastVerification ? capital(ago(backup.lastVerification, now)) : 'Never';
-    const untested = html`The backup runs. <code>--backup-verify-interval</code> tests it`;
+    const untested = html`The backup is running. <code>--backup-verify-interval</code> verifies it`;
     return backup.problems.length
       ? shown(age, `The backup has ${count(backup.problems.length, 'problem')}`, 'bad')
-      : shown(age, backup.lastVerification ? 'Restored in a test, and whole' : untested);
+      : shown(age, backup.lastVerification ? 'Test restore succeeded' : untested);
   }
 
   spaceTile({space}) {
@@ -101,7 +101,7 @@ export default class Overview extends Part {
     const seconds = space.secondsUntilFull;
     const left = `${size(space.freeBytes)} of ${space.limit} left on ${space.member}`;
     if (seconds === undefined || seconds > YEAR) {
-      return shown('Not in sight', left);
+      return shown('Not expected', left);
     }
     return seconds ? shown(`In ${duration(seconds)}`, left, seconds < DAY ? 'warn' : '') : shown('Now', left, 'bad');
   }
@@ -136,12 +136,12 @@ export default class Overview extends Part {
     </tr>`;
     return panel(
       'Members',
-      table('Members', ['Member', 'State', 'Role', 'Log', 'Database'], members.map(row)),
+      table('Members', ['Member', 'State', 'Role', 'Raft log', 'Database'], members.map(row)),
       html`<span class="quiet small" id="totals">${count(keys, 'key')}, ${count(leases, 'lease')}</span>`,
     );
   }
 
-  timeline({events, now}) {
+  eventLog({events, now}) {
     if (!events.length) {
       return empty('clock', 'No events yet', 'Leaders, repairs, compactions and alarms since the last start.');
     }
@@ -153,7 +153,7 @@ export default class Overview extends Part {
     const distinct = events.filter((event, at) => events.findIndex(({text}) => text === event.text) === at);
     const shown = this.allEvents ? events : distinct.slice(0, EVENTS_AT_FIRST);
     const cut = shown.length < events.length;
-    return html`<ol class="timeline">${shown.map(entry)}</ol>
+    return html`<ol class="event-log">${shown.map(entry)}</ol>
       ${cut ? html`<div class="foot"><button @click=${() => (this.allEvents = true)}>Show all</button></div>` : ''}`;
   }
 
@@ -174,10 +174,10 @@ export default class Overview extends Part {
         <div class="stack">
           ${this.members(cluster)}
           ${this.when(this.samples, ({requests, writes}) => html`<div class="grid">
-            ${chart('Requests', 'rate', requests)}${chart('Time of a write, p99', 'millis', writes)}
+            ${chart('Requests', 'rate', requests)}${chart('Write latency, p99', 'millis', writes)}
           </div>`)}
         </div>
-        ${panel('Timeline', health ? this.timeline(health) : loading())}
+        ${panel('Event log', health ? this.eventLog(health) : loading())}
       </div>`;
   }
 }

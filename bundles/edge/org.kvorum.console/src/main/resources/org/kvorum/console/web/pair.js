@@ -115,7 +115,7 @@ class Pair extends Part {
       const {succeeded} = await this.unlessChanged(pair.key, pair, {request_delete_range: {key: pair.key}});
       await this.changed();
       if (!succeeded) {
-        throw new Error('Somebody else has changed this key in the meantime, so it was not deleted.');
+        throw new Error('Another client has changed this key in the meantime, so it was not deleted.');
       }
       tell('Deleted');
     });
@@ -138,13 +138,13 @@ class Pair extends Part {
   }
 
   conflictView({theirs, differences}) {
-    const text = `Somebody else has ${theirs ? 'changed' : 'deleted'} this key in the meantime. Nothing was written.`;
+    const text = `Another client has ${theirs ? 'changed' : 'deleted'} this key in the meantime. Nothing was written.`;
     const unleased = this.draft?.based?.lease && !theirs?.lease;
-    const warning = unleased ? notice('warn', 'The key has lost its lease. Yours would stay for good.') : '';
+    const warning = unleased ? notice('warn', 'The key has lost its lease. Your value would never expire.') : '';
     return html`<div class="body">${notice('bad', text)}${warning}${differences}</div>
       <div class="foot">
         <button @click=${this.discard}>Take theirs</button>
-        <button @click=${() => (this.conflict = undefined)}>Go on editing</button>
+        <button @click=${() => (this.conflict = undefined)}>Continue editing</button>
         <button class="danger" ?disabled=${this.busy} @click=${() => this.write(theirs)}>Write mine</button>
       </div>`;
   }
@@ -204,7 +204,7 @@ class Pair extends Part {
 
   facts({pair, value, time}) {
     const {exists, remaining} = this.lease ?? {};
-    const left = exists === false ? ', has ended' : remaining >= 0 ? `, ${number(remaining)} s left` : '';
+    const left = exists === false ? ', expired' : remaining >= 0 ? `, ${number(remaining)} s left` : '';
     return facts([
       ['Content', `${value.kind}, ${size(decode(pair.value).length)}`],
       ['Revision', revisionLink(pair.mod_revision)],

@@ -12,14 +12,14 @@ const SLOW_MAX = 50;
 
 /** The title, the unit and the series of the charts that have one line for each member. */
 const CHARTS = [
-  ['Requests by member', 'rate', undefined],
-  ['Time of a write, p99', 'millis', ['write p99']],
-  ['Time of a read, p99', 'millis', ['read p99']],
-  ['Time of a write, median', 'millis', ['write p50']],
-  ['Time of a read, median', 'millis', ['read p50']],
-  ['Sync of the log, p99', 'millis', ['log sync p99']],
-  ['Commit of the store, p99', 'millis', ['store commit p99']],
-  ['Apply of an entry, p99', 'millis', ['apply p99']],
+  ['Throughput by member', 'rate', undefined],
+  ['Write latency, p99', 'millis', ['write p99']],
+  ['Read latency, p99', 'millis', ['read p99']],
+  ['Write latency, median', 'millis', ['write p50']],
+  ['Read latency, median', 'millis', ['read p50']],
+  ['WAL fsync latency, p99', 'millis', ['WAL fsync p99']],
+  ['Backend commit latency, p99', 'millis', ['backend commit p99']],
+  ['Apply latency, p99', 'millis', ['apply p99']],
   ['Database', 'bytes', ['database']],
   ['Database in use', 'bytes', ['database in use']],
   ['Memory', 'bytes', ['memory']],
@@ -46,7 +46,7 @@ export default class Performance extends Part {
   async renew(seconds, signal) {
     const samples = await readSamples(seconds, signal);
     const charts = CHARTS.map(([name, unit, series]) => ({name, unit, lines: samples.byMember(series)}));
-    this.charts = [{name: 'Requests by kind', unit: 'rate', lines: samples.byKind()}, ...charts];
+    this.charts = [{name: 'Throughput by request type', unit: 'rate', lines: samples.byKind()}, ...charts];
     this.samples = samples;
     if (may.administer) {
       const slow = [];
@@ -87,7 +87,7 @@ export default class Performance extends Part {
       ${this.when(this.samples, samples => html`
         ${samples.members
           .filter(one => !one.answers)
-          .map(one => notice('warn', `${one.name} sends no measurements, so its requests are not in the sums.`))}
+          .map(one => notice('warn', `${one.name} reports no metrics, so its requests are not in the totals.`))}
         <div class="grid">${this.charts.map(chart)}</div>
         ${this.slow
           ? html`<div class="grid">

@@ -18,7 +18,7 @@ export default class Platform extends MemberPage {
   async switchEngine(others) {
     const {member} = this;
     const content = html`<p>${memberName(member)} copies its data to the new engine while it serves clients. It needs
-        room for both copies. If the switch fails, it keeps its engine.</p>
+        free space for both copies. If the switch fails, it keeps its engine.</p>
       <p>Only with <code>bbolt</code> can etcd start on the data. <code>memory</code> keeps all data in the heap.</p>
       <label>Engine <select name="name" required>
         <option value="">Choose…</option>${others.map(name => html`<option>${name}</option>`)}
@@ -37,7 +37,7 @@ export default class Platform extends MemberPage {
     const others = engines.filter(name => name !== engine);
     const switching = progress
       ? html`To ${progress.target}: ${Math.floor(100 * progress.fraction)} %, ${count(progress.recordsCopied, 'record')}
-          ${bar('The copied part', progress.fraction)}`
+          ${bar('Copy progress', progress.fraction)}`
       : this.busy && 'Begins…';
     return panel(
       'Storage engine',
@@ -87,6 +87,6 @@ export default class Platform extends MemberPage {
 
   render() {
     const java = this.answer?.java;
-    return this.page('Platform', `The parts of which a member is made.${java ? ` It runs on Java ${java}.` : ''}`);
+    return this.page('Platform', `Storage engine, plugins and bundles.${java ? ` It runs on Java ${java}.` : ''}`);
   }
 }

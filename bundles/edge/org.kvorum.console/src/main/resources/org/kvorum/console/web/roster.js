@@ -52,5 +52,5 @@ export function space(one) {
   }
   const part = one.size / one.quota;
   return html`${size(one.size)} <span class="quiet">of ${size(one.quota)} quota</span>
-    ${bar(`The used part of the quota of ${one.name}`, part, part > NEARLY_FULL ? 'warn' : '')}`;
+    ${bar(`Quota usage of ${one.name}`, part, part > NEARLY_FULL ? 'warn' : '')}`;
 }

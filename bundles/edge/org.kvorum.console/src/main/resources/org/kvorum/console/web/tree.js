@@ -190,7 +190,7 @@ class Tree extends Part {
     if (this.search) {
       return next ? loading() : empty('search', 'No key has this in its name');
     }
-    return empty('inbox', partly ? 'No key that you may read' : this.root ? 'No key begins with this' : 'No keys yet');
+    return empty('inbox', partly ? 'No key that you may read' : this.root ? 'No key has this prefix' : 'No keys yet');
   }
 
   render() {

@@ -6,10 +6,10 @@ import {state} from './state.js';
 import {Part, ask, badge, count, empty, fieldsOf, keyLink, notice, number, panel, table, time} from './ui.js';
 
 const ACTIONS = {
-  restore: ['good', 'Will come back'],
-  revert: ['info', 'Will get its old value'],
+  restore: ['good', 'Will be restored'],
+  revert: ['info', 'Will be reverted'],
   delete: ['bad', 'Will be deleted'],
-  skip: ['', 'Will stay'],
+  skip: ['', 'Will be skipped'],
 };
 
 const changed = ({restored, reverted, deleted}) => restored + reverted + deleted;
@@ -24,7 +24,7 @@ const summary = ({restored, reverted, deleted, skipped}) =>
 const MILLIS = {s: 1000, m: 60_000, h: 3_600_000};
 
 /** Reads a revision, an age such as 10m, or a time. */
-function momentOf(text) {
+function targetOf(text) {
   const age = /^(\d+) ?([smh])$/.exec(text);
   if (age) {
     return {time: (state.health?.now ?? Date.now()) - age[1] * MILLIS[age[2]]};
@@ -34,7 +34,7 @@ function momentOf(text) {
   }
   const millis = /^\d{4}-\d\d-\d\d[ T]\d/.test(text) && Date.parse(text.replace(' ', 'T'));
   if (!millis) {
-    throw new Error(`Give a revision, an age such as 10m, or a time such as ${time(Date.now())}.`);
+    throw new Error(`Enter a revision, an age such as 10m, or a time such as ${time(Date.now())}.`);
   }
   return {time: millis};
 }
@@ -51,10 +51,10 @@ class Undo extends Part {
   }
 
   look(event) {
-    const {prefix, moment} = fieldsOf(event);
+    const {prefix, target} = fieldsOf(event);
     this.forget();
     this.run(async () => {
-      const request = {prefix: encodeForUrl(read(prefix)), ...momentOf(moment.trim())};
+      const request = {prefix: encodeForUrl(read(prefix)), ...targetOf(target.trim())};
       this.preview = {...(await action('undo', request)), request, prefix};
     });
   }
@@ -66,7 +66,7 @@ class Undo extends Part {
   carryOut() {
     const {request, plan, prefix, revision} = this.preview;
     const content = html`<p>Changes ${count(changed(this.preview), 'key')} below <code>${prefix}</code> to their state
-      at revision ${number(revision)}. A key that is no longer as in the preview stays as it is.</p>`;
+      at revision ${number(revision)}. A key that has changed since the preview is skipped.</p>`;
     ask({title: 'Undo', content, action: 'Undo', danger: true}, async () => {
       const result = await action('undo', {...request, plan});
       this.forget();
@@ -111,10 +111,10 @@ class Undo extends Part {
   render() {
     return panel('Undo a prefix', html`<div class="body">
         <form class="row fields" @submit=${this.look} @input=${this.forget}>
-          <label class="grow">Keys that begin with
+          <label class="grow">Key prefix
             <input name="prefix" class="mono" required value=${this.query.prefix ?? ''} placeholder="/app/"></label>
           <label>Back to a revision, a time, or an age
-            <input name="moment" required value=${this.query.revision ?? ''} placeholder="10m"></label>
+            <input name="target" required value=${this.query.revision ?? ''} placeholder="10m"></label>
           <button ?disabled=${this.busy}>${this.busy ? 'Comparing…' : 'Preview'}</button>
         </form>
         ${this.notice()}${this.result ? this.outcome(this.result) : ''}

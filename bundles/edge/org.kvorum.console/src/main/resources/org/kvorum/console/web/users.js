@@ -10,7 +10,7 @@ const RIGHTS = {READWRITE: 'Read and write', READ: 'Read', WRITE: 'Write'};
 const NAME = html`<label>Name <input name="name" required autofocus></label>`;
 const PASSWORD = html`<label>Password
   <input name="password" type="password" required autocomplete="new-password"></label>
-  <label>The same again <input name="again" type="password" required autocomplete="new-password"></label>`;
+  <label>Repeat the password <input name="again" type="password" required autocomplete="new-password"></label>`;
 
 function range({key, range_end: end}) {
   if (!end) {
@@ -45,7 +45,7 @@ export default class Users extends Part {
   async change(question, method, request = given => given) {
     const send = ({again, ...given}) => {
       if (again !== given.password) {
-        throw new Error('The two passwords differ.');
+        throw new Error('The passwords do not match.');
       }
       return member(`auth/${method}`, request(given));
     };
@@ -69,13 +69,13 @@ export default class Users extends Part {
     const others = [...new Set([...this.all.roles.map(role => role.name), 'root'])].filter(one => !roles.includes(one));
     const content = html`<label>Role
       <select name="role" required>${others.map(role => html`<option>${role}</option>`)}</select></label>`;
-    const question = {title: `Give ${name} a role`, content, action: 'Give'};
+    const question = {title: `Grant ${name} a role`, content, action: 'Grant'};
     this.change(question, 'user/grant', ({role}) => ({user: name, role}));
   }
 
   grantPermission(name) {
     const rights = Object.entries(RIGHTS).map(([type, text]) => html`<option value=${type}>${text}</option>`);
-    const content = html`<label>Keys that begin with <input name="prefix" placeholder="all keys" autofocus></label>
+    const content = html`<label>Key prefix <input name="prefix" placeholder="all keys" autofocus></label>
       <label>Right <select name="type">${rights}</select></label>`;
     this.change({title: `Add a permission to ${name}`, content, action: 'Add'}, 'role/grant', ({prefix, type}) => ({
       name,
@@ -95,7 +95,7 @@ export default class Users extends Part {
   user(user) {
     const {name} = user;
     const role = one => {
-      const title = `Take the role ${one} from ${name}`;
+      const title = `Revoke the role ${one} from ${name}`;
       const fixed = this.isFixed(name) && this.isFixed(one);
       return this.chip(one, title, fixed ? undefined : this.removal(title, 'user/revoke', {name, role: one}));
     };
@@ -104,7 +104,7 @@ export default class Users extends Part {
       <td><strong>${name}</strong></td>
       <td class="wide"><div class="row">${user.roles.map(role)}</div></td>
       <td><div class="row end unbroken">
-        <button @click=${() => this.grantRole(user)}>Give role</button>
+        <button @click=${() => this.grantRole(user)}>Grant role</button>
         <button @click=${() => this.change(question, 'user/changepw', given => ({name, ...given}))}>Password</button>
         <button class="danger" ?disabled=${this.isFixed(name)}
           @click=${this.removal(`Delete the user ${name}`, 'user/delete', {name})}>Delete</button>
@@ -114,7 +114,7 @@ export default class Users extends Part {
 
   role({name, perm}) {
     const permission = ({permType = 'READ', ...keys}) => {
-      const title = `Take ${range(keys)} from ${name}`;
+      const title = `Revoke ${range(keys)} from ${name}`;
       const remove = name === 'root' ? undefined : this.removal(title, 'role/revoke', {role: name, ...keys});
       return this.chip(html`${RIGHTS[permType]} <code>${range(keys)}</code>`, title, remove);
     };
@@ -142,15 +142,15 @@ export default class Users extends Part {
   authentication() {
     const content = html`<p>All clients then need a user, this console too. The user <code>root</code> with the role
       <code>root</code> must exist.</p>`;
-    const enable = () => this.change({title: 'Switch authentication on', content, action: 'Switch on'}, 'enable');
+    const enable = () => this.change({title: 'Enable authentication', content, action: 'Enable'}, 'enable');
     return state.session.authentication
-      ? html`${badge('good', 'Authentication is on')}
-          <button @click=${this.removal('Switch authentication off', 'disable', {})}>Switch off</button>`
-      : html`${badge('warn', 'Authentication is off')}<button @click=${enable}>Switch on</button>`;
+      ? html`${badge('good', 'Authentication is enabled')}
+          <button @click=${this.removal('Disable authentication', 'disable', {})}>Disable</button>`
+      : html`${badge('warn', 'Authentication is disabled')}<button @click=${enable}>Enable</button>`;
   }
 
   render() {
-    return html`${heading('Users', 'Users have roles, and roles have permissions for keys.', this.authentication())}
+    return html`${heading('Users', 'Role-based access control (RBAC) for keys.', this.authentication())}
       ${this.when(this.all, ({users, roles}) => [
         this.list('user', ['User', 'Roles'], users.map(user => this.user(user)), [NAME, PASSWORD], 'Begin with root.'),
         this.list('role', ['Role', 'Permissions'], roles.map(role => this.role(role)), NAME, 'Add one for each app.'),

@@ -176,7 +176,7 @@ export async function views(bytes, key) {
   }
   const {content, problem} = await unpack(bytes);
   if (problem) {
-    return {...outer, views: [...outer.views, view('Unpacked', problem)]};
+    return {...outer, views: [...outer.views, view('Decompressed', problem)]};
   }
   const innerFacts = examine(content, key);
   const inner = await describe(content, innerFacts);

@@ -4,7 +4,7 @@ const VERDICTS = {
   healthy: {word: 'Healthy', tone: 'good'},
   degraded: {word: 'Needs attention', tone: 'warn'},
   unavailable: {word: 'Unavailable', tone: 'bad'},
-  'majority-lost': {word: 'Majority lost', tone: 'bad'},
+  'quorum-lost': {word: 'Quorum lost', tone: 'bad'},
   unknown: {word: 'Unknown', tone: 'warn'},
 };
 
@@ -12,7 +12,7 @@ const VERDICTS = {
 export function verdictOf({health, cluster, lost}) {
   if (!health) {
     return lost
-      ? {word: 'No answer', tone: 'bad', summary: 'The state of the cluster is unknown.'}
+      ? {word: 'Unreachable', tone: 'bad', summary: 'The state of the cluster is unknown.'}
       : {word: 'Checking…', tone: '', summary: 'Checking the cluster…'};
   }
   const verdict = VERDICTS[health.verdict];

@@ -144,7 +144,7 @@ export default class Watch extends Part {
     const newest = this.total > EVENTS_MAX ? `, of which these are the last ${EVENTS_MAX}` : '';
     return html`${heading('Watch', revision ? `The changes of revision ${revision}.` : 'Changes, as they happen.')}
       <form class="row fields" @submit=${event => go('watch', fieldsOf(event))}>
-        <label class="grow">Keys that begin with
+        <label class="grow">Key prefix
           <input name="prefix" class="mono" placeholder="all keys" .value=${prefix}></label>
         <label>From revision
           <input name="from" type="number" min="1" placeholder="now" .value=${revision ?? from}></label>

@@ -90,13 +90,13 @@ record ClusterMembers(List<MemberState> members, List<Observation> strangers) {
      * Without metrics, members that the observer does not reach may work: then the existence of a leader implies a
      * quorum.
      */
-    boolean majorityWorks() {
+    boolean hasQuorum() {
         boolean connectionsKnown =
                 observations().stream().anyMatch(seen -> seen.measurements().isPresent());
         return hasLeader() && (voting() >= quorum() || (!connectionsKnown && answering() < quorum()));
     }
 
-    boolean majorityLost() {
+    boolean quorumLost() {
         return !members.isEmpty() && !hasLeader() && answering() < quorum();
     }
 

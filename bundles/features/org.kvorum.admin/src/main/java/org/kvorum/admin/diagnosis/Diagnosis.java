@@ -49,7 +49,7 @@ public record Diagnosis(
     /** Diagnoses a cluster. */
     public static Diagnosis of(ClusterObservations facts) {
         var roster = ClusterMembers.of(facts);
-        var survivor = roster.majorityLost() ? SurvivingMember.of(roster) : Optional.<SurvivingMember>empty();
+        var survivor = roster.quorumLost() ? SurvivingMember.of(roster) : Optional.<SurvivingMember>empty();
         var backup = BackupChecks.of(roster);
         var findings = Stream.of(
                         QuorumChecks.of(facts, roster, survivor),
@@ -63,7 +63,7 @@ public record Diagnosis(
                 .sorted(Comparator.comparing(Finding::severity))
                 .toList();
         var verdict = verdict(roster, findings);
-        int tolerated = roster.majorityWorks() ? Math.max(0, roster.working() - roster.quorum()) : 0;
+        int tolerated = roster.hasQuorum() ? Math.max(0, roster.working() - roster.quorum()) : 0;
         return new Diagnosis(
                 verdict,
                 summary(verdict, roster, tolerated),
@@ -79,10 +79,10 @@ public record Diagnosis(
         if (roster.members().isEmpty()) {
             return Verdict.UNKNOWN;
         }
-        if (roster.majorityLost()) {
-            return Verdict.MAJORITY_LOST;
+        if (roster.quorumLost()) {
+            return Verdict.QUORUM_LOST;
         }
-        if (!roster.majorityWorks()
+        if (!roster.hasQuorum()
                 || !roster.alarmed(AlarmRequest.NOSPACE).isEmpty()
                 || !roster.alarmed(AlarmRequest.CORRUPT).isEmpty()) {
             return Verdict.UNAVAILABLE;
@@ -101,8 +101,7 @@ public record Diagnosis(
             case HEALTHY -> "The cluster is healthy." + tolerance;
             case DEGRADED -> "The cluster is available, but needs attention." + tolerance;
             case UNAVAILABLE -> "The cluster cannot accept writes." + tolerance;
-            case MAJORITY_LOST ->
-                "The cluster has lost quorum and cannot accept writes (" + roster.answering() + voters;
+            case QUORUM_LOST -> "The cluster has lost quorum and cannot accept writes (" + roster.answering() + voters;
             case UNKNOWN -> "The state of the cluster is unknown: no endpoint returned the member list.";
         };
     }

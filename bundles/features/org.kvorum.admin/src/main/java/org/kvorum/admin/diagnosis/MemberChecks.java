@@ -82,7 +82,7 @@ final class MemberChecks {
                         "Its data is corrupt",
                         isNeeded(roster, member)
                                 ? keepRunning(roster, member) + "Bring the other members back first."
-                                : roster.majorityWorks()
+                                : roster.hasQuorum()
                                         ? "Stop it, " + replacement(member)
                                         : "Stop it, and keep its files. Then run 'doctor' again: without it, quorum may be lost.");
             case WAITING ->
@@ -91,7 +91,7 @@ final class MemberChecks {
                         WARNING,
                         Topic.REPAIR,
                         "It needs a repair, and is waiting until that is safe",
-                        roster.majorityWorks() && !isNeeded(roster, member)
+                        roster.hasQuorum() && !isNeeded(roster, member)
                                 ? "None: it repairs itself. If it keeps waiting, its log output gives the reason."
                                 : keepRunning(roster, member)
                                         + "Bring the other members back: a repair requires a healthy quorum of them.");
@@ -124,7 +124,7 @@ final class MemberChecks {
                         WARNING,
                         Topic.MEMBER,
                         "Unreachable",
-                        roster.majorityWorks()
+                        roster.hasQuorum()
                                 ? "Start it, or check its log output. " + afterLoss(roster, member)
                                 : "Start it, or check its log output.");
         };

@@ -24,10 +24,10 @@ final class QuorumChecks {
     }
 
     private static Optional<Finding> majority(ClusterMembers roster, Optional<SurvivingMember> survivor) {
-        if (roster.majorityWorks()) {
+        if (roster.hasQuorum()) {
             return Optional.empty();
         }
-        if (roster.majorityLost()) {
+        if (roster.quorumLost()) {
             return Optional.of(lost(survivor));
         }
         return Optional.of(new Finding(

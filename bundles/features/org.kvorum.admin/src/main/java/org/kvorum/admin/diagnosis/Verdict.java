@@ -10,7 +10,7 @@ public enum Verdict {
     /** It cannot accept writes, although a quorum may run. */
     UNAVAILABLE,
     /** No member knows a leader, and fewer than a quorum of the voters respond. */
-    MAJORITY_LOST,
+    QUORUM_LOST,
     /** No endpoint has returned the member list. */
     UNKNOWN
 }

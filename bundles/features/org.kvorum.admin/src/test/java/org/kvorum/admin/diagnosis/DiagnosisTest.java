@@ -83,7 +83,7 @@ final class DiagnosisTest {
                 row(
                         "the majority is lost",
                         three().down(1, 2).leaderless(),
-                        "MAJORITY_LOST 0; CRITICAL QUORUM; WARNING MEMBER m1; WARNING MEMBER m2",
+                        "QUORUM_LOST 0; CRITICAL QUORUM; WARNING MEMBER m1; WARNING MEMBER m2",
                         "the most recent data is m3"),
                 row(
                         "a learner is no part of a majority",
@@ -91,8 +91,8 @@ final class DiagnosisTest {
                                 .down(1, 2)
                                 .leaderless()
                                 .all(m -> m.kvorum = false),
-                        "MAJORITY_LOST 0; CRITICAL QUORUM; WARNING MEMBER m1; WARNING MEMBER m2",
-                        "It has 1 of 3 voters"),
+                        "QUORUM_LOST 0; CRITICAL QUORUM; WARNING MEMBER m1; WARNING MEMBER m2",
+                        "(1 of 3 voters available"),
                 row(
                         "nobody answers",
                         new Scene(1).down(1),
@@ -114,7 +114,11 @@ final class DiagnosisTest {
                         three().with(2, m -> m.fault = STALL),
                         "DEGRADED 0; WARNING MEMBER m2",
                         "a sync takes 9s"),
-                row("behind", three().with(2, m -> m.applied = 99), "DEGRADED 1; WARNING LAG m2", "index 99 of 100"),
+                row(
+                        "behind",
+                        three().with(2, m -> m.applied = 99),
+                        "DEGRADED 1; WARNING LAG m2",
+                        "applied index 99, commit index 100"),
                 row(
                         "only pages of one",
                         three().with(2, m -> m.refusal = "no user"),
@@ -188,7 +192,7 @@ final class DiagnosisTest {
                                 .reported(3, State.EMPTY)
                                 .leaderless()
                                 .all(m -> m.unreached.clear()),
-                        "MAJORITY_LOST 0; CRITICAL QUORUM; WARNING REPAIR m2; WARNING REPAIR m3",
+                        "QUORUM_LOST 0; CRITICAL QUORUM; WARNING REPAIR m2; WARNING REPAIR m3",
                         "requires a healthy quorum"),
                 row(
                         "the flag is off",
@@ -264,7 +268,7 @@ final class DiagnosisTest {
                         "a broken link",
                         three().with(2, m -> m.unreached.add(3L)),
                         "DEGRADED 1; WARNING NETWORK m2",
-                        "no connection to m3"),
+                        "No peer connection to m3"),
                 row("the observer's clock is wrong", three().all(m -> m.clock = Duration.ofHours(1)), "HEALTHY 1", ""),
                 row("within the uncertainty", three().with(2, m -> m.clock = Duration.ofSeconds(2)), "HEALTHY 1", ""),
                 row(
@@ -276,12 +280,12 @@ final class DiagnosisTest {
                         "a certificate ends",
                         three().with(2, m -> m.certificate = Duration.ofDays(13)),
                         "DEGRADED 1; WARNING CERTIFICATE m2",
-                        "peer port ends in 13 days"),
+                        "peer port expires in 13 days"),
                 row(
                         "a certificate has ended",
                         three().with(2, m -> m.certificate = Duration.ofHours(-3)),
                         "DEGRADED 1; CRITICAL CERTIFICATE m2",
-                        "ended 3 hours ago"));
+                        "expired 3 hours ago"));
     }
 
     static Stream<Arguments> space() {
@@ -356,12 +360,12 @@ final class DiagnosisTest {
                         "the target is away for all",
                         backedUp().all(m -> m.backupProblems = List.of("no route to the target")),
                         "DEGRADED 1; WARNING BACKUP",
-                        "the log of m1, m2, m3"),
+                        "the log output of m1, m2, m3"),
                 row(
                         "a verification has failed",
                         backedUp().with(2, m -> m.backupProblems = List.of("the verification has failed")),
                         "DEGRADED 1; WARNING BACKUP m2",
-                        "It says: the verification has failed."),
+                        "Backup problem: the verification has failed."),
                 row(
                         "the writer is behind",
                         backedUp()
@@ -381,14 +385,18 @@ final class DiagnosisTest {
                         backedUp().with(3, m -> m.target = "s3://b"),
                         "DEGRADED 1; WARNING BACKUP",
                         "m3 has s3://b"),
-                row("two writers for a while", backedUp().with(2, m -> m.writing = true), "HEALTHY 1", "works"),
+                row(
+                        "two writers for a while",
+                        backedUp().with(2, m -> m.writing = true),
+                        "HEALTHY 1",
+                        "s3://a is healthy"),
                 row(
                         "no shared disk",
                         backedUp().all(m -> m.writing = true).with(2, m -> m.snapshotAge = Duration.ofMinutes(9)),
                         "DEGRADED 1; WARNING BACKUP",
                         "the target is not shared storage"),
                 row("one lacks the flag", backedUp().with(3, m -> m.target = ""), "HEALTHY 1; NOTE BACKUP", "on m3"),
-                row("beside etcd", backedUp().with(3, m -> m.kvorum = false), "HEALTHY 1", "s3://a works"));
+                row("beside etcd", backedUp().with(3, m -> m.kvorum = false), "HEALTHY 1", "s3://a is healthy"));
     }
 
     @ParameterizedTest(name = "{0}")

@@ -128,9 +128,9 @@ final class LimitsTest extends Guarded {
         var first = as("alice");
         get(member.keys().range(read("/"), first));
 
-        assertThat(send("alice", read("/"))).contains("1 large reads");
+        assertThat(send("alice", read("/"))).contains("1 concurrent large reads");
         assertThat(send("alice", txn(List.of(), new RequestOp.Range(read("/")))))
-                .contains("1 large reads");
+                .contains("1 concurrent large reads");
         assertThat(send("alice", read("/small"))).isEmpty();
         assertThat(send("bob", read("/"))).isEmpty();
         Objects.requireNonNull(first.call()).end();

@@ -293,7 +293,7 @@ final class ConsoleClusterTest {
         long before = System.currentTimeMillis();
         cluster.member(2).kill();
         await("the lost majority", () -> Optional.of(page.data("health"))
-                .filter(health -> health.get("verdict").getAsString().equals("majority-lost")));
+                .filter(health -> health.get("verdict").getAsString().equals("quorum-lost")));
         awaitEvent(page, "m1 lost its leader", before);
     }
 

@@ -513,9 +513,9 @@ final class ConsoleContentTest {
                 .isEqualTo(objects(source, "spans").stream()
                         .map(span -> position(span.get("from")) + " " + fields(span.getAsJsonObject("to"), "revision"))
                         .toList());
-        assertThat(objects(timeline, "images"))
+        assertThat(objects(timeline, "snapshots"))
                 .map(image -> fields(image, "time", "revision", "bytes"))
-                .isEqualTo(objects(source, "images").stream()
+                .isEqualTo(objects(source, "snapshots").stream()
                         .map(image -> position(image.get("at")) + " " + fields(image, "sizeBytes"))
                         .toList());
         var oldest = undo("old/", "time=" + fields(backups.getAsJsonObject("history"), "from"));

@@ -52,7 +52,7 @@ class ConsoleLoginTest {
             assertThat(browser.text("body")).doesNotContain("error", "empty");
             assertThat(browser.errors()).isEmpty();
             console.logIn("alice", "wrong");
-            browser.find("[role=alert]", "The user or the password is wrong.");
+            browser.find("[role=alert]", "Invalid user name or password.");
             // The browser itself logs each refusal.
             assertThat(browser.errors()).singleElement().asString().contains("auth/authenticate");
 
@@ -113,7 +113,7 @@ class ConsoleLoginTest {
 
             console.go("users");
             addAdministrator(console, "root");
-            browser.click("button", "Switch on");
+            browser.click("button", "Enable");
             console.confirm();
             browser.find("form", "Your certificate names operator, which is not a user");
             console.logIn("root", "secret");
@@ -140,7 +140,7 @@ class ConsoleLoginTest {
         browser.type("dialog [name=password]", "secret");
         browser.type("dialog [name=again]", "secret");
         console.confirm();
-        browser.click("[data-user=" + name + "] button", "Give role");
+        browser.click("[data-user=" + name + "] button", "Grant role");
         console.confirm();
         browser.find("[data-user=" + name + "] .chip", "root");
     }

@@ -114,7 +114,7 @@ final class ConsoleTest {
         browser.find(part(leader), "Up to date");
         browser.find(part(leader), "of 2 GiB quota");
         browser.find("[data-tile='Failures tolerated'] .large", "1");
-        browser.find("[data-tile='Last verified backup']", "Restored in a test");
+        browser.find("[data-tile='Last verified backup']", "Test restore succeeded");
         browser.find("[data-tile='Space runs out']", "left on m");
         cluster.members().forEach(each -> browser.find(".legend li", each.name()));
 
@@ -125,11 +125,11 @@ final class ConsoleTest {
         browser.find(".notice", leader.name());
         var next = cluster.awaitLeader();
         browser.find("#leader", next.name());
-        browser.find(".timeline", next.name());
+        browser.find(".event-log", next.name());
         console.check();
 
         cluster.anyBut(leader, member).kill();
-        browser.find(".verdict", "Majority lost");
+        browser.find(".verdict", "Quorum lost");
         browser.find(".ring", "1/3");
         console.go("keys");
         browser.find("[role=alert]", "This member has no leader");
@@ -138,18 +138,18 @@ final class ConsoleTest {
     @Test
     void aFullDatabaseIsNotShownAsRoomOrTolerance() throws Exception {
         console.open(member, "");
-        browser.find("[data-tile='Failures tolerated']", "writes go on");
+        browser.find("[data-tile='Failures tolerated']", "writes continue");
         var client = new PageClient(HttpClient.newHttpClient(), member.clientUrl(), "");
         var alarm = "{alarm:NOSPACE,memberID:'" + Long.toUnsignedString(cluster.idOf(leader)) + "',action:";
         client.v3("maintenance/alarm", alarm + "ACTIVATE}");
         try {
             browser.find("[data-tile='Space runs out']", leader.name() + " has raised the alarm NOSPACE");
-            browser.find("[data-tile='Failures tolerated']", "Writes do not work now");
+            browser.find("[data-tile='Failures tolerated']", "Writes are unavailable");
             browser.find(part(leader), "No space");
         } finally {
             client.v3("maintenance/alarm", alarm + "DEACTIVATE}");
         }
-        browser.find("[data-tile='Failures tolerated']", "writes go on");
+        browser.find("[data-tile='Failures tolerated']", "writes continue");
     }
 
     @Test
@@ -172,7 +172,7 @@ final class ConsoleTest {
 
     private static void findNoVerdict() {
         browser.find("#verdict", "unknown");
-        browser.find(".verdict", "No answer");
+        browser.find(".verdict", "Unreachable");
         assertThat(browser.text("main")).doesNotContain("Healthy", "tolerated");
     }
 
@@ -283,7 +283,7 @@ final class ConsoleTest {
         console.check();
 
         browser.click("#save", "");
-        browser.find("[role=alert]", "Somebody else has changed this key");
+        browser.find("[role=alert]", "Another client has changed this key");
         browser.find(".differences", "Cellar");
         assertThat(value("/edit/name")).containsExactly("Cellar");
         browser.click("button", "Write mine");

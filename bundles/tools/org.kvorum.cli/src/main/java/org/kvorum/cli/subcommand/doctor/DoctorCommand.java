@@ -27,7 +27,7 @@ public final class DoctorCommand {
     private static final int DEGRADED = 10;
 
     private static final int UNAVAILABLE = 11;
-    private static final int MAJORITY_LOST = 12;
+    private static final int QUORUM_LOST = 12;
 
     private DoctorCommand() {}
 
@@ -128,7 +128,7 @@ public final class DoctorCommand {
             case HEALTHY -> 0;
             case DEGRADED -> DEGRADED;
             case UNAVAILABLE -> UNAVAILABLE;
-            case MAJORITY_LOST -> MAJORITY_LOST;
+            case QUORUM_LOST -> QUORUM_LOST;
             case UNKNOWN -> CommandFailure.BAD_CONNECTION;
         };
     }

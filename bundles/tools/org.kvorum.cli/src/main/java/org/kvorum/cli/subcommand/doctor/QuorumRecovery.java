@@ -52,7 +52,7 @@ record QuorumRecovery(Invocation call, Doctor doctor) {
         return switch (diagnosis.verdict()) {
             case HEALTHY, DEGRADED, UNAVAILABLE -> throw refusal("a quorum is reachable, or a member has a leader");
             case UNKNOWN -> throw refusal("the member list is unknown");
-            case MAJORITY_LOST ->
+            case QUORUM_LOST ->
                 diagnosis.survivor().orElseThrow(() -> refusal("no reachable member is usable; restore a backup"));
         };
     }

@@ -101,7 +101,7 @@ final class DoctorTest {
         assertThat(ctl.output())
                 .contains(
                         "It has 1 of 2 voters",
-                        "Only its metrics",
+                        "Only its /metrics",
                         "the most recent data is "
                                 + Long.toHexString(servers.get(0).memberId()));
     }
