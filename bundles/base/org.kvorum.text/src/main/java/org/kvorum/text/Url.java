@@ -30,7 +30,7 @@ public record Url(String text, String scheme, String authority, String path) {
         try {
             return split(text);
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("parse " + JsonString.quote(text) + ": " + e.getMessage(), e);
+            throw new IllegalArgumentException("parse " + Json.encode(text) + ": " + e.getMessage(), e);
         }
     }
 
@@ -145,7 +145,7 @@ public record Url(String text, String scheme, String authority, String path) {
         if (0 <= end
                 && end < host.length()
                 && !(host.charAt(end) == ':' && HostPort.isDigits(host.substring(end + 1)))) {
-            throw new IllegalArgumentException("invalid port " + JsonString.quote(host.substring(end)) + " after host");
+            throw new IllegalArgumentException("invalid port " + Json.encode(host.substring(end)) + " after host");
         }
         int zone = bracketed ? host.indexOf("%25") : -1;
         for (int i = 0; i < host.length(); i++) {
@@ -161,7 +161,7 @@ public record Url(String text, String scheme, String authority, String path) {
                 }
             } else if (c < 0x80 && !isOneOf(c, HOST_MARKS)) {
                 throw new IllegalArgumentException(
-                        "invalid character " + JsonString.quote(String.valueOf(c)) + " in host name");
+                        "invalid character " + Json.encode(String.valueOf(c)) + " in host name");
             }
         }
         if (bracketed) {
@@ -203,7 +203,7 @@ public record Url(String text, String scheme, String authority, String path) {
 
     private static IllegalArgumentException invalidEscape(String text, int at) {
         return new IllegalArgumentException(
-                "invalid URL escape " + JsonString.quote(text.substring(at, Math.min(at + 3, text.length()))));
+                "invalid URL escape " + Json.encode(text.substring(at, Math.min(at + 3, text.length()))));
     }
 
     /** Returns whether it is a letter or a digit of ASCII, or one of the marks. */

@@ -4,12 +4,16 @@ package org.kvorum.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.math.BigInteger;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Random;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -51,6 +55,83 @@ final class ChainCases {
         cases.policies();
         cases.shapes();
         return cases.all;
+    }
+
+    /**
+     * Returns chains with a random length and order, in which several things vary at once. Some CAs have a second
+     * certificate, so that the search has to backtrack.
+     */
+    static Map<String, Chain> random(long seed, int count) {
+        var random = new Random(seed);
+        var cases = new ChainCases();
+        var variations = variations();
+        var names = List.copyOf(new TreeSet<>(variations.keySet()));
+        for (int i = 0; i < count; i++) {
+            var root = Draft.root("root " + i);
+            var drafts = new ArrayList<>(List.of(root));
+            var issuer = root;
+            for (int level = random.nextInt(4); level > 0; level--) {
+                if (random.nextInt(3) == 0) {
+                    drafts.add(issuer.authority(i + " level " + level).serial(BigInteger.ONE));
+                }
+                issuer = issuer.authority(i + " level " + level);
+                drafts.add(issuer);
+            }
+            var leaf = issuer.leaf();
+            drafts.add(leaf);
+            var description = new StringBuilder("chain " + i + " of " + drafts.size());
+            for (int left = 1 + random.nextInt(6); left > 0; left--) {
+                int position = random.nextInt(drafts.size());
+                var name = names.get(random.nextInt(names.size()));
+                Objects.requireNonNull(variations.get(name)).accept(drafts.get(position));
+                description.append(", ").append(position).append(": ").append(name);
+            }
+            var sent = new ArrayList<>(drafts.subList(random.nextInt(4) == 0 ? 0 : 1, drafts.size() - 1));
+            Collections.shuffle(sent, random);
+            sent.add(0, leaf);
+            cases.all.put(description.toString(), new Chain(sent, List.of(root)));
+        }
+        return cases.all;
+    }
+
+    private static Map<String, Consumer<Draft>> variations() {
+        var all = new LinkedHashMap<String, Consumer<Draft>>();
+        all.put("expired", draft -> draft.until(new DERUTCTime("210101000000Z")));
+        all.put("not a CA", draft -> draft.with(Draft.BASIC, sequence()));
+        all.put("no basic constraints", draft -> draft.without(Draft.BASIC));
+        all.put("unknown critical extension", draft -> draft.critical("1.2.3", DERNull.INSTANCE));
+        all.put("SHA-1", draft -> draft.signedWith("SHA1withRSA"));
+        all.put(
+                "wrong signature",
+                draft -> draft.changed(der -> {
+                    der[der.length - 1] ^= 1;
+                    return der;
+                }));
+        all.put("mapping", draft -> draft.with(MAPPINGS, sequence(oids("1.2.3", "1.2.4"))));
+        for (var usage : List.of("03020204", "03020780")) {
+            all.put("key usage " + usage, draft -> draft.critical(Draft.USAGE, value(usage)));
+        }
+        for (var purpose : List.of(ChainSearch.SERVER, ChainSearch.CLIENT, "2.5.29.37.0")) {
+            all.put("purpose " + purpose, draft -> draft.with(Draft.PURPOSES, oids(purpose)));
+        }
+        for (var policy : List.of("1.2.3", "1.2.4", ANY)) {
+            all.put("policy " + policy, draft -> draft.with(POLICIES, policy(policy)));
+        }
+        for (int count : new int[] {0, 1, 2}) {
+            all.put(
+                    "pathlen " + count,
+                    draft -> draft.with(Draft.BASIC, sequence(ASN1Boolean.TRUE, new ASN1Integer(count))));
+            all.put("policy required after " + count, draft -> draft.with(POLICY_LIMITS, limit(0, count)));
+            all.put("any policy inhibited after " + count, draft -> draft.with(NO_ANY, new ASN1Integer(count)));
+        }
+        for (var name : List.of("dns:b.test", "dns:localhost", "email:b.test", "uri:b.test", "hex:7f000000ff000000")) {
+            all.put("permits " + name, draft -> draft.with(CONSTRAINTS, constraint(0, name)));
+            all.put("excludes " + name, draft -> draft.with(CONSTRAINTS, constraint(1, name)));
+        }
+        for (var name : List.of("dns:a.b.test", "dns:*.test", "email:a@b.test", "uri:a://c.b.test/", "ip:10.0.0.1")) {
+            all.put("named " + name, draft -> draft.names(name));
+        }
+        return all;
     }
 
     private void arranged(String name, Function<Draft, Chain> maker) {

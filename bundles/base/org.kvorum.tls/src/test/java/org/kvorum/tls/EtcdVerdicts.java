@@ -11,6 +11,7 @@ import java.net.Socket;
 import java.net.SocketException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.EnumMap;
 import java.util.HashMap;
 import java.util.List;
@@ -36,7 +37,11 @@ final class EtcdVerdicts extends Verdicts {
     private record Dialed(List<ServerSocket> listeners, BlockingQueue<Socket> connections) {}
 
     EtcdVerdicts(Path directory, Path programs) throws Exception {
-        super(directory);
+        this(directory, programs, CHAINS.values());
+    }
+
+    EtcdVerdicts(Path directory, Path programs, Collection<ChainCases.Chain> chains) throws Exception {
+        super(directory, chains);
         this.programs = programs;
     }
 

@@ -12,6 +12,7 @@ import java.io.IOException;
 import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.InstantSource;
+import java.util.Collection;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +28,11 @@ final class OwnVerdicts extends Verdicts {
     private final ClientTls dialing;
 
     OwnVerdicts(Path directory, TlsProvider provider) throws Exception {
-        super(directory);
+        this(directory, provider, CHAINS.values());
+    }
+
+    OwnVerdicts(Path directory, TlsProvider provider, Collection<ChainCases.Chain> chains) throws Exception {
+        super(directory, chains);
         this.provider = provider;
         this.dialing = client(authorities);
     }

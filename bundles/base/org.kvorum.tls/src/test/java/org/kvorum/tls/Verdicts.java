@@ -9,6 +9,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.FileTime;
 import java.time.Instant;
+import java.util.Collection;
 import java.util.Date;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -52,13 +53,14 @@ abstract class Verdicts implements AutoCloseable {
     /** The verdicts by {@code case | column}. */
     private final Map<String, String> table = new LinkedHashMap<>();
 
-    Verdicts(Path directory) throws Exception {
+    /** @param chains those whose roots the servers trust */
+    Verdicts(Path directory, Collection<ChainCases.Chain> chains) throws Exception {
         this.directory = directory;
         certificate = write("own.pem", FileCases.LEAF.pem());
         key = write("own.key", FileCases.LEAF.keyPem());
         changingCertificate = write("changing.pem", FileCases.LEAF.pem());
         changingKey = write("changing.key", FileCases.LEAF.keyPem());
-        var roots = CHAINS.values().stream().flatMap(chain -> chain.trusted().stream());
+        var roots = chains.stream().flatMap(chain -> chain.trusted().stream());
         authorities =
                 write("ca.pem", FileCases.ROOT.pem() + roots.map(Draft::pem).collect(Collectors.joining()));
         var list = new X509v2CRLBuilder(new X500Name("CN=another authority"), Date.from(Instant.EPOCH))

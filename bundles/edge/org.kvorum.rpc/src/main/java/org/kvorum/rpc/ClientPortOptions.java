@@ -2,13 +2,13 @@
 package org.kvorum.rpc;
 
 import java.util.List;
-import org.kvorum.http.ListenUrl;
 import org.kvorum.http.ServerOptions;
 import org.kvorum.http.ServerSecurity;
 import org.kvorum.http.call.GrpcLimits;
 import org.kvorum.rpc.call.MemberGate;
 import org.kvorum.settings.MemberSettings;
 import org.kvorum.settings.Setting;
+import org.kvorum.text.MemberUrl;
 import org.kvorum.tls.TlsFiles;
 import org.kvorum.tls.TlsProtocols;
 import org.kvorum.tls.TlsProvider;
@@ -62,7 +62,7 @@ final class ClientPortOptions {
         };
     }
 
-    static List<ListenUrl> urls(MemberSettings settings, Setting<List<String>> setting) {
-        return settings.get(setting).stream().map(ListenUrl::parse).toList();
+    static List<MemberUrl> urls(MemberSettings settings, Setting<List<String>> setting) {
+        return settings.get(setting).stream().map(MemberUrl::ofListener).toList();
     }
 }

@@ -4,10 +4,10 @@ package org.kvorum.repair;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import org.kvorum.api.backup.BackupRepository;
 import org.kvorum.api.cluster.InitialCluster;
 import org.kvorum.api.repair.RecoveringMember;
+import org.kvorum.concurrent.Backoff;
 import org.kvorum.settings.Setting;
 import org.kvorum.text.FileFailure;
 import org.slf4j.Logger;
@@ -23,7 +23,7 @@ final class AutoRestore {
     /** A member may wait for long, and meanwhile the target may get a backup, or lose it. */
     private static final Duration SIGHT_LASTS = Duration.ofSeconds(10);
 
-    private static final long PAUSE_SECONDS_MAX = 60;
+    private static final Backoff BACKOFF = new Backoff(Duration.ofSeconds(1), Duration.ofMinutes(1));
     private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(5);
 
     private final RepairContext context;
@@ -32,7 +32,7 @@ final class AutoRestore {
     private long seenNanos;
     private String obstacle = "";
     private long failedNanos;
-    private long pauseSeconds;
+    private int failures;
 
     private interface Action {
         void run() throws IOException;
@@ -76,7 +76,7 @@ final class AutoRestore {
     }
 
     private Optional<String> attempt(String failure, Action action) {
-        if (context.nanos() - failedNanos < TimeUnit.SECONDS.toNanos(pauseSeconds) && !obstacle.isEmpty()) {
+        if (context.nanos() - failedNanos < BACKOFF.delay(failures - 1).toNanos() && !obstacle.isEmpty()) {
             return Optional.of(obstacle);
         }
         try {
@@ -85,7 +85,7 @@ final class AutoRestore {
         } catch (IOException e) {
             obstacle = failure + ": " + FileFailure.text(e);
             failedNanos = context.nanos();
-            pauseSeconds = Math.min(2 * pauseSeconds + 1, PAUSE_SECONDS_MAX);
+            failures++;
             return Optional.of(obstacle);
         }
     }

@@ -3,6 +3,7 @@ package org.kvorum.repair;
 
 import java.time.Duration;
 import java.time.Instant;
+import org.kvorum.concurrent.Backoff;
 
 /**
  * The repairs of one member that have followed each other closely. From the fourth on, each waits twice as long as the
@@ -17,9 +18,7 @@ record RepairBackoff(int repairs, Instant last) {
     private static final Duration CALM = Duration.ofHours(6);
 
     private static final int AT_ONCE = 3;
-    private static final Duration FIRST_PAUSE = Duration.ofSeconds(15);
-    private static final Duration LONGEST_PAUSE = Duration.ofHours(1);
-    private static final int DOUBLINGS_MAX = 8;
+    private static final Backoff BACKOFF = new Backoff(Duration.ofSeconds(15), Duration.ofHours(1));
 
     /** Returns the streak with one more repair. */
     RepairBackoff plus(Instant now) {
@@ -32,11 +31,7 @@ record RepairBackoff(int repairs, Instant last) {
 
     /** Returns the time from the last repair to the next. */
     Duration pause() {
-        if (repairs < AT_ONCE) {
-            return Duration.ZERO;
-        }
-        var pause = Duration.ofSeconds(FIRST_PAUSE.toSeconds() << Math.min(repairs - AT_ONCE, DOUBLINGS_MAX));
-        return pause.compareTo(LONGEST_PAUSE) < 0 ? pause : LONGEST_PAUSE;
+        return repairs < AT_ONCE ? Duration.ZERO : BACKOFF.delay(repairs - AT_ONCE);
     }
 
     /** Returns whether the next repair must wait. {@code waited} ends the pause also if the clock was set back. */

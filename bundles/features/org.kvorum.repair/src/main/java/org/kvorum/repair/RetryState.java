@@ -2,6 +2,7 @@
 package org.kvorum.repair;
 
 import java.time.Duration;
+import org.kvorum.concurrent.Backoff;
 
 /**
  * The attempts at one kind of step. A proposal or a transfer may be lost, so a step is retried; after failures, with
@@ -15,10 +16,10 @@ record RetryState(Class<?> kind, int count, long nanos, int failures, String err
     static final RetryState NONE = new RetryState(Void.class, 0, 0, 0, "");
 
     private static final int TRANSIENT_FAILURES_MAX = 2;
-    private static final int DOUBLINGS_MAX = 5;
+    private static final Backoff BACKOFF = new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(32));
 
     Duration backoff() {
-        return Duration.ofSeconds(1L << Math.min(Math.max(0, failures - TRANSIENT_FAILURES_MAX), DOUBLINGS_MAX));
+        return BACKOFF.delay(failures - TRANSIENT_FAILURES_MAX);
     }
 
     boolean isDue(RecoveryStep step, long now) {

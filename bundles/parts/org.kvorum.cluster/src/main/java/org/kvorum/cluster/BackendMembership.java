@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.cluster;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -38,6 +36,7 @@ import org.kvorum.raft.ConfChangeType;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.EntryType;
 import org.kvorum.raft.RaftCodec;
+import org.kvorum.text.Json;
 
 /**
  * Stores the membership in the buckets for members, removed members and the cluster, and a summary of it in the
@@ -400,10 +399,10 @@ final class BackendMembership implements Membership {
 
     @Override
     public void apply(DowngradeInfoSet downgrade) {
-        var json = new JsonObject();
+        var json = new Json();
         var target = downgrade.enabled() ? downgrade.version() : "";
-        json.addProperty("target-version", target);
-        json.addProperty("enabled", downgrade.enabled());
+        json.put("target-version", target);
+        json.put("enabled", downgrade.enabled());
         put(Bucket.CLUSTER, DOWNGRADE, Bytes.utf8(json.toString()));
         snapshot = new Snapshot(snapshot.members, snapshot.removed, snapshot.clusterVersion, target);
     }
@@ -453,10 +452,10 @@ final class BackendMembership implements Membership {
     }
 
     private void summarize() {
-        var json = new JsonObject();
-        addIds(json, "voters", confState().voters());
-        addIds(json, "learners", confState().learners());
-        json.addProperty("auto_leave", false);
+        var json = new Json();
+        json.putNonEmpty("voters", unsigned(confState().voters()));
+        json.putNonEmpty("learners", unsigned(confState().learners()));
+        json.put("auto_leave", false);
         put(Bucket.META, CONF_STATE, Bytes.utf8(json.toString()));
         if (isBeforeOneStore(snapshot.clusterVersion)) {
             delete(Bucket.META, STORAGE_VERSION);
@@ -465,12 +464,8 @@ final class BackendMembership implements Membership {
         }
     }
 
-    private static void addIds(JsonObject json, String name, Collection<Long> ids) {
-        if (!ids.isEmpty()) {
-            var numbers = new JsonArray();
-            ids.forEach(id -> numbers.add(MemberJson.number(id)));
-            json.add(name, numbers);
-        }
+    private static List<Json.Raw> unsigned(Collection<Long> ids) {
+        return ids.stream().map(Json::unsigned).toList();
     }
 
     private static Bytes key(long id) {

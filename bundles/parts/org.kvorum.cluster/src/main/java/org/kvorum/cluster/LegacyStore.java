@@ -1,17 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.cluster;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -19,6 +15,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.text.Json;
 
 /**
  * The membership in the format of etcd's v2 store, a tree of paths. Snapshots still contain it: members up to 3.6
@@ -51,87 +48,85 @@ record LegacyStore(Collection<MemberInfo> members, Set<Long> removed, String ver
     // ------------------------------------------------------------ writing
 
     Bytes encode() {
-        var cluster = new JsonObject();
-        cluster.add("members", membersNode());
+        var cluster = new Json().put("members", membersNode());
         if (!removed.isEmpty()) {
-            var gone = new JsonObject();
+            var gone = new Json();
             for (long id : removed) {
                 var hex = MemberIds.hex(id);
-                gone.add(hex, leaf("/0/removed_members/" + hex, ""));
+                gone.put(hex, leaf("/0/removed_members/" + hex, ""));
             }
-            cluster.add("removed_members", directory("/0/removed_members", gone));
+            cluster.put("removed_members", directory("/0/removed_members", gone));
         }
         if (!version.isEmpty()) {
-            cluster.add("version", leaf("/0/version", version));
+            cluster.put("version", leaf("/0/version", version));
         }
-        var top = new JsonObject();
-        top.add("0", directory("/0", cluster));
-        top.add("1", directory("/1", new JsonObject()));
-        var store = new JsonObject();
-        store.add("Root", directory("/", top));
-        store.add("WatcherHub", emptyHub());
-        store.addProperty("CurrentIndex", 0);
-        store.add("Stats", new JsonObject());
-        store.addProperty("CurrentVersion", STORE_VERSION);
+        var top = new Json().put("0", directory("/0", cluster)).put("1", directory("/1", new Json()));
+        var store = new Json()
+                .put("Root", directory("/", top))
+                .put("WatcherHub", emptyHub())
+                .put("CurrentIndex", 0)
+                .put("Stats", new Json())
+                .put("CurrentVersion", STORE_VERSION);
         return Bytes.utf8(store.toString());
     }
 
-    private JsonObject membersNode() {
-        var nodes = new JsonObject();
+    private Json membersNode() {
+        var nodes = new Json();
         for (var member : members) {
             var path = "/0/members/" + MemberIds.hex(member.id());
-            var parts = new JsonObject();
-            parts.add("raftAttributes", leaf(path + "/raftAttributes", raftAttributes(member)));
+            var parts = new Json().put("raftAttributes", leaf(path + "/raftAttributes", raftAttributes(member)));
             if (!member.name().isEmpty() || !member.clientUrls().isEmpty()) {
-                parts.add("attributes", leaf(path + "/attributes", attributes(member)));
+                parts.put("attributes", leaf(path + "/attributes", attributes(member)));
             }
-            nodes.add(MemberIds.hex(member.id()), directory(path, parts));
+            nodes.put(MemberIds.hex(member.id()), directory(path, parts));
         }
         return directory("/0/members", nodes);
     }
 
     private static String raftAttributes(MemberInfo member) {
-        var json = new JsonObject();
-        json.add("peerURLs", MemberJson.array(member.peerUrls()));
-        if (member.learner()) {
-            json.addProperty("isLearner", true);
-        }
-        return json.toString();
+        return new Json()
+                .put("peerURLs", member.peerUrls())
+                .putNonEmpty("isLearner", member.learner())
+                .toString();
     }
 
     private static String attributes(MemberInfo member) {
-        var json = new JsonObject();
-        json.addProperty("name", member.name());
-        json.add("clientURLs", MemberJson.array(member.clientUrls()));
-        return json.toString();
+        return new Json()
+                .put("name", member.name())
+                .put("clientURLs", member.clientUrls())
+                .toString();
     }
 
-    private static JsonObject directory(String path, JsonObject children) {
+    private static Json directory(String path, Json children) {
         return node(path, "", children);
     }
 
-    private static JsonObject leaf(String path, String value) {
-        return node(path, value, JsonNull.INSTANCE);
+    private static Json leaf(String path, String value) {
+        return node(path, value, null);
     }
 
-    private static JsonObject node(String path, String value, JsonElement children) {
-        var node = new JsonObject();
-        node.addProperty("Path", path);
-        node.addProperty("CreatedIndex", 0);
-        node.addProperty("ModifiedIndex", 0);
-        node.addProperty("ExpireTime", NEVER);
-        node.addProperty("Value", value);
-        node.add("Children", children);
-        return node;
+    private static Json node(String path, String value, @Nullable Json children) {
+        return new Json()
+                .put("Path", path)
+                .put("CreatedIndex", 0)
+                .put("ModifiedIndex", 0)
+                .put("ExpireTime", NEVER)
+                .put("Value", value)
+                .put("Children", children);
     }
 
     /** The array must have {@code HISTORY_CAPACITY} elements, because etcd reads up to the capacity without a check. */
-    private static JsonElement emptyHub() {
-        var events = Collections.nCopies(HISTORY_CAPACITY, "null");
-        return JsonParser.parseString(String.format(Locale.ROOT, """
-                {"EventHistory": {
-                  "Queue": {"Events": %s, "Size": 0, "Front": 0, "Back": 0, "Capacity": %s},
-                  "StartIndex": 0, "LastIndex": 0}}""", events, HISTORY_CAPACITY));
+    private static Json emptyHub() {
+        var queue = new Json()
+                .put("Events", new Object[HISTORY_CAPACITY])
+                .put("Size", 0)
+                .put("Front", 0)
+                .put("Back", 0)
+                .put("Capacity", HISTORY_CAPACITY);
+        return new Json()
+                .put(
+                        "EventHistory",
+                        new Json().put("Queue", queue).put("StartIndex", 0).put("LastIndex", 0));
     }
 
     // ------------------------------------------------------------ reading

@@ -1,14 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.cluster;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonNull;
-import com.google.gson.JsonObject;
 import com.google.gson.stream.JsonReader;
 import com.google.gson.stream.JsonToken;
 import java.io.IOException;
 import java.io.StringReader;
-import java.math.BigInteger;
 import java.time.DateTimeException;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -17,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.Replacement;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.text.Json;
 
 /**
  * The JSON form of a member, as etcd writes it to the members bucket and to configuration changes.
@@ -70,40 +67,22 @@ record MemberJson(
 
     /** Returns the JSON with the fields in etcd's order. */
     Bytes encode() {
-        var json = new JsonObject();
-        json.addProperty("id", number(member.id()));
-        json.add("peerURLs", promote ? JsonNull.INSTANCE : array(member.peerUrls()));
-        if (member.learner()) {
-            json.addProperty("isLearner", true);
-        }
-        if (!member.name().isEmpty()) {
-            json.addProperty("name", member.name());
-        }
-        if (!member.clientUrls().isEmpty()) {
-            json.add("clientURLs", array(member.clientUrls()));
-        }
-        if (promote) {
-            json.addProperty("isPromote", true);
-        }
+        var json = new Json()
+                .put("id", Json.unsigned(member.id()))
+                .put("peerURLs", promote ? null : member.peerUrls())
+                .putNonEmpty("isLearner", member.learner())
+                .putNonEmpty("name", member.name())
+                .putNonEmpty("clientURLs", member.clientUrls())
+                .putNonEmpty("isPromote", promote);
         if (replacement != null) {
-            var mark = new JsonArray();
-            mark.add(replacement.voter());
-            mark.add(replacement.repairs());
-            mark.add(replacement.time().getEpochSecond());
-            json.add("kvorumReplacement", mark);
+            json.put(
+                    "kvorumReplacement",
+                    List.of(
+                            replacement.voter(),
+                            replacement.repairs(),
+                            replacement.time().getEpochSecond()));
         }
         return Bytes.utf8(json.toString());
-    }
-
-    /** Returns an id as the unsigned number that etcd writes. */
-    static BigInteger number(long id) {
-        return new BigInteger(Long.toUnsignedString(id));
-    }
-
-    static JsonArray array(List<String> values) {
-        var array = new JsonArray();
-        values.forEach(array::add);
-        return array;
     }
 
     private static List<String> strings(JsonReader in) throws IOException {

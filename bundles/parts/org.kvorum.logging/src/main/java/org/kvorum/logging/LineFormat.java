@@ -4,6 +4,7 @@ package org.kvorum.logging;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
+import org.kvorum.text.Json;
 import org.slf4j.event.KeyValuePair;
 
 /** The formats of log lines. */
@@ -12,15 +13,11 @@ enum LineFormat {
     JSON {
         @Override
         void append(StringBuilder text, LogEvent event, List<KeyValuePair> fields) {
-            var json = new JsonText(text);
             text.append("{\"level\":\"").append(event.level().word()).append("\",\"ts\":\"");
             Timestamp.append(text, event.epochMicros());
-            text.append("\",\"caller\":");
-            json.string(event.caller());
-            text.append(",\"msg\":");
-            json.string(event.message());
-            fields.forEach(field -> json.member(field.key, field.value));
-            text.append('}');
+            text.append("\",\"caller\":").append(Json.encode(event.caller()));
+            text.append(",\"msg\":").append(Json.encode(event.message()));
+            appendFields(text, ",", fields);
         }
     },
     /** The same content for humans, separated by tabs. */
@@ -31,14 +28,22 @@ enum LineFormat {
             text.append('\t').append(event.level().word().toUpperCase(Locale.ROOT));
             text.append('\t').append(event.caller()).append('\t').append(event.message());
             if (!fields.isEmpty()) {
-                var json = new JsonText(text.append("\t{"));
-                fields.forEach(field -> json.member(field.key, field.value));
-                text.append('}');
+                appendFields(text, "\t{", fields);
             }
         }
     };
 
     abstract void append(StringBuilder text, LogEvent event, List<KeyValuePair> fields);
+
+    /** Appends the fields and the closing brace. A key may occur twice, so this does not use a map. */
+    private static void appendFields(StringBuilder text, String prefix, List<KeyValuePair> fields) {
+        var separator = prefix;
+        for (var field : fields) {
+            text.append(separator).append(Json.encode(field.key)).append(':').append(Json.encode(field.value));
+            separator = ",";
+        }
+        text.append('}');
+    }
 
     /**
      * Returns the line with a line break.

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.kvorum.text.Json;
 import org.slf4j.Logger;
 import org.slf4j.MDC;
 import org.slf4j.helpers.BasicMarkerFactory;
@@ -218,9 +219,6 @@ class LineLoggerTest {
         "PT-1S,-1s"
     })
     void durationsAreShort(String duration, String text) {
-        var json = new StringBuilder();
-        new JsonText(json).value(Duration.parse(duration));
-
-        assertThat(json).hasToString('"' + text + '"');
+        assertThat(Json.encode(Duration.parse(duration))).isEqualTo('"' + text + '"');
     }
 }

@@ -36,7 +36,7 @@ import org.kvorum.concurrent.EventLoop;
 import org.kvorum.concurrent.Futures;
 import org.kvorum.concurrent.Ticker;
 import org.kvorum.text.GoDuration;
-import org.kvorum.text.JsonString;
+import org.kvorum.text.Json;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -203,9 +203,9 @@ final class AuditLog implements AutoCloseable {
         private void continueWith(StringBuilder keys, long revision) {
             if (!keys.isEmpty()) {
                 var line = start();
-                field(line, "user", cut(caller.clientName(), FIELD_CHARS_MAX));
-                field(line, "changed", keys.toString().strip());
-                add(line.append(',').append(revision(revision)).append('}').toString());
+                line.put("user", cut(caller.clientName(), FIELD_CHARS_MAX));
+                line.put("changed", keys.toString().strip());
+                add(line.put("revision", revision).toString());
                 keys.setLength(0);
             }
         }
@@ -223,24 +223,21 @@ final class AuditLog implements AutoCloseable {
             var remote = call == null ? "" : call.remoteAddress();
             var text = request.text().get().strip();
             var line = start();
-            field(line, "user", cut(caller.clientName(), FIELD_CHARS_MAX));
-            field(line, "remote", remote.isEmpty() && caller.kind() == Caller.Kind.PROCESS ? "process" : remote);
-            field(line, "method", call == null ? request.method().path() : call.method());
-            field(line, "request", brief ? cut(text, REFUSED_CHARS_MAX) : text);
+            line.put("user", cut(caller.clientName(), FIELD_CHARS_MAX));
+            line.put("remote", remote.isEmpty() && caller.kind() == Caller.Kind.PROCESS ? "process" : remote);
+            line.put("method", call == null ? request.method().path() : call.method());
+            line.put("request", brief ? cut(text, REFUSED_CHARS_MAX) : text);
             var hidden = brief ? "" : keysMissingIn(text);
             if (!hidden.isEmpty()) {
-                field(line, "keys", hidden);
+                line.put("keys", hidden);
             }
-            var outcome = outcome(answer);
-            if (!outcome.isEmpty()) {
-                line.append(',').append(outcome);
-            }
-            line.append(",\"code\":").append(error == null ? 0 : error.code().number());
+            putOutcome(line, answer);
+            line.put("code", error == null ? 0 : error.code().number());
             if (error != null) {
-                field(line, "error", cut(error.text(), FIELD_CHARS_MAX));
+                line.put("error", cut(error.text(), FIELD_CHARS_MAX));
             }
-            field(line, "took", GoDuration.format(Duration.ofNanos(ticker.nanos() - begunNanos)));
-            return line.append('}').toString();
+            line.put("took", GoDuration.format(Duration.ofNanos(ticker.nanos() - begunNanos)));
+            return line.toString();
         }
     }
 
@@ -256,40 +253,26 @@ final class AuditLog implements AutoCloseable {
         return result instanceof RangeResult.FutureRevision ? new RequestException(ErrorCode.FUTURE_REVISION) : null;
     }
 
-    /** Returns the fields for what a request has done. */
-    private static String outcome(@Nullable Object answer) {
+    /** Adds the fields for what a request has done. */
+    private static void putOutcome(Json line, @Nullable Object answer) {
         var result = answer instanceof ApplyResult.Kv kv ? kv.result() : answer;
         if (result instanceof WriteResult.Txn txn) {
-            return revision(txn.revision()) + ",\"succeeded\":" + txn.succeeded();
+            line.put("revision", txn.revision()).put("succeeded", txn.succeeded());
+        } else if (result instanceof WriteResult.Deleted deleted) {
+            line.put("revision", deleted.revision()).put("deleted", deleted.deleted());
+        } else if (result instanceof ApplyResult.LeaseGranted granted) {
+            line.put("revision", granted.revision()).put("lease", Long.toString(granted.id()));
+        } else if (result instanceof MemberChange change && change.member().isPresent()) {
+            line.put("member", Long.toHexString(change.member().get().id()));
+        } else if (result instanceof RangeResult.Rows rows) {
+            line.put("revision", rows.revision());
+        } else if (answer instanceof ApplyResult applied) {
+            line.put("revision", applied.revision());
         }
-        if (result instanceof WriteResult.Deleted deleted) {
-            return revision(deleted.revision()) + ",\"deleted\":" + deleted.deleted();
-        }
-        if (result instanceof ApplyResult.LeaseGranted granted) {
-            return revision(granted.revision()) + ",\"lease\":\"" + granted.id() + "\"";
-        }
-        if (result instanceof MemberChange change && change.member().isPresent()) {
-            return "\"member\":\"" + Long.toHexString(change.member().get().id()) + "\"";
-        }
-        if (result instanceof RangeResult.Rows rows) {
-            return revision(rows.revision());
-        }
-        return answer instanceof ApplyResult applied ? revision(applied.revision()) : "";
     }
 
-    private static String revision(long revision) {
-        return "\"revision\":" + revision;
-    }
-
-    private StringBuilder start() {
-        return new StringBuilder(256)
-                .append("{\"ts\":\"")
-                .append(clock.instant())
-                .append('"');
-    }
-
-    private static void field(StringBuilder line, String name, String value) {
-        line.append(",\"").append(name).append("\":").append(JsonString.quote(value));
+    private Json start() {
+        return new Json().put("ts", clock.instant());
     }
 
     private static String cut(String text, int charsMax) {
@@ -317,8 +300,8 @@ final class AuditLog implements AutoCloseable {
     private void summarize() {
         floods.reset().forEach((client, count) -> {
             var line = start();
-            field(line, "client", client);
-            write(line.append(",\"omitted\":").append(count).append('}').toString());
+            line.put("client", client);
+            write(line.put("omitted", count).toString());
         });
     }
 

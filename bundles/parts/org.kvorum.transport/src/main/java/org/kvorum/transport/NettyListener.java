@@ -16,11 +16,11 @@ import org.kvorum.api.transport.Transport;
 import org.kvorum.api.transport.TransportOptions;
 import org.kvorum.concurrent.EventLoop;
 import org.kvorum.raft.Message;
+import org.kvorum.text.MemberUrl;
 import org.kvorum.transport.net.HttpRequests;
 import org.kvorum.transport.net.PeerHeaders;
 import org.kvorum.transport.net.PeerLoop;
 import org.kvorum.transport.net.PeerSecurity;
-import org.kvorum.transport.net.PeerUrl;
 import org.kvorum.transport.peer.Traffic;
 import org.kvorum.transport.peer.TransportContext;
 import org.kvorum.transport.server.PeerPort;
@@ -47,7 +47,7 @@ final class NettyListener implements PeerListener {
     private volatile Consumer<Throwable> failure = broken -> LOG.error("the peer port has failed", broken);
 
     /** Listens at all URLs, or at none. */
-    NettyListener(List<PeerUrl> urls, Environment environment, PeerSecurity security, Metrics metrics)
+    NettyListener(List<MemberUrl> urls, Environment environment, PeerSecurity security, Metrics metrics)
             throws IOException {
         this.environment = environment;
         this.metrics = metrics;

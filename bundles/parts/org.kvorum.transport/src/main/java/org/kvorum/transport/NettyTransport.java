@@ -16,8 +16,8 @@ import org.kvorum.api.transport.SendFailure;
 import org.kvorum.api.transport.Transport;
 import org.kvorum.raft.Message;
 import org.kvorum.sockets.AddressText;
+import org.kvorum.text.MemberUrl;
 import org.kvorum.transport.net.HttpPeerClient;
-import org.kvorum.transport.net.PeerUrl;
 import org.kvorum.transport.peer.Activity;
 import org.kvorum.transport.peer.Peer;
 import org.kvorum.transport.peer.TransportContext;
@@ -80,7 +80,7 @@ final class NettyTransport implements Transport, Directory {
         local.loop().run(() -> add(id, parsed, true));
     }
 
-    private void add(long id, List<PeerUrl> urls, boolean remote) {
+    private void add(long id, List<MemberUrl> urls, boolean remote) {
         var known = peers.get(id);
         if (closed
                 || id == local.options().localId()
@@ -97,7 +97,7 @@ final class NettyTransport implements Transport, Directory {
         LOG.atInfo()
                 .addKeyValue("remote-peer-id", Long.toHexString(id))
                 .addKeyValue(
-                        "remote-peer-urls", urls.stream().map(PeerUrl::text).toList())
+                        "remote-peer-urls", urls.stream().map(MemberUrl::text).toList())
                 .log("added remote peer");
         peer.start();
     }
@@ -231,10 +231,10 @@ final class NettyTransport implements Transport, Directory {
         }
     }
 
-    private static List<PeerUrl> parse(List<String> urls) {
+    private static List<MemberUrl> parse(List<String> urls) {
         if (urls.isEmpty()) {
             throw new IllegalArgumentException("a peer without URLs");
         }
-        return urls.stream().map(PeerUrl::parse).toList();
+        return urls.stream().map(MemberUrl::ofPeer).toList();
     }
 }

@@ -10,11 +10,11 @@ import org.kvorum.api.transport.PeerClient;
 import org.kvorum.api.transport.PeerListener;
 import org.kvorum.api.transport.TransportFactory;
 import org.kvorum.settings.MemberSettings;
+import org.kvorum.text.MemberUrl;
 import org.kvorum.transport.net.HttpPeerClient;
 import org.kvorum.transport.net.HttpRequests;
 import org.kvorum.transport.net.PeerLoop;
 import org.kvorum.transport.net.PeerSecurity;
-import org.kvorum.transport.net.PeerUrl;
 import org.osgi.service.component.annotations.Component;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,7 +56,7 @@ public final class NettyTransportFactory implements TransportFactory {
     @Override
     public PeerListener listen(List<String> urls, Environment environment) throws IOException {
         return new NettyListener(
-                urls.stream().map(PeerUrl::parse).toList(), environment, security(environment), metrics);
+                urls.stream().map(MemberUrl::ofPeer).toList(), environment, security(environment), metrics);
     }
 
     @Override

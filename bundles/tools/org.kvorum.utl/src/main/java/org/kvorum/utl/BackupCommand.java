@@ -11,6 +11,7 @@ import org.kvorum.cli.command.Subcommand;
 import org.kvorum.cli.flags.Flag;
 import org.kvorum.cli.reply.Reply;
 import org.kvorum.cli.reply.SimplePrinter;
+import org.kvorum.text.Json;
 
 /** {@code backup list}, {@code backup verify} and {@code backup exclude}. */
 final class BackupCommand {
@@ -94,11 +95,11 @@ final class BackupCommand {
 
         @Override
         public Object json(boolean hex) {
-            var json = Json.object(
-                    "timeline", verification.timeline(),
-                    "snapshot", verification.snapshot().name(),
-                    "entries", verification.entries(),
-                    "end", Json.of(verification.end()));
+            var json = new Json()
+                    .put("timeline", verification.timeline())
+                    .put("snapshot", verification.snapshot().name())
+                    .put("entries", verification.entries())
+                    .put("end", TimelinesReply.json(verification.end()));
             verification.hash().ifPresent(hash -> json.put("hash", Integer.toUnsignedLong(hash)));
             return json;
         }

@@ -13,6 +13,7 @@ import org.kvorum.cli.command.Subcommand;
 import org.kvorum.cli.reply.Reply;
 import org.kvorum.cli.reply.SimplePrinter;
 import org.kvorum.cli.text.Table;
+import org.kvorum.text.Json;
 
 /** {@code check}. */
 final class CheckDataDirCommand {
@@ -63,7 +64,10 @@ final class CheckDataDirCommand {
         @Override
         public Object json(boolean hex) {
             return table().rows().stream()
-                    .map(row -> Json.object("part", row.get(0), "verdict", row.get(1), "text", row.get(2)))
+                    .map(row -> new Json()
+                            .put("part", row.get(0))
+                            .put("verdict", row.get(1))
+                            .put("text", row.get(2)))
                     .toList();
         }
     }

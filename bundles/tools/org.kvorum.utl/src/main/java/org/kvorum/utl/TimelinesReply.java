@@ -4,11 +4,13 @@ package org.kvorum.utl;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import org.kvorum.api.backup.Position;
 import org.kvorum.api.backup.Timeline;
 import org.kvorum.cli.reply.Reply;
 import org.kvorum.cli.reply.SimplePrinter;
 import org.kvorum.cli.text.Table;
 import org.kvorum.text.HumanSize;
+import org.kvorum.text.Json;
 
 /** The output of {@code backup list}. */
 record TimelinesReply(List<Timeline> timelines) implements Reply {
@@ -73,31 +75,35 @@ record TimelinesReply(List<Timeline> timelines) implements Reply {
 
     private static Object json(Timeline timeline) {
         var spans = timeline.spans().stream()
-                .map(span -> Json.object("from", Json.of(span.from()), "to", Json.of(span.to())))
+                .map(span -> new Json().put("from", json(span.from())).put("to", json(span.to())))
                 .toList();
-        return Json.object(
-                "id", timeline.id(),
-                "origin", origin(timeline),
-                "parent", timeline.parent(),
-                "clusterId", Long.toHexString(timeline.clusterId()),
-                "sizeBytes", timeline.sizeBytes(),
-                "spans", spans,
-                "snapshots",
-                        timeline.snapshots().stream().map(TimelinesReply::json).toList(),
-                "problems", timeline.problems());
+        return new Json()
+                .put("id", timeline.id())
+                .put("origin", origin(timeline))
+                .put("parent", timeline.parent())
+                .put("clusterId", Long.toHexString(timeline.clusterId()))
+                .put("sizeBytes", timeline.sizeBytes())
+                .put("spans", spans)
+                .put(
+                        "snapshots",
+                        timeline.snapshots().stream().map(TimelinesReply::json).toList())
+                .put("problems", timeline.problems());
     }
 
     private static Object json(Timeline.Snapshot snapshot) {
-        var json = Json.object(
-                "name",
-                snapshot.name(),
-                "at",
-                Json.of(snapshot.at()),
-                "sizeBytes",
-                snapshot.sizeBytes(),
-                "usable",
-                snapshot.usable());
+        var json = new Json()
+                .put("name", snapshot.name())
+                .put("at", json(snapshot.at()))
+                .put("sizeBytes", snapshot.sizeBytes())
+                .put("usable", snapshot.usable());
         snapshot.verified().ifPresent(time -> json.put("verified", time.toString()));
         return json;
+    }
+
+    static Json json(Position position) {
+        return new Json()
+                .put("index", position.index())
+                .put("revision", position.revision())
+                .put("time", position.time());
     }
 }

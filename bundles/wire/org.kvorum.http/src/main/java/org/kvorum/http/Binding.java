@@ -6,6 +6,7 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Origin;
 import org.kvorum.http.call.CallHandler;
 import org.kvorum.http.web.HttpRouter;
+import org.kvorum.text.MemberUrl;
 
 /**
  * What a server serves at some URLs. If two of them differ only in TLS, one port serves both.
@@ -15,4 +16,4 @@ import org.kvorum.http.web.HttpRouter;
  * @param router handles all other requests
  * @param origin who is expected to connect; decides who is rejected first when file descriptors are short
  */
-public record Binding(List<ListenUrl> urls, @Nullable CallHandler calls, HttpRouter router, Origin origin) {}
+public record Binding(List<MemberUrl> urls, @Nullable CallHandler calls, HttpRouter router, Origin origin) {}

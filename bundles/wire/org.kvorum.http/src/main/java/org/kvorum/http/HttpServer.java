@@ -26,6 +26,7 @@ import org.kvorum.http.web.WebDispatcher;
 import org.kvorum.sockets.ConnectionLimiter;
 import org.kvorum.sockets.ListenFailure;
 import org.kvorum.sockets.SocketFile;
+import org.kvorum.text.MemberUrl;
 import org.kvorum.tls.ServerTls;
 
 /** Serves gRPC and other requests, over HTTP/1.1 and HTTP/2, at the URLs of its bindings. Not thread-safe. */
@@ -48,7 +49,7 @@ public final class HttpServer implements AutoCloseable {
      * @param url the URL; the one with TLS if the port also serves its form without
      * @param addresses at least one
      */
-    public record Listener(Binding binding, ListenUrl url, List<SocketAddress> addresses) {}
+    public record Listener(Binding binding, MemberUrl url, List<SocketAddress> addresses) {}
 
     /**
      * Reads the certificates, and starts to listen. The caller closes the loops.
@@ -75,7 +76,7 @@ public final class HttpServer implements AutoCloseable {
             List<Binding> bindings, ServerSecurity security, InstantSource clock, Metrics metrics) {
         var secure = bindings.stream()
                 .flatMap(binding -> binding.urls().stream())
-                .filter(ListenUrl::secure)
+                .filter(MemberUrl::secure)
                 .toList();
         if (secure.isEmpty()) {
             return null;
@@ -147,7 +148,7 @@ public final class HttpServer implements AutoCloseable {
         }
     }
 
-    private List<SocketAddress> serve(ListenUrl url, Origin origin, Supplier<ProtocolSniffer> sniffers) {
+    private List<SocketAddress> serve(MemberUrl url, Origin origin, Supplier<ProtocolSniffer> sniffers) {
         try {
             if (!environment.admits(Origin.CLIENT)) {
                 throw new IOException("no file descriptors are left for clients; raise the limit of the process"
@@ -159,7 +160,7 @@ public final class HttpServer implements AutoCloseable {
         }
     }
 
-    private SocketAddress serveUnix(ListenUrl url, Origin origin, Supplier<ProtocolSniffer> sniffers)
+    private SocketAddress serveUnix(MemberUrl url, Origin origin, Supplier<ProtocolSniffer> sniffers)
             throws IOException {
         var file = Path.of(url.host());
         SocketFile.deleteLeftover(file);
@@ -170,7 +171,7 @@ public final class HttpServer implements AutoCloseable {
         return listener.address();
     }
 
-    private List<SocketAddress> serveTcp(ListenUrl url, Origin origin, Supplier<ProtocolSniffer> sniffers)
+    private List<SocketAddress> serveTcp(MemberUrl url, Origin origin, Supplier<ProtocolSniffer> sniffers)
             throws IOException {
         var served = new ArrayList<SocketAddress>();
         int port = url.port();

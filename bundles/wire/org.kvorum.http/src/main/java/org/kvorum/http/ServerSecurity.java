@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.List;
+import org.kvorum.text.MemberUrl;
 import org.kvorum.tls.AllowedNames;
 import org.kvorum.tls.SelfSigned;
 import org.kvorum.tls.ServerTls;
@@ -40,12 +41,12 @@ public record ServerSecurity(
      *
      * @throws IOException if a file is missing or not valid
      */
-    ServerTls open(List<ListenUrl> urls, InstantSource clock) throws IOException {
+    ServerTls open(List<MemberUrl> urls, InstantSource clock) throws IOException {
         if (files.isAnonymous() && selfSignedYears == 0) {
             throw new IOException("TLS requires a certificate: set --cert-file and --key-file, or --auto-tls");
         }
         var own = files.isAnonymous()
-                ? SelfSigned.in(selfSigned, urls.stream().map(ListenUrl::host).toList(), selfSignedYears, clock)
+                ? SelfSigned.in(selfSigned, urls.stream().map(MemberUrl::host).toList(), selfSignedYears, clock)
                 : files;
         return new ServerTls(
                 new ServerTlsOptions(

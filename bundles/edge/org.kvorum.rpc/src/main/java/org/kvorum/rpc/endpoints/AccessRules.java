@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Objects;
 import org.kvorum.http.web.HttpExchange;
 import org.kvorum.text.HostPort;
-import org.kvorum.text.JsonString;
+import org.kvorum.text.Json;
 
 /**
  * Checks the origin and the host of requests. An asterisk, or an empty list of hosts, allows all.
@@ -46,7 +46,7 @@ record AccessRules(List<String> origins, List<String> hosts) {
                     Either use TLS, which allows every host name, or add the host name to the whitelist:
                       etcd --host-whitelist HOST
                     This check prevents DNS rebinding attacks (CVE-2018-5702).
-                    """.replace("HOST", JsonString.quote(host)));
+                    """.replace("HOST", Json.encode(host)));
             return true;
         }
         return false;

@@ -12,7 +12,7 @@ import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.AlarmRequest;
 import org.kvorum.http.web.HttpExchange;
-import org.kvorum.text.JsonString;
+import org.kvorum.text.Json;
 
 /** {@code /health}, {@code /livez} and {@code /readyz}. */
 final class HealthChecks {
@@ -64,7 +64,7 @@ final class HealthChecks {
             exchange.answer(200, "text/plain; charset=utf-8", Bytes.utf8("{\"health\":\"true\",\"reason\":\"\"}"));
         } else {
             failures.add(1);
-            exchange.text(503, "{\"health\":\"false\",\"reason\":" + JsonString.quote(reason) + "}\n");
+            exchange.text(503, "{\"health\":\"false\",\"reason\":" + Json.encode(reason) + "}\n");
         }
     }
 

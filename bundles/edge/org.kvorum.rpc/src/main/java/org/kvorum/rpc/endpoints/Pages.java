@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.api.member.KvorumMember;
@@ -16,7 +15,7 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.http.call.Gzip;
 import org.kvorum.http.web.HttpExchange;
 import org.kvorum.sockets.UnexpectedErrors;
-import org.kvorum.text.JsonString;
+import org.kvorum.text.Json;
 
 /** Serves the read-only pages: version, metrics and variables. */
 final class Pages {
@@ -62,11 +61,11 @@ final class Pages {
         exchange.answer(
                 200,
                 "application/json",
-                Bytes.utf8("{\"etcdserver\":" + JsonString.quote(KvorumMember.ETCD_VERSION) + ",\"etcdcluster\":"
-                        + JsonString.quote(status.clusterVersion().isEmpty() ? "not_decided" : status.clusterVersion())
-                        + ",\"storage\":"
-                        + JsonString.quote(status.storageVersion().isEmpty() ? "unknown" : status.storageVersion())
-                        + "}"));
+                Bytes.utf8(new Json()
+                        .put("etcdserver", KvorumMember.ETCD_VERSION)
+                        .put("etcdcluster", status.clusterVersion().isEmpty() ? "not_decided" : status.clusterVersion())
+                        .put("storage", status.storageVersion().isEmpty() ? "unknown" : status.storageVersion())
+                        .toString()));
     }
 
     void metrics(HttpExchange exchange) {
@@ -140,19 +139,24 @@ final class Pages {
         var info = ProcessHandle.current().info();
         var command = Stream.concat(
                         info.command().stream(), info.arguments().stream().flatMap(Stream::of))
-                .map(JsonString::quote)
-                .collect(Collectors.joining(","));
-        var raft = "{\"id\":" + JsonString.quote(Long.toHexString(status.memberId())) + ",\"term\":" + status.term()
-                + ",\"commit\":" + status.committedIndex() + ",\"lead\":"
-                + JsonString.quote(Long.toHexString(status.leader())) + ",\"raftState\":"
-                + JsonString.quote(status.leader() == status.memberId() ? "StateLeader" : "StateFollower")
-                + ",\"applied\":" + status.appliedIndex() + ",\"progress\":{},\"leadtransferee\":\"0\"}";
+                .toList();
+        var memory = new Json()
+                .put("Alloc", runtime.totalMemory() - runtime.freeMemory())
+                .put("Sys", runtime.totalMemory())
+                .put("HeapSys", runtime.totalMemory());
+        var raft = new Json()
+                .put("id", Long.toHexString(status.memberId()))
+                .put("term", status.term())
+                .put("commit", status.committedIndex())
+                .put("lead", Long.toHexString(status.leader()))
+                .put("raftState", status.leader() == status.memberId() ? "StateLeader" : "StateFollower")
+                .put("applied", status.appliedIndex())
+                .put("progress", new Json())
+                .put("leadtransferee", "0");
         exchange.answer(
                 200,
                 "application/json; charset=utf-8",
-                Bytes.utf8("{\n\"cmdline\": [" + command + "],\n\"file_descriptor_limit\": " + fileLimit
-                        + ",\n\"memstats\": {\"Alloc\":"
-                        + (runtime.totalMemory() - runtime.freeMemory()) + ",\"Sys\":" + runtime.totalMemory()
-                        + ",\"HeapSys\":" + runtime.totalMemory() + "},\n\"raft.status\": " + raft + "\n}\n"));
+                Bytes.utf8("{\n\"cmdline\": " + Json.encode(command) + ",\n\"file_descriptor_limit\": " + fileLimit
+                        + ",\n\"memstats\": " + memory + ",\n\"raft.status\": " + raft + "\n}\n"));
     }
 }

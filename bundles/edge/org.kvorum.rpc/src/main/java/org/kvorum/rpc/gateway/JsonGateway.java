@@ -11,7 +11,7 @@ import org.kvorum.http.grpc.LargeMessageSender;
 import org.kvorum.http.grpc.Mounts;
 import org.kvorum.http.web.HttpBody;
 import org.kvorum.http.web.HttpExchange;
-import org.kvorum.text.JsonString;
+import org.kvorum.text.Json;
 
 /** The JSON gateway. Each path is a method, and calls the same handler as over gRPC. */
 public final class JsonGateway {
@@ -89,7 +89,7 @@ public final class JsonGateway {
 
     /** Returns the JSON of a {@code google.rpc.Status} without details. */
     static String status(RpcException error) {
-        return "{\"code\":" + error.code().number() + ",\"message\":" + JsonString.quote(error.text()) + "}";
+        return "{\"code\":" + error.code().number() + ",\"message\":" + Json.encode(error.text()) + "}";
     }
 
     private static HttpBody refuse(HttpExchange exchange, RpcException error) {

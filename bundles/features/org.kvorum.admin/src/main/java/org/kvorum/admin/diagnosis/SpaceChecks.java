@@ -20,7 +20,7 @@ import org.kvorum.api.member.SpaceStatus;
 import org.kvorum.api.member.SpaceStatus.Limit;
 import org.kvorum.command.AlarmRequest;
 import org.kvorum.text.HumanSize;
-import org.kvorum.text.JsonString;
+import org.kvorum.text.Json;
 
 /** Finds members that have run out of space, or soon will. */
 final class SpaceChecks {
@@ -108,7 +108,7 @@ final class SpaceChecks {
     private static String largest(List<PrefixSize> prefixes) {
         return prefixes.stream()
                 .limit(PREFIXES_MAX)
-                .map(size -> JsonString.quote(size.prefix().toStringUtf8()) + " (" + HumanSize.of(size.bytes())
+                .map(size -> Json.encode(size.prefix().toStringUtf8()) + " (" + HumanSize.of(size.bytes())
                         + ", of which " + HumanSize.of(size.historyBytes()) + " history)")
                 .collect(Collectors.joining(", ", "The largest prefixes: ", "."));
     }

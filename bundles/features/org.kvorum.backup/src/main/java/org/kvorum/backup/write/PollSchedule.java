@@ -2,6 +2,7 @@
 package org.kvorum.backup.write;
 
 import java.time.Duration;
+import org.kvorum.concurrent.Backoff;
 import org.kvorum.concurrent.Ticker;
 
 /** Decides when the shipper polls the target, and when it retries after a failure. Log loop. */
@@ -17,7 +18,7 @@ final class PollSchedule {
     private volatile long polledNanos;
     private long checkedNanos;
     private long retryNanos;
-    private long backoffNanos;
+    private int failures;
 
     PollSchedule(BackupOptions options, Ticker ticker) {
         this.options = options;
@@ -72,13 +73,13 @@ final class PollSchedule {
     }
 
     void succeeded() {
-        backoffNanos = 0;
+        failures = 0;
     }
 
     void failed() {
         // The object may have arrived although the call has failed.
         requested = true;
-        backoffNanos = Math.min(2 * backoffNanos + tickNanos(), options.lookNanos());
-        retryNanos = ticker.nanos() + backoffNanos;
+        var backoff = new Backoff(Duration.ofNanos(tickNanos()), Duration.ofNanos(options.lookNanos()));
+        retryNanos = ticker.nanos() + backoff.delay(failures++).toNanos();
     }
 }

@@ -21,6 +21,7 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.client.KvorumClient;
 import org.kvorum.client.rpc.Errors;
 import org.kvorum.command.KeyRange;
+import org.kvorum.concurrent.Backoff;
 import org.kvorum.concurrent.Futures;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,7 +31,7 @@ final class RegistrySearch {
     private static final Logger LOG = LoggerFactory.getLogger(RegistrySearch.class);
 
     /** The longest backoff between two attempts is this power of two. */
-    private static final int LONGEST_PAUSE_EXPONENT = 8;
+    private static final int BACKOFF_FACTOR_MAX = 256;
 
     /** Errors that a retry cannot solve. */
     private static final Set<StatusCode> FINAL =
@@ -160,7 +161,7 @@ final class RegistrySearch {
                     new DiscoveryException("failed to join discovery cluster (" + failure.getMessage() + ")"));
             return;
         }
-        var pause = Duration.ofNanos(pauseUnit.toNanos() << Math.min(++failures, LONGEST_PAUSE_EXPONENT));
+        var pause = new Backoff(pauseUnit, pauseUnit.multipliedBy(BACKOFF_FACTOR_MAX)).delay(++failures);
         LOG.atWarn()
                 .addKeyValue("error", Errors.of(failure).getMessage())
                 .addKeyValue("backoff", pause)

@@ -37,6 +37,7 @@ import org.kvorum.bytes.WireFormatException;
 import org.kvorum.raft.Message;
 import org.kvorum.raft.RaftCodec;
 import org.kvorum.sockets.UnexpectedErrors;
+import org.kvorum.text.MemberUrl;
 
 /** Sends requests to peers over HTTP/1.1. */
 public final class HttpPeerClient implements PeerClient {
@@ -261,9 +262,9 @@ public final class HttpPeerClient implements PeerClient {
             answer.completeExceptionally(new PeerUnavailableException("no peer URLs to query"));
             return;
         }
-        PeerUrl url;
+        MemberUrl url;
         try {
-            url = PeerUrl.parse(urls.get(next));
+            url = MemberUrl.ofPeer(urls.get(next));
         } catch (IllegalArgumentException e) {
             answer.completeExceptionally(new PeerUnavailableException(String.valueOf(e.getMessage())));
             return;

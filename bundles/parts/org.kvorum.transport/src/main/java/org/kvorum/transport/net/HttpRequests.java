@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.sockets.FailedWrites;
 import org.kvorum.sockets.UnexpectedErrors;
+import org.kvorum.text.MemberUrl;
 
 /** Sends requests with short answers, and reuses their connections. Loop only. */
 @SuppressWarnings("FutureReturnValueIgnored") // a failure closes the connection, and the close is handled
@@ -38,7 +39,7 @@ public final class HttpRequests {
 
     private final PeerLoop loop;
     private final Duration dialTimeout;
-    private final Map<PeerUrl, Deque<Channel>> idle = new HashMap<>();
+    private final Map<MemberUrl, Deque<Channel>> idle = new HashMap<>();
     private final Set<Channel> open = new HashSet<>();
     private boolean closed;
 
@@ -55,7 +56,7 @@ public final class HttpRequests {
      * @return completes on the loop, exceptionally if there is no response; if the caller completes it, the connection
      *     is closed
      */
-    public CompletableFuture<HttpReply> send(PeerUrl url, FullHttpRequest request, Duration timeout) {
+    public CompletableFuture<HttpReply> send(MemberUrl url, FullHttpRequest request, Duration timeout) {
         assert loop.executor().inEventLoop();
         request.headers().set(HttpHeaderNames.HOST, url.authority());
         HttpUtil.setContentLength(request, request.content().readableBytes());
@@ -96,7 +97,7 @@ public final class HttpRequests {
         Set.copyOf(open).forEach(Channel::close);
     }
 
-    private void keep(PeerUrl url, Channel channel) {
+    private void keep(MemberUrl url, Channel channel) {
         var kept = idle.computeIfAbsent(url, any -> new ArrayDeque<>());
         if (closed || IDLE_MAX <= kept.size()) {
             channel.close();
@@ -105,7 +106,7 @@ public final class HttpRequests {
         }
     }
 
-    private void lost(PeerUrl url, Channel channel) {
+    private void lost(MemberUrl url, Channel channel) {
         var kept = idle.get(url);
         if (kept != null) {
             kept.remove(channel);
@@ -135,13 +136,13 @@ public final class HttpRequests {
 
     /** One request and its response. */
     private final class Exchange {
-        private final PeerUrl url;
+        private final MemberUrl url;
         private @Nullable FullHttpRequest request;
         private final CompletableFuture<HttpReply> reply = new CompletableFuture<>();
         private @Nullable ScheduledFuture<?> timer;
         private @Nullable Channel channel;
 
-        Exchange(PeerUrl url, FullHttpRequest request) {
+        Exchange(MemberUrl url, FullHttpRequest request) {
             this.url = url;
             this.request = request;
         }

@@ -23,6 +23,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.kvorum.sockets.Sockets;
+import org.kvorum.text.MemberUrl;
 
 /**
  * The single event loop of all connections of a transport, so that the transport needs no locks. It never blocks: other
@@ -100,7 +101,7 @@ public final class PeerLoop implements AutoCloseable {
      * @param acceptor receives each new connection first, and may close it
      * @param child initializes the pipeline of each connection
      */
-    public ChannelFuture bind(PeerUrl url, ChannelHandler acceptor, ChannelHandler child) {
+    public ChannelFuture bind(MemberUrl url, ChannelHandler acceptor, ChannelHandler child) {
         var bootstrap = new ServerBootstrap()
                 .group(group)
                 .option(ChannelOption.SO_BACKLOG, 1024)
@@ -120,7 +121,7 @@ public final class PeerLoop implements AutoCloseable {
     }
 
     /** Connects to a peer. */
-    public ChannelFuture connect(PeerUrl url, Duration timeout, ChannelHandler initializer) {
+    public ChannelFuture connect(MemberUrl url, Duration timeout, ChannelHandler initializer) {
         var bootstrap = new Bootstrap()
                 .group(loop)
                 .option(ChannelOption.CONNECT_TIMEOUT_MILLIS, (int) timeout.toMillis())

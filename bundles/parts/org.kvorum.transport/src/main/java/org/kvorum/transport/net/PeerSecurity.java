@@ -13,6 +13,7 @@ import org.kvorum.settings.FeatureGate;
 import org.kvorum.settings.MemberSettings;
 import org.kvorum.settings.Setting;
 import org.kvorum.sockets.UnexpectedErrors;
+import org.kvorum.text.MemberUrl;
 import org.kvorum.tls.AddressCheck;
 import org.kvorum.tls.AllowedNames;
 import org.kvorum.tls.CertificateCheck;
@@ -46,10 +47,10 @@ public final class PeerSecurity implements AutoCloseable {
         }
     }
 
-    private List<PeerUrl> secureUrls() {
+    private List<MemberUrl> secureUrls() {
         return settings.get(Setting.LISTEN_PEER_URLS).stream()
                 .filter(url -> url.startsWith("https:") || url.startsWith("unixs:"))
-                .map(PeerUrl::parse)
+                .map(MemberUrl::ofPeer)
                 .toList();
     }
 
@@ -70,10 +71,10 @@ public final class PeerSecurity implements AutoCloseable {
                 settings.get(Setting.PEER_CRL_FILE));
     }
 
-    private TlsFiles selfSigned(List<PeerUrl> urls) throws IOException {
+    private TlsFiles selfSigned(List<MemberUrl> urls) throws IOException {
         return SelfSigned.in(
                 settings.dataDirectory().resolve("fixtures/peer"),
-                urls.stream().map(PeerUrl::host).toList(),
+                urls.stream().map(MemberUrl::host).toList(),
                 settings.get(Setting.SELF_SIGNED_CERT_VALIDITY),
                 clock);
     }
@@ -107,7 +108,7 @@ public final class PeerSecurity implements AutoCloseable {
         }
         return settings.get(Setting.INITIAL_ADVERTISE_PEER_URLS).stream()
                 .map(url -> NetUtil.createInetAddressFromIpAddressString(
-                        PeerUrl.parse(url).host()))
+                        MemberUrl.ofPeer(url).host()))
                 .filter(address -> address != null && !address.isLoopbackAddress())
                 .findFirst()
                 .orElse(null);
@@ -143,7 +144,7 @@ public final class PeerSecurity implements AutoCloseable {
     }
 
     /** Returns a handler for a connection to a peer. */
-    ChannelHandler newClientHandler(PeerUrl url) throws IOException {
+    ChannelHandler newClientHandler(MemberUrl url) throws IOException {
         return client().newHandler(url.host(), url.port());
     }
 

@@ -12,8 +12,8 @@ import org.kvorum.api.transport.DatabaseSource;
 import org.kvorum.api.transport.SendFailure;
 import org.kvorum.raft.Message;
 import org.kvorum.sockets.UnexpectedErrors;
+import org.kvorum.text.MemberUrl;
 import org.kvorum.transport.codec.StreamKind;
-import org.kvorum.transport.net.PeerUrl;
 import org.kvorum.transport.net.PeerUrls;
 
 /** The connections to one other member. A remote, which is not in the membership yet, has no streams. */
@@ -37,7 +37,7 @@ public final class Peer {
     private @Nullable ScheduledFuture<?> probes;
 
     /** Creates the peer without connecting to it. */
-    public Peer(long id, List<PeerUrl> urls, boolean remote, TransportContext local) {
+    public Peer(long id, List<MemberUrl> urls, boolean remote, TransportContext local) {
         this.id = id;
         this.local = local;
         this.urls = new PeerUrls(urls);
@@ -130,7 +130,7 @@ public final class Peer {
     }
 
     /** Changes the URLs of the peer. */
-    public void update(List<PeerUrl> changed) {
+    public void update(List<MemberUrl> changed) {
         urls.update(changed);
         dialSoon();
     }

@@ -12,9 +12,9 @@ import org.kvorum.api.transport.SendFailure;
 import org.kvorum.raft.Message;
 import org.kvorum.raft.RaftCodec;
 import org.kvorum.sockets.UnexpectedErrors;
+import org.kvorum.text.MemberUrl;
 import org.kvorum.transport.net.HttpReply;
 import org.kvorum.transport.net.PeerHeaders;
-import org.kvorum.transport.net.PeerUrl;
 import org.kvorum.transport.net.PeerUrls;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -83,7 +83,7 @@ final class Pipeline {
                 }));
     }
 
-    private void answered(PeerUrl url, int bytes, HttpReply reply) {
+    private void answered(MemberUrl url, int bytes, HttpReply reply) {
         if (reply.status() == 204 || reply.status() == 200) {
             local.traffic().sent(peerId, bytes);
             if (!closed) {
@@ -101,7 +101,7 @@ final class Pipeline {
         failed(url, SendFailure.REFUSED, reply.status() + " " + reply.text());
     }
 
-    private void failed(PeerUrl url, SendFailure cause, String what) {
+    private void failed(MemberUrl url, SendFailure cause, String what) {
         if (closed) {
             return;
         }

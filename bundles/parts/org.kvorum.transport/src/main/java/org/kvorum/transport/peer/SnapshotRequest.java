@@ -28,7 +28,7 @@ import org.kvorum.raft.Message;
 import org.kvorum.raft.RaftCodec;
 import org.kvorum.sockets.FailedWrites;
 import org.kvorum.sockets.UnexpectedErrors;
-import org.kvorum.transport.net.PeerUrl;
+import org.kvorum.text.MemberUrl;
 import org.kvorum.transport.net.ResumeMessage;
 
 /**
@@ -43,7 +43,7 @@ final class SnapshotRequest {
     private static final long CHECKED_BYTES_PER_SECOND = 64 << 20;
 
     private final TransportContext local;
-    private final PeerUrl url;
+    private final MemberUrl url;
     private final Content content;
     private final Outcome outcome;
     private final int checksumBytes;
@@ -82,7 +82,7 @@ final class SnapshotRequest {
      *
      * @param offset where the reader stands, if the request resumes the transfer
      */
-    SnapshotRequest(TransportContext local, PeerUrl url, Content content, OptionalLong offset, Outcome outcome) {
+    SnapshotRequest(TransportContext local, MemberUrl url, Content content, OptionalLong offset, Outcome outcome) {
         this.local = local;
         this.url = url;
         this.content = content;

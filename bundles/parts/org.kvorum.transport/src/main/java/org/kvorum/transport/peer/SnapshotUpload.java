@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.transport.DatabaseSource;
 import org.kvorum.raft.Message;
 import org.kvorum.sockets.UnexpectedErrors;
+import org.kvorum.text.MemberUrl;
 import org.kvorum.transport.net.PeerHeaders;
-import org.kvorum.transport.net.PeerUrl;
 import org.kvorum.transport.net.PeerUrls;
 import org.kvorum.transport.net.ResumeMessage;
 import org.slf4j.Logger;
@@ -44,7 +44,7 @@ final class SnapshotUpload implements SnapshotRequest.Outcome {
     private final SnapshotRequest.Content content;
     private final Consumer<SnapshotUpload> ended;
     private final long begunNanos;
-    private PeerUrl url;
+    private MemberUrl url;
     private @Nullable SnapshotRequest request;
     private int breaks;
     private long brokenNanos;

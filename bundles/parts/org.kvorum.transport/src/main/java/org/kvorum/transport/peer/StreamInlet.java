@@ -20,18 +20,19 @@ import io.netty.handler.timeout.ReadTimeoutException;
 import io.netty.handler.timeout.ReadTimeoutHandler;
 import io.netty.util.concurrent.ScheduledFuture;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.WireFormatException;
+import org.kvorum.concurrent.Backoff;
 import org.kvorum.raft.Message;
 import org.kvorum.sockets.ConnectionFailures;
 import org.kvorum.sockets.FailedWrites;
 import org.kvorum.sockets.UnexpectedErrors;
+import org.kvorum.text.MemberUrl;
 import org.kvorum.transport.codec.StreamDecoder;
 import org.kvorum.transport.codec.StreamKind;
-import org.kvorum.transport.net.PeerBackoff;
 import org.kvorum.transport.net.PeerHeaders;
-import org.kvorum.transport.net.PeerUrl;
 import org.kvorum.transport.net.PeerUrls;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,6 +44,9 @@ import org.slf4j.spi.LoggingEventBuilder;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failure closes the connection, and the close is handled
 final class StreamInlet {
+    /** Begins with etcd's 100 ms, and stays below an election timeout. */
+    private static final Backoff BACKOFF = new Backoff(Duration.ofMillis(100), Duration.ofMillis(800));
+
     private static final Logger LOG = LoggerFactory.getLogger(StreamInlet.class);
     private static final int CHUNK_BYTES_MAX = 1 << 20;
     private static final int REFUSAL_BYTES_MAX = 1024;
@@ -52,8 +56,9 @@ final class StreamInlet {
     private final TransportContext local;
     private final PeerUrls urls;
     private final Activity activity;
-    private final PeerBackoff backoff;
+
     private @Nullable Channel channel;
+    private int retries;
     private @Nullable ScheduledFuture<?> retry;
     private boolean closed;
     private boolean up;
@@ -75,7 +80,6 @@ final class StreamInlet {
         this.local = local;
         this.urls = urls;
         this.activity = activity;
-        this.backoff = new PeerBackoff(local.environment().random());
     }
 
     private void logged(LoggingEventBuilder event, String message) {
@@ -125,7 +129,7 @@ final class StreamInlet {
     void dialSoon() {
         var waiting = retry;
         if (waiting != null && waiting.cancel(false)) {
-            backoff.reset();
+            retries = 0;
             dial();
         }
     }
@@ -169,8 +173,10 @@ final class StreamInlet {
 
     private void retryLater() {
         assert retry == null && channel == null : "two concurrent connection attempts";
+        long nanos = BACKOFF.delay(retries++).toNanos();
+        long jitter = local.environment().random().nextLong(nanos / 4);
         retry = UnexpectedErrors.watched(
-                local.loop().executor().schedule(this::dial, backoff.next().toNanos(), TimeUnit.NANOSECONDS));
+                local.loop().executor().schedule(this::dial, nanos + jitter, TimeUnit.NANOSECONDS));
     }
 
     private String describe() {
@@ -188,13 +194,13 @@ final class StreamInlet {
     }
 
     private final class Reader extends SimpleChannelInboundHandler<HttpObject> {
-        private final PeerUrl url;
+        private final MemberUrl url;
         private final StringBuilder refusal = new StringBuilder();
         private @Nullable StreamDecoder decoder;
         private int status;
         private String clusterId = "";
 
-        Reader(PeerUrl url) {
+        Reader(MemberUrl url) {
             this.url = url;
         }
 
@@ -223,7 +229,7 @@ final class StreamInlet {
                     int bytes = content.content().readableBytes();
                     if (0 < bytes) {
                         fruitful = true;
-                        backoff.reset();
+                        retries = 0;
                     }
                     local.traffic().received(peerId, bytes);
                     decoder.decode(content.content(), StreamInlet.this::take);

@@ -9,7 +9,7 @@ import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.text.JsonString;
+import org.kvorum.text.Json;
 import org.kvorum.transport.net.PeerHeaders;
 
 /** Creates responses with the texts of Go's HTTP server, because peers compare them. */
@@ -35,7 +35,7 @@ final class HttpResponses {
 
     /** Returns an error as a JSON object, without a newline. */
     static FullHttpResponse error(int status, String message) {
-        return of(status, "application/json", Bytes.utf8("{\"message\":" + JsonString.quoteForHtml(message) + "}"));
+        return of(status, "application/json", Bytes.utf8("{\"message\":" + Json.encodeHtmlSafe(message) + "}"));
     }
 
     static FullHttpResponse internalError() {

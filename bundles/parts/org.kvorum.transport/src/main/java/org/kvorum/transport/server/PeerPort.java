@@ -25,8 +25,8 @@ import org.kvorum.sockets.FailedWrites;
 import org.kvorum.sockets.ListenFailure;
 import org.kvorum.sockets.RequestDecoder;
 import org.kvorum.sockets.SocketFile;
+import org.kvorum.text.MemberUrl;
 import org.kvorum.transport.net.PeerLoop;
-import org.kvorum.transport.net.PeerUrl;
 import org.kvorum.transport.peer.TransportContext;
 
 /** The port to which peers connect. Opening and closing it blocks. */
@@ -63,8 +63,8 @@ public final class PeerPort implements AutoCloseable {
     }
 
     /** Listens at all URLs, or at none. Refuses requests until {@link #serve}. */
-    public void listen(List<PeerUrl> urls) throws IOException {
-        secure = urls.stream().allMatch(PeerUrl::secure);
+    public void listen(List<MemberUrl> urls) throws IOException {
+        secure = urls.stream().allMatch(MemberUrl::secure);
         for (var url : urls) {
             try {
                 listen(url);
@@ -75,7 +75,7 @@ public final class PeerPort implements AutoCloseable {
         }
     }
 
-    private void listen(PeerUrl url) throws IOException {
+    private void listen(MemberUrl url) throws IOException {
         if (url.unix()) {
             SocketFile.deleteLeftover(Path.of(url.host()));
         }

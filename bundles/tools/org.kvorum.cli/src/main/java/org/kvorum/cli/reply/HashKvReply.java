@@ -4,9 +4,9 @@ package org.kvorum.cli.reply;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.kvorum.cli.text.GoJson.Raw;
 import org.kvorum.cli.text.Table;
 import org.kvorum.proto.etcdserverpb.HashKVResponse;
+import org.kvorum.text.Json.Raw;
 
 public record HashKvReply(List<Map.Entry<String, HashKVResponse>> all) implements Reply {
     public HashKvReply {

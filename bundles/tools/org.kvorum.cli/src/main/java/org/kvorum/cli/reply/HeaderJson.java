@@ -4,10 +4,10 @@ package org.kvorum.cli.reply;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.kvorum.cli.text.GoJson.Raw;
 import org.kvorum.cli.text.Hex;
 import org.kvorum.proto.etcdserverpb.Member;
 import org.kvorum.proto.etcdserverpb.ResponseHeader;
+import org.kvorum.text.Json;
 
 /** The JSON of headers and members, as parts of responses. */
 final class HeaderJson {
@@ -50,7 +50,7 @@ final class HeaderJson {
 
     private static void unsigned(Map<String, Object> json, String name, long value) {
         if (value != 0) {
-            json.put(name, Raw.unsigned(value));
+            json.put(name, Json.unsigned(value));
         }
     }
 

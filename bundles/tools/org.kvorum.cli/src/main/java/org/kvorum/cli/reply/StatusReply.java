@@ -4,11 +4,11 @@ package org.kvorum.cli.reply;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.kvorum.cli.text.GoJson.Raw;
 import org.kvorum.cli.text.Hex;
 import org.kvorum.cli.text.Table;
 import org.kvorum.proto.etcdserverpb.StatusResponse;
 import org.kvorum.text.HumanSize;
+import org.kvorum.text.Json.Raw;
 
 public record StatusReply(List<Map.Entry<String, StatusResponse>> all) implements Reply {
     private static final List<String> HEAD = List.of(

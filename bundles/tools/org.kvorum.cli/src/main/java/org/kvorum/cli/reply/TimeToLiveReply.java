@@ -4,9 +4,9 @@ package org.kvorum.cli.reply;
 import com.google.protobuf.ByteString;
 import com.google.protobuf.Message;
 import java.util.Map;
-import org.kvorum.cli.text.GoJson.Raw;
 import org.kvorum.cli.text.Hex;
 import org.kvorum.proto.etcdserverpb.LeaseTimeToLiveResponse;
+import org.kvorum.text.Json.Raw;
 
 /**
  * The remaining time of a lease.

@@ -4,9 +4,9 @@ package org.kvorum.cli.reply;
 import com.google.protobuf.Message;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import org.kvorum.cli.text.GoJson.Raw;
 import org.kvorum.proto.etcdserverpb.WatchResponse;
 import org.kvorum.proto.mvccpb.Event;
+import org.kvorum.text.Json.Raw;
 
 public record WatchReply(WatchResponse response) implements Reply {
     @Override

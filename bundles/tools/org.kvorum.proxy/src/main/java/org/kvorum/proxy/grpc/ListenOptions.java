@@ -6,12 +6,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 import org.kvorum.config.TlsFlags;
-import org.kvorum.http.ListenUrl;
 import org.kvorum.http.ServerOptions;
 import org.kvorum.http.ServerSecurity;
 import org.kvorum.http.call.GrpcLimits;
 import org.kvorum.http.call.ServerErrors;
 import org.kvorum.proxy.common.Addresses;
+import org.kvorum.text.MemberUrl;
 import org.kvorum.tls.TlsFiles;
 import org.kvorum.tls.TlsProtocols;
 import org.kvorum.tls.TlsProvider;
@@ -136,8 +136,8 @@ final class ListenOptions {
         var limits = new GrpcLimits(
                 GrpcLimits.withOverhead(requestBytesMax), streamsMax, pingMin, pingInterval, pingTimeout);
         return new ProxyServer.Settings(
-                ListenUrl.parse((secure ? "https://" : "http://") + Addresses.listening(address)),
-                metricsUrl.isEmpty() ? List.of() : List.of(ListenUrl.parse(metricsUrl)),
+                MemberUrl.ofListener((secure ? "https://" : "http://") + Addresses.listening(address)),
+                metricsUrl.isEmpty() ? List.of() : List.of(MemberUrl.ofListener(metricsUrl)),
                 new ServerOptions(limits, security, false, new ServerErrors("etcdserver: ")),
                 profiles);
     }

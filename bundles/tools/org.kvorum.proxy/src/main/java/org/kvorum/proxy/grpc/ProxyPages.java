@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.proxy.grpc;
 
-import com.google.gson.JsonObject;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -19,6 +18,7 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.client.net.Balancer;
 import org.kvorum.client.net.Dialer;
 import org.kvorum.concurrent.EventLoop;
+import org.kvorum.text.Json;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -92,9 +92,7 @@ final class ProxyPages implements WebPages, AutoCloseable {
     }
 
     private static WebResponse health(String reason) {
-        var page = new JsonObject();
-        page.addProperty("health", String.valueOf(reason.isEmpty()));
-        page.addProperty("reason", reason);
+        var page = new Json().put("health", String.valueOf(reason.isEmpty())).put("reason", reason);
         return new WebResponse(reason.isEmpty() ? 200 : 503, "application/json", Map.of(), Bytes.utf8(page.toString()));
     }
 }

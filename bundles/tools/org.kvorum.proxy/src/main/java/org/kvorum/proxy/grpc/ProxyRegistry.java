@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.proxy.grpc;
 
-import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonParser;
 import java.time.Duration;
@@ -21,6 +20,7 @@ import org.kvorum.proto.etcdserverpb.Member;
 import org.kvorum.proto.etcdserverpb.MemberListResponse;
 import org.kvorum.proto.etcdserverpb.RangeResponse;
 import org.kvorum.proto.etcdserverpb.ResponseHeader;
+import org.kvorum.text.Json;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -71,12 +71,8 @@ final class ProxyRegistry implements AutoCloseable {
     }
 
     private static String value(Settings settings) {
-        var metadata = new JsonObject();
-        metadata.addProperty("name", settings.name());
-        var value = new JsonObject();
-        value.addProperty("Op", 0);
-        value.addProperty("Addr", settings.url());
-        value.addProperty("Metadata", metadata.toString());
+        var metadata = new Json().put("name", settings.name());
+        var value = new Json().put("Op", 0).put("Addr", settings.url()).put("Metadata", metadata.toString());
         return value.toString();
     }
 

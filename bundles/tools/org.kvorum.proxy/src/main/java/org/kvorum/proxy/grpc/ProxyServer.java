@@ -14,7 +14,6 @@ import org.kvorum.command.RequestBytes;
 import org.kvorum.http.Binding;
 import org.kvorum.http.EventLoops;
 import org.kvorum.http.HttpServer;
-import org.kvorum.http.ListenUrl;
 import org.kvorum.http.ServerOptions;
 import org.kvorum.http.grpc.GrpcMethods;
 import org.kvorum.http.grpc.Interceptor;
@@ -24,6 +23,7 @@ import org.kvorum.http.grpc.Mounts;
 import org.kvorum.http.web.HttpBody;
 import org.kvorum.http.web.HttpRouter;
 import org.kvorum.http.web.Profiles;
+import org.kvorum.text.MemberUrl;
 
 /** Serves the services and the pages of a proxy to clients. The cluster checks the calls, so all are accepted. */
 final class ProxyServer implements AutoCloseable {
@@ -40,7 +40,7 @@ final class ProxyServer implements AutoCloseable {
      * @param metricsUrls additional URLs for the pages
      * @param profiles whether clients may read profiles of this process
      */
-    record Settings(ListenUrl url, List<ListenUrl> metricsUrls, ServerOptions options, boolean profiles) {}
+    record Settings(MemberUrl url, List<MemberUrl> metricsUrls, ServerOptions options, boolean profiles) {}
 
     /**
      * Starts to listen.

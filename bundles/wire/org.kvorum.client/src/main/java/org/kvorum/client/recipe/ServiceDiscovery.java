@@ -12,7 +12,7 @@ import org.kvorum.api.client.KvorumException;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.KeyRange;
 import org.kvorum.concurrent.Futures;
-import org.kvorum.text.JsonString;
+import org.kvorum.text.Json;
 
 /**
  * The live addresses of a service. An instance has the key {@code SERVICE/ADDRESS}, with a value as Go's package
@@ -38,7 +38,7 @@ public final class ServiceDiscovery implements AutoCloseable {
      */
     public static CompletableFuture<Registration> register(
             Client client, String service, String address, Duration ttl) {
-        var value = "{\"Op\":0,\"Addr\":" + JsonString.quote(address) + ",\"Metadata\":null}";
+        var value = "{\"Op\":0,\"Addr\":" + Json.encode(address) + ",\"Metadata\":null}";
         return Registration.open(client, service + "/" + address, value, ttl);
     }
 

@@ -4,6 +4,7 @@ package org.kvorum.client.rpc;
 import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.random.RandomGenerator;
+import org.kvorum.concurrent.Backoff;
 import org.kvorum.concurrent.Cancellable;
 import org.kvorum.concurrent.EventLoop;
 import org.kvorum.concurrent.Ticker;
@@ -39,8 +40,7 @@ public interface Scheduler extends Executor, Ticker, AutoCloseable {
      * @param failures how many attempts have failed before this one
      */
     default Duration backoff(int failures, Duration longest) {
-        long nanos = Math.min(10_000_000L << Math.min(failures, 20), longest.toNanos());
-        return Duration.ofNanos(nanos / 2 + random().nextLong(nanos / 2 + 1));
+        return new Backoff(Duration.ofMillis(10), longest).jittered(failures, random());
     }
 
     /** Drops the tasks that are scheduled for later, and lets the threads end. Does not wait. */

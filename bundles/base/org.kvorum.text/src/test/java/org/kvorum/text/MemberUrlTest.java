@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.http;
+package org.kvorum.text;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -8,7 +8,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-final class ListenUrlTest {
+final class MemberUrlTest {
     @ParameterizedTest
     @CsvSource({
         "http://localhost:2379, false, false, localhost, 2379",
@@ -19,12 +19,12 @@ final class ListenUrlTest {
         "unixs://m0:1, true, true, m0:1, 0"
     })
     void parsesListenUrls(String text, boolean secure, boolean unix, String host, int port) {
-        assertThat(ListenUrl.parse(text)).isEqualTo(new ListenUrl(text, secure, unix, host, port));
+        assertThat(MemberUrl.ofListener(text)).isEqualTo(new MemberUrl(text, secure, unix, host, port));
     }
 
     @ParameterizedTest
     @ValueSource(strings = {"localhost:2379", "ftp://localhost:2379", "http://localhost", "http://:2379"})
     void refusesInvalidListenUrls(String text) {
-        assertThatThrownBy(() -> ListenUrl.parse(text)).isInstanceOf(IllegalArgumentException.class);
+        assertThatThrownBy(() -> MemberUrl.ofListener(text)).isInstanceOf(IllegalArgumentException.class);
     }
 }
