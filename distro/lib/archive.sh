@@ -3,8 +3,8 @@
 # come from a training run, a process that starts, serves some requests and exits:
 #   classes   parsed and verified classes (class-data sharing). The first start creates it.
 #   trained   the ahead-of-time cache of JDK 25. It also lists the methods of common requests, which are then compiled
-#             during the start. Creating it takes too long for a start, so only KVORUM_ARCHIVE=only does that. The image
-#             has one in lib/trained.
+#             during the start. Creating it takes too long for a start, so only KVORUM_ARCHIVE=only does that. The
+#             container image has one in lib/trained.
 # docs/internals/decisions/0010-compile-during-the-start.md has the reasons for the options.
 
 # Runs Java with these options for the directory $scratch. It runs in the background, so that this script can handle

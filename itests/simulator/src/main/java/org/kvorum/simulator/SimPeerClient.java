@@ -69,7 +69,7 @@ final class SimPeerClient implements PeerClient {
                 return answer;
             }
         }
-        return CompletableFuture.failedFuture(new PeerUnavailableException("no answer from " + urls));
+        return CompletableFuture.failedFuture(new PeerUnavailableException("no response from " + urls));
     }
 
     private <T> CompletionStage<T> ask(
@@ -89,7 +89,8 @@ final class SimPeerClient implements PeerClient {
             String target, EventLoop there, Duration timeout, Supplier<CompletionStage<T>> question, EventLoop here) {
         var answer = new CompletableFuture<T>();
         var timer = here.schedule(
-                timeout, () -> answer.completeExceptionally(new PeerUnavailableException("no answer from " + target)));
+                timeout,
+                () -> answer.completeExceptionally(new PeerUnavailableException("no response from " + target)));
         BiConsumer<T, @Nullable Throwable> reply = (value, failure) -> network.carry(
                 target,
                 machine,

@@ -100,7 +100,7 @@ final class OperatorSimTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"test, test, --name is test", "m3, test, do not describe", "m3, etcd-cluster, do not describe"})
+    @CsvSource({"test, test, --name is test", "m3, test, do not match", "m3, etcd-cluster, do not match"})
     void clusterOfOneAtTheAddressOfAStoppedMemberChangesNothing(String name, String token, String reason) {
         long id = m3.lastId();
         m3.setForeignFlags(

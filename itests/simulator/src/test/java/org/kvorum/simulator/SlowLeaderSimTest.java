@@ -77,7 +77,7 @@ final class SlowLeaderSimTest {
             cluster.machineOf(cluster.leader()).disk().slow(SLOW);
             write(1, 200);
         }
-        assertThat(cluster.actions("hand-over")).isEqualTo(2);
+        assertThat(cluster.actions("transfer-leadership")).isEqualTo(2);
     }
 
     private void assertHandedOverOnce() {

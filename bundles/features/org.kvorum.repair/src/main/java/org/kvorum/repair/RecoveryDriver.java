@@ -245,13 +245,13 @@ final class RecoveryDriver {
             return rebuilt("a snapshot of another member", member.installStore());
         }
         if (step instanceof RecoveryStep.Replay) {
-            return rebuilt("the log", member.quarantine(Corruption.Part.STORE, false));
+            return rebuilt("the WAL", member.quarantine(Corruption.Part.STORE, false));
         }
         if (member.corruption().isPresent()) {
             // Without a cluster ID, nothing shows that the cluster has what these files have.
             boolean doubtful = member.clusterId() == 0 && context.state().get().clusterId() == 0;
             record(
-                    "set-aside",
+                    "quarantine",
                     "quarantined the data of this member in " + member.quarantine(Corruption.Part.LOG, doubtful));
         }
         if (step instanceof RecoveryStep.Leave leave) {

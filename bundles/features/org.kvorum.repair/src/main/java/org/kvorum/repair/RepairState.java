@@ -62,7 +62,7 @@ record RepairState(
     String text() {
         return "cluster-id=" + Long.toHexString(clusterId) + " member-id=" + Long.toHexString(memberId) + " salt="
                 + Long.toHexString(salt) + " rebuilds=" + rebuilds.repairs() + " last-rebuild=" + rebuilds.last()
-                + " vain-rebuilds=" + vainRebuilds + " vacant=" + replacementPending
+                + " ineffective-rebuilds=" + vainRebuilds + " replacement-pending=" + replacementPending
                 + (replacement == null
                         ? ""
                         : " voter=" + replacement.voter() + " replacements=" + replacement.repairs()
@@ -85,13 +85,13 @@ record RepairState(
                 Long.parseUnsignedLong(field.apply("salt"), 16),
                 new RepairBackoff(
                         Integer.parseInt(field.apply("rebuilds")), Instant.parse(field.apply("last-rebuild"))),
-                Integer.parseInt(field.apply("vain-rebuilds")),
+                Integer.parseInt(field.apply("ineffective-rebuilds")),
                 fields.containsKey("voter")
                         ? new Replacement(
                                 Boolean.parseBoolean(field.apply("voter")),
                                 Integer.parseInt(field.apply("replacements")),
                                 Instant.parse(field.apply("last-replacement")))
                         : null,
-                Boolean.parseBoolean(field.apply("vacant")));
+                Boolean.parseBoolean(field.apply("replacement-pending")));
     }
 }

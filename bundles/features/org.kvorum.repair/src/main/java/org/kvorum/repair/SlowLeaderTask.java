@@ -71,6 +71,6 @@ final class SlowLeaderTask implements MaintenanceTask {
         var reason = "transferring leadership to the faster member " + Long.toHexString(successor) + ", because "
                 + latency.step() + " has been slow for " + latency.slowFor().toMillis() + " ms; the latest latency is "
                 + latency.delay().toMillis() + " ms";
-        context.journal().record("hand-over", reason);
+        context.journal().record("transfer-leadership", reason);
     }
 }

@@ -26,7 +26,7 @@ final class LimitRulesTest {
         book.of("a").call(now::get, ApiMethod.PUT);
 
         assertThatThrownBy(() -> book.of("a").call(now::get, ApiMethod.PUT))
-                .hasMessage(REACHED + "user \"a\" may have 2 requests per second: try again in 500ms");
+                .hasMessage(REACHED + "user \"a\" is limited to 2 requests per second: try again in 500ms");
         book.of("a").call(now::get, ApiMethod.LEASE_KEEP_ALIVE);
         book.of("b").call(now::get, ApiMethod.PUT);
         now.addAndGet(500_000_000);

@@ -403,7 +403,7 @@ class MemberTest {
         }
         assertThatThrownBy(() -> start(engine))
                 .isInstanceOf(StartException.class)
-                .hasMessageContaining("up to log index " + (state.commit() + 100));
+                .hasMessageContaining("has commit index " + (state.commit() + 100));
     }
 
     /** Returns the threads of running event loops. */

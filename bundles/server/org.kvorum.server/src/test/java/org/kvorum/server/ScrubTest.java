@@ -50,7 +50,7 @@ class ScrubTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"bbolt, db, checksum", "xodus, .xd, corrupt", "memory, .snapshot, snapshot", "bbolt, .wal, log file"})
+    @CsvSource({"bbolt, db, checksum", "xodus, .xd, corrupt", "memory, .snapshot, snapshot", "bbolt, .wal, WAL file"})
     void flippedBitMakesTheMemberCorrupt(String engine, String suffix, String reason) throws Exception {
         try (var cluster = cluster(engine).with("snapshot-count", "5").found("a")) {
             var member = cluster.member("a");

@@ -156,7 +156,7 @@ public final class ClusterView implements AutoCloseable {
         var answer = answers.statuses().stream()
                 .filter(status -> status.memberId() == info.id())
                 .findFirst();
-        shown.addProperty("answers", answer.isPresent());
+        shown.addProperty("reachable", answer.isPresent());
         answer.ifPresent(status -> {
             answers.behind(status).ifPresent(entries -> shown.addProperty("behind", entries));
             shown.addProperty("size", status.dbSizeBytes());

@@ -44,7 +44,7 @@ final class UndoPreview {
     private final boolean fromBackup;
     private long heapBytes;
 
-    /** What happens to a key: it is put back, gets its old value and lease, is deleted, or stays as it is. */
+    /** What happens to a key: it is restored, gets its old value and lease, is deleted, or stays as it is. */
     enum Action {
         RESTORE,
         REVERT,
@@ -144,7 +144,7 @@ final class UndoPreview {
     private static Change change(UndoStep step, String reasonToSkip) {
         var action =
                 switch (step.action()) {
-                    case PUT_BACK -> Action.RESTORE;
+                    case RESTORE -> Action.RESTORE;
                     case CHANGE -> Action.REVERT;
                     case DELETE -> Action.DELETE;
                     case SKIP, CONFLICT -> Action.SKIP;

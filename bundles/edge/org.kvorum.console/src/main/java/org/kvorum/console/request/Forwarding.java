@@ -65,7 +65,7 @@ public record Forwarding(KvorumMember member) {
 
     /** Adds to data whether their member has responded. */
     static JsonElement answers(boolean answers, JsonObject data) {
-        data.addProperty("answers", answers);
+        data.addProperty("reachable", answers);
         return data;
     }
 

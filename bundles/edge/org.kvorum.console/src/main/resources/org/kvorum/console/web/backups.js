@@ -11,7 +11,7 @@ const SNAPSHOTS_MAX = 10;
 
 const revision = value => (value === undefined ? '?' : number(value));
 
-/** The moments that can be reached, a snapshot as a file, and the undo of a prefix. */
+/** The recovery window, the download of a snapshot, and the undo of a prefix. */
 export default class Backups extends Part {
   static properties = {backup: {state: true}, received: {state: true}};
 

@@ -36,6 +36,6 @@ export class MemberPage extends Part {
     const link = ({id, name}) => [name, address(this.name, {...this.query, member: id}), id === this.member];
     const silent = empty('server', 'This member is unreachable', 'It is not running, has just started, or runs etcd.');
     return html`${heading(title, text, members.length > 1 ? choices('Member', members.map(link)) : nothing)}
-      ${this.when(this.answer, answer => (answer.answers ? this.content(answer) : silent))}`;
+      ${this.when(this.answer, answer => (answer.reachable ? this.content(answer) : silent))}`;
   }
 }

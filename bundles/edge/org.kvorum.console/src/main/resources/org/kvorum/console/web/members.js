@@ -99,9 +99,9 @@ export default class Members extends Part {
       offered ? html`<button class=${style} @click=${() => click.call(this, one)}>${text}</button>` : '';
     const lastVoter = !one.learner && members.filter(other => !other.learner).length === 1;
     return html`<div class="foot">
-      ${button(leader && leader !== one.id && one.answers && !one.learner, 'Make leader', this.lead)}
+      ${button(leader && leader !== one.id && one.reachable && !one.learner, 'Make leader', this.lead)}
       ${button(leader && one.learner && one.name, 'Promote', this.promote)}
-      ${button(one.answers, 'Defragment', this.defragment)}
+      ${button(one.reachable, 'Defragment', this.defragment)}
       ${button(leader && !lastVoter, 'Remove', this.expel, 'danger')}
     </div>`;
   }
@@ -120,12 +120,13 @@ export default class Members extends Part {
         ['Role', role(one)],
         ['Raft log', lag(one)],
         ['Database', space(one)],
-        ['In use', one.answers ? size(one.sizeInUse) : '–'],
+        ['In use', one.reachable ? size(one.sizeInUse) : '–'],
         ['Version', version ?? '–'],
         ['ID', html`<code>${one.id}</code>`],
         ['Client URLs', urls(one.clientUrls)],
         ['Peer URLs', urls(one.peerUrls)],
-        may.administer && one.answers && ['More', [page('platform', 'Platform'), ' · ', page('settings', 'Settings')]],
+        may.administer && one.reachable
+          && ['More', [page('platform', 'Platform'), ' · ', page('settings', 'Settings')]],
       ])}
       ${this.acts ? this.actions(one) : ''}
     </section>`;

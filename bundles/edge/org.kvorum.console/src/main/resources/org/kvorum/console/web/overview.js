@@ -41,7 +41,7 @@ export default class Overview extends Part {
   /** A ring with one part for each voter, in the colour of its condition. */
   ring() {
     const voters = state.cluster?.members.filter(one => !one.learner) ?? [];
-    const running = voters.filter(one => one.answers || conditionOf(one).tone === 'good').length;
+    const running = voters.filter(one => one.reachable || conditionOf(one).tone === 'good').length;
     const gap = voters.length > 1 ? 22 : 0;
     const part = (one, index) => svg`<circle class=${conditionOf(one).tone} r="40" pathLength="360"
       stroke-dasharray="${360 / voters.length - gap} 360"

@@ -50,7 +50,7 @@ export default class Performance extends Part {
     this.samples = samples;
     if (may.administer) {
       const slow = [];
-      for (const {id, name} of samples.members.filter(one => one.answers)) {
+      for (const {id, name} of samples.members.filter(one => one.reachable)) {
         const {requests = []} = await data('slow', {member: id}, signal);
         slow.push(...requests.map(request => ({...request, member: name})));
       }
@@ -86,7 +86,7 @@ export default class Performance extends Part {
     return html`${heading('Performance', 'All members, measured every ten seconds.', ranges)}
       ${this.when(this.samples, samples => html`
         ${samples.members
-          .filter(one => !one.answers)
+          .filter(one => !one.reachable)
           .map(one => notice('warn', `${one.name} reports no metrics, so its requests are not in the totals.`))}
         <div class="grid">${this.charts.map(chart)}</div>
         ${this.slow

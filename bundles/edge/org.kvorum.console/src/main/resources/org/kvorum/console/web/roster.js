@@ -15,7 +15,7 @@ export function conditionOf(one) {
   if (!one.name) {
     return {word: 'Not started', tone: 'warn'};
   }
-  if (!found || (found === 'down' && one.answers)) {
+  if (!found || (found === 'down' && one.reachable)) {
     return {word: 'Checking…', tone: ''};
   }
   if (found === 'healthy' && state.cluster.alarms.some(({member, alarm}) => member === one.id && alarm === NOSPACE)) {
@@ -32,7 +32,7 @@ export function condition(one) {
 export const role = one =>
   one.id === state.cluster.leader
     ? html`<span class="leader">${icon('crown')}Leader</span>`
-    : one.learner ? 'Learner' : one.answers ? 'Follower' : 'Voter';
+    : one.learner ? 'Learner' : one.reachable ? 'Follower' : 'Voter';
 
 /** Without a leader, no member knows the end of the log. */
 export function lag({behind}) {

@@ -10,7 +10,7 @@ const KINDS = ['transactions', 'ranges', 'puts', 'deletes'];
 /** How often a page asks for new samples, in milliseconds. */
 export const RENEWAL = 4000;
 
-/** By the id of a member: `samples` by their time, the `latest` time, whether it `answers`, and its `top` lists. */
+/** By the id of a member: `samples` by their time, the `latest` time, whether it is `reachable`, and its `top` lists. */
 const known = new Map();
 
 /** The colour of a member is the same in all charts, because the members are in the order of their names. */
@@ -24,11 +24,11 @@ export async function readSamples(seconds, signal) {
   const members = state.cluster.members.map((one, index) => ({...one, color: colorAt(index)})).filter(one => one.name);
   for (const {id} of members) {
     const own = known.get(id) ?? {samples: new Map()};
-    const {answers, times = [], values, top} = await data('history', {member: id, after: own.latest}, signal);
+    const {reachable, times = [], values, top} = await data('history', {member: id, after: own.latest}, signal);
     times.forEach((time, at) =>
       own.samples.set(time, Object.fromEntries(Object.entries(values).map(([name, all]) => [name, all[at]]))),
     );
-    known.set(id, {...own, answers, top, latest: times.at(-1) ?? own.latest});
+    known.set(id, {...own, reachable, top, latest: times.at(-1) ?? own.latest});
   }
   return new Samples(members.map(one => ({...one, ...known.get(one.id)})), seconds);
 }
@@ -36,8 +36,8 @@ export async function readSamples(seconds, signal) {
 class Samples {
   constructor(members, seconds) {
     this.members = members;
-    // A sum must not dip at its end because one member has measured a moment later than the others.
-    const ends = members.filter(one => one.answers && one.latest).map(one => one.latest);
+    // A sum must not dip at its end because one member has measured slightly later than the others.
+    const ends = members.filter(one => one.reachable && one.latest).map(one => one.latest);
     const end = Math.max(Math.min(...ends), Math.max(...ends) - INTERVAL);
     const length = ends.length ? (seconds * 1000) / INTERVAL + 1 : 0;
     this.times = Array.from({length}, (_, index) => end - (length - 1 - index) * INTERVAL);

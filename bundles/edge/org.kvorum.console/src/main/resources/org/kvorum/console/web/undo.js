@@ -39,7 +39,7 @@ function targetOf(text) {
   return {time: millis};
 }
 
-/** Brings the keys with a prefix back to a moment. It writes only what its preview has shown. */
+/** Reverts the keys with a prefix to a point in time. It writes only what its preview has shown. */
 class Undo extends Part {
   static properties = {preview: {state: true}, result: {state: true}};
 

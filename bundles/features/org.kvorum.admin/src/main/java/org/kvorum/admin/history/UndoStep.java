@@ -17,7 +17,7 @@ public record UndoStep(Action action, Difference difference, long lease) {
     /** The kinds of steps. */
     public enum Action {
         /** Writes a key that was deleted. */
-        PUT_BACK("put back"),
+        RESTORE("restore"),
         /** Writes the old value over the current one. */
         CHANGE("change"),
         /** Deletes a key that was created later. */

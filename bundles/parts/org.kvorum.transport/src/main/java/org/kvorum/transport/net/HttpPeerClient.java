@@ -291,7 +291,7 @@ public final class HttpPeerClient implements PeerClient {
                         askNext(urls, next + 1, timeout, request, read, answer);
                     } else {
                         answer.completeExceptionally(
-                                new PeerUnavailableException("no answer from " + url.text() + ": " + reason));
+                                new PeerUnavailableException("no response from " + url.text() + ": " + reason));
                     }
                 }));
     }
@@ -321,7 +321,7 @@ public final class HttpPeerClient implements PeerClient {
     }
 
     private static PeerUnavailableException nonsense(HttpReply reply) {
-        return new PeerUnavailableException("answer " + reply.status() + " " + reply.text());
+        return new PeerUnavailableException("HTTP status " + reply.status() + " " + reply.text());
     }
 
     private static List<MemberInfo> readMembers(HttpReply reply) {

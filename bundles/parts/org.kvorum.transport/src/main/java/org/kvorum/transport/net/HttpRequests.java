@@ -64,7 +64,8 @@ public final class HttpRequests {
         exchange.timer = loop.executor()
                 .schedule(
                         () -> {
-                            exchange.reply.completeExceptionally(new TimeoutException("no answer from " + url.text()));
+                            exchange.reply.completeExceptionally(
+                                    new TimeoutException("no response from " + url.text()));
                         },
                         timeout.toNanos(),
                         TimeUnit.NANOSECONDS);

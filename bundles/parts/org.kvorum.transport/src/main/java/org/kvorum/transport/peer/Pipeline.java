@@ -94,7 +94,7 @@ final class Pipeline {
         if (PeerHeaders.saysRemoved(reply.status(), reply.text())) {
             LOG.atWarn()
                     .addKeyValue("peer-id", Long.toHexString(peerId))
-                    .addKeyValue("answer", reply.text())
+                    .addKeyValue("response", reply.text())
                     .log("peer reports that this member was removed from the cluster");
             local.handler().removed();
         }

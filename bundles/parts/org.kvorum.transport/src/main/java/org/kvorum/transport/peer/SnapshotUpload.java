@@ -91,7 +91,7 @@ final class SnapshotUpload implements SnapshotRequest.Outcome {
         if (PeerHeaders.saysRemoved(status, text)) {
             LOG.atWarn()
                     .addKeyValue("peer-id", Long.toHexString(peerId))
-                    .addKeyValue("answer", text)
+                    .addKeyValue("response", text)
                     .log("peer reports that this member was removed from the cluster");
             local.handler().removed();
         }

@@ -21,7 +21,7 @@ public record V2Keys(ServerSettings options, Membership membership) {
         if (command instanceof LegacyRequest request
                 && (request.method().equals("PUT") || request.method().equals("POST"))
                 && !request.path().startsWith(CLUSTER)) {
-            refuse(request.path(), "the log");
+            refuse(request.path(), "the WAL");
         }
     }
 

@@ -154,7 +154,7 @@ final class LimitsTest extends Guarded {
         };
         var one = member.keys().watches().open(sink);
         var other = member.keys().watches().open(sink);
-        var refusal = REACHED + "user \"alice\" may have 2 open watches: cancel one first";
+        var refusal = REACHED + "user \"alice\" is limited to 2 open watches: cancel one first";
 
         assertThat(watch(one, "/", answers)).isEmpty();
         assertThat(watch(other, "/", answers)).isEmpty();

@@ -137,8 +137,8 @@ final class ConsoleClusterTest {
         assertThat(awaitEvent(page, other.name() + " was elected leader", before))
                 .hasSize(1);
 
-        assertThat(page.data("slow?member=" + id(other)).keySet()).containsExactlyInAnyOrder("answers", "requests");
-        assertThat(page.data("slow?member=1").get("answers").getAsBoolean()).isFalse();
+        assertThat(page.data("slow?member=" + id(other)).keySet()).containsExactlyInAnyOrder("reachable", "requests");
+        assertThat(page.data("slow?member=1").get("reachable").getAsBoolean()).isFalse();
         assertThat(page.act("defragment?member=1").body()).contains("no such member");
     }
 
@@ -284,11 +284,11 @@ final class ConsoleClusterTest {
         assertThat(page.act("defragment?member=" + id(first)).body())
                 .contains("m2 is unreachable, so nothing was done");
         first.kill();
-        assertThat(page.data("history?member=" + id(first)).get("answers").getAsBoolean())
+        assertThat(page.data("history?member=" + id(first)).get("reachable").getAsBoolean())
                 .isFalse();
         var degraded = awaitVerdictOfDoctor(asking, 0, "--user=root:root");
         assertThat(texts(degraded, "members", "state")).containsExactly("healthy", "down", "healthy");
-        assertThat(texts(page.data("cluster"), "members", "answers")).containsExactly("true", "false", "true");
+        assertThat(texts(page.data("cluster"), "members", "reachable")).containsExactly("true", "false", "true");
 
         long before = System.currentTimeMillis();
         cluster.member(2).kill();

@@ -63,7 +63,7 @@ final class UndoReport {
         say(
                 writes() + count(Action.CONFLICT) == 0
                         ? "Nothing to undo."
-                        : "To restore: " + count(Action.PUT_BACK) + ". To change: " + count(Action.CHANGE)
+                        : "To restore: " + count(Action.RESTORE) + ". To change: " + count(Action.CHANGE)
                                 + ". To delete: " + count(Action.DELETE) + ".");
         if (0 < count(Action.SKIP)) {
             say("Skipping " + ValueFormatter.keys(count(Action.SKIP))
@@ -76,7 +76,7 @@ final class UndoReport {
 
     /** Returns the number of planned steps that write. */
     long writes() {
-        return count(Action.PUT_BACK) + count(Action.CHANGE) + count(Action.DELETE);
+        return count(Action.RESTORE) + count(Action.CHANGE) + count(Action.DELETE);
     }
 
     /** Returns the number of keys that are left for an operator to decide. */

@@ -40,7 +40,7 @@ abstract class HistoryContract {
                 From revision %d back to revision %d:
                   change    a/changed (2 B -> 1 B)
                   delete    a/created (1 B)
-                  put back  a/deleted (1 B)
+                  restore   a/deleted (1 B)
                 To restore: 1. To change: 1. To delete: 1.
                 Changing and deleting keys reverts newer writes; --only-deleted keeps them.
                 """.formatted(then + 5, then));
@@ -148,7 +148,7 @@ abstract class HistoryContract {
 
         var flags = "--to-revision " + then + " --unchanged-since " + (then + 1);
         assertThat(ctl.fails(CommandHandler.INTERRUPTED_BY_SIGNAL, "undo --prefix d/ --to-revision " + then))
-                .contains("and 52 more to put back", "after an interruption, run the command again with " + flags)
+                .contains("and 52 more to restore", "after an interruption, run the command again with " + flags)
                 .contains("stopped after at least ", "to continue, run the command again with " + flags);
         ctl.ok("undo --prefix d/ --yes " + flags);
         assertThat(ctl.state("d/")).isEqualTo(state);

@@ -224,10 +224,10 @@ final class HistoryOfMemberTest extends HistoryContract {
         "undo --prefix a --to 1m --to-revision 1, either --to or --to-revision",
         "undo --prefix a --to=, neither a time",
         "undo --prefix a --to 2999-01-01T00:00:00Z, is in the future",
-        "undo --prefix a --to-revision 1 --unchanged-since 0, 1 or more",
-        "undo --prefix a --to-revision 0, 1 or more",
-        "undo --prefix a --to-revision 1 -w json, takes no -w",
-        "diff 0, 1 or more",
+        "undo --prefix a --to-revision 1 --unchanged-since 0, at least 1",
+        "undo --prefix a --to-revision 0, at least 1",
+        "undo --prefix a --to-revision 1 -w json, does not support -w",
+        "diff 0, at least 1",
         "diff x, is not a revision",
         "history, KEY is missing"
     })
