@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.repair;
 
+import org.kvorum.api.kv.HashComparison;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.kvorum.api.auth.Caller;
@@ -84,16 +84,14 @@ final class HashCheck implements MaintenanceTask {
     }
 
     /** Judges the hashes of the voters, and of a member that may be a learner. Pure. */
-    static Verdict judge(Hashes hashes, long ownId, Set<Long> voters) {
-        var ofVoters = new TreeMap<>(hashes.byMember());
-        ofVoters.keySet().retainAll(voters);
-        var group = new Hashes(ofVoters).largestGroup();
+    static Verdict judge(HashComparison hashes, long ownId, Set<Long> voters) {
+        var group = hashes.among(voters).largestGroup();
         var comparable = hashes.comparableWith(ownId);
         if (group.size() <= voters.size() / 2) {
             if (comparable.containsAll(voters)) {
                 return Verdict.SPLIT;
             }
-            return hashes.equalTo(ownId).containsAll(comparable) ? Verdict.UNKNOWN : Verdict.DISPUTED;
+            return hashes.differentFrom(ownId).isEmpty() ? Verdict.UNKNOWN : Verdict.DISPUTED;
         }
         if (!comparable.containsAll(group)) {
             return Verdict.UNKNOWN;
@@ -159,7 +157,7 @@ final class HashCheck implements MaintenanceTask {
                 .toList();
         long revision = revisionOf(asked, now);
         var timeout = TIMEOUT.plusSeconds(now.status().dbSizeBytes() / BYTES_PER_SECOND_MIN);
-        var unused = Hashes.ask(
+        var unused = PeerHashes.ask(
                         asked,
                         revision,
                         (each, at) -> each.id() == now.ownId()
@@ -184,7 +182,7 @@ final class HashCheck implements MaintenanceTask {
         return Math.min(now.status().revision(), revisions.get(Math.max(0, revisions.size() - now.quorum())));
     }
 
-    private void compared(Hashes hashes, long revision, ClusterSample then) {
+    private void compared(HashComparison hashes, long revision, ClusterSample then) {
         var voters = then.voters().stream().map(MemberInfo::id).collect(Collectors.toSet());
         var own = hashes.byMember().get(then.ownId());
         var judged = judge(hashes, then.ownId(), voters);
@@ -216,9 +214,7 @@ final class HashCheck implements MaintenanceTask {
             case SPLIT -> raise(0, at + ", no majority of the members has the same hash");
             case OTHERS_DIFFER ->
                 then.voters().stream()
-                        .filter(voter -> hashes.comparableWith(then.ownId()).contains(voter.id()))
-                        .filter(voter -> !hashes.equalTo(then.ownId()).contains(voter.id())
-                                && !then.reports().containsKey(voter.id()))
+                        .filter(voter -> hashes.differentFrom(then.ownId()).contains(voter.id()) && !then.reports().containsKey(voter.id()))
                         .forEach(voter -> cannotRepairItself(voter, at));
             default -> disarm(hashes.comparableWith(then.ownId()), then);
         }

@@ -1,6 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.repair;
 
+import org.kvorum.api.member.MemberInfo;
+import java.util.function.BiFunction;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CompletableFuture;
+import java.util.TreeMap;
+import java.util.Optional;
+import java.util.List;
+import org.kvorum.api.kv.KvHash;
+import org.kvorum.api.kv.HashComparison;
 import java.time.Duration;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -49,7 +58,7 @@ final class PeerHashes {
         comparing = true;
         long begunNanos = context.nanos();
         // After a failure, the revision may be one that a member has compacted.
-        var unused = Hashes.ask(
+        var unused = ask(
                         majority.healthy(), last == null ? majority.revision() : 0, (other, revision) -> member.peers()
                                 .hashKv(other.peerUrls(), majority.clusterId(), revision, timeout))
                 .thenAcceptAsync(
@@ -64,5 +73,27 @@ final class PeerHashes {
                                     group, context.nanos() + (all ? AGREEMENT_LASTS : DISAGREEMENT_LASTS).toNanos());
                         },
                         member.loop());
+    }
+
+    /**
+     * Asks all members at once. Never fails.
+     *
+     * @param revision one that all have; 0 to find one, which takes a second pass if the members are being written to
+     */
+    static CompletableFuture<HashComparison> ask(
+            List<MemberInfo> members, long revision, BiFunction<MemberInfo, Long, CompletionStage<KvHash>> question) {
+        return PeerQueries.of(members, member -> question.apply(member, revision)
+                        .thenApply(hash -> Optional.ofNullable(hash instanceof KvHash.Value value ? value : null)))
+                .thenCompose(answers -> {
+                    var revisions = answers.values().stream()
+                            .mapToLong(KvHash.Value::hashRevision)
+                            .summaryStatistics();
+                    if (revision == 0 && 0 < revisions.getMin() && revisions.getMin() < revisions.getMax()) {
+                        return ask(members, revisions.getMin(), question);
+                    }
+                    var byMember = new TreeMap<Long, KvHash.Value>();
+                    answers.forEach((member, hash) -> byMember.put(member.id(), hash));
+                    return CompletableFuture.completedFuture(new HashComparison(byMember));
+                });
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.repair;
 
+import org.kvorum.api.kv.HashComparison;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.TreeMap;
@@ -42,6 +43,6 @@ final class HashCheckTest {
         var voterIds = LongStream.range(letters.length() - voters, letters.length())
                 .boxed()
                 .collect(Collectors.toSet());
-        assertThat(HashCheck.judge(new Hashes(hashes), 0, voterIds)).isEqualTo(verdict);
+        assertThat(HashCheck.judge(new HashComparison(hashes), 0, voterIds)).isEqualTo(verdict);
     }
 }

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.admin.diagnosis;
 
+import org.kvorum.api.kv.HashComparison;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.kvorum.admin.diagnosis.MemberState.Condition;
-import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.member.Inspection;
 import org.kvorum.api.member.MemberFault;
 import org.kvorum.api.member.MemberInfo;
@@ -86,23 +85,12 @@ record Conditions(ClusterObservations facts, List<Observation> observations) {
     }
 
     private boolean differsFromMajority(long id) {
-        var own = facts.hashes().get(id);
+        var hashes = new HashComparison(facts.hashes());
         int size = observations.stream()
                 .mapToInt(seen -> seen.members().size())
                 .max()
                 .orElse(0);
-        return own != null
-                && facts.hashes().values().stream()
-                        .filter(other -> differ(own, other))
-                        .collect(Collectors.groupingBy(KvHash.Value::hash, Collectors.counting()))
-                        .values()
-                        .stream()
-                        .anyMatch(count -> count > size / 2);
-    }
-
-    /** Hashes can only be compared if they cover the same revisions. */
-    static boolean differ(KvHash.Value one, KvHash.Value other) {
-        return one.compactRevision() == other.compactRevision() && one.hash() != other.hash();
+        return hashes.among(hashes.differentFrom(id)).largestGroup().size() > size / 2;
     }
 
     private static Reason answering(Observation seen) {

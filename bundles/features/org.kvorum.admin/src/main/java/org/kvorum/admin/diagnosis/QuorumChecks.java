@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.admin.diagnosis;
 
+import org.kvorum.api.kv.HashComparison;
 import static org.kvorum.admin.diagnosis.Finding.Severity.CRITICAL;
 
 import java.util.List;
@@ -90,11 +91,12 @@ final class QuorumChecks {
 
     /** A member that differs from a quorum is corrupt. This is about the differences that remain without those. */
     private static Optional<Finding> hashes(ClusterObservations facts, ClusterMembers roster) {
-        var hashes = roster.members().stream()
+        var ids = roster.members().stream()
                 .filter(member -> member.condition() != Condition.CORRUPT)
-                .flatMap(member -> Stream.ofNullable(facts.hashes().get(member.id())))
+                .map(MemberState::id)
                 .toList();
-        return hashes.stream().anyMatch(one -> hashes.stream().anyMatch(other -> Conditions.differ(one, other)))
+        var hashes = new HashComparison(facts.hashes()).among(ids);
+        return ids.stream().anyMatch(id -> !hashes.differentFrom(id).isEmpty())
                 ? Optional.of(new Finding(
                         CRITICAL,
                         Topic.DATA,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.admin.doctor;
 
+import org.kvorum.admin.diagnosis.Diagnosis;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -113,9 +114,7 @@ public final class Doctor implements AutoCloseable {
         }
         visit(earlier.stream().map(Observation::endpoint).toList(), visits);
 
-        var observations = observations(visits);
-        return new ClusterObservations(
-                observations,
+        var facts = new ClusterObservations(observations(visits),
                 visits.values().stream()
                         .filter(visit -> visit.observation().isEmpty())
                         .collect(Collectors.toMap(EndpointProbe::endpoint, visit -> visit.failure()
@@ -123,7 +122,8 @@ public final class Doctor implements AutoCloseable {
                 earlier.stream()
                         .collect(Collectors.toMap(
                                 Observation::id, seen -> seen.status().committedIndex(), Math::max)),
-                withHashes ? hashes(observations) : Map.of());
+                Map.of());
+        return withHashes ? new ClusterObservations(facts.observations(), facts.failures(), facts.earlierCommits(), hashes(facts)) : facts;
     }
 
     private void visit(List<String> targets, Map<String, EndpointProbe> visits) {
@@ -158,9 +158,12 @@ public final class Doctor implements AutoCloseable {
                 .toList();
     }
 
-    /** Hashes at the latest revision that all have. Learners refuse that, and members with a fault are known. */
-    private Map<Long, KvHash.Value> hashes(List<Observation> observations) {
-        var voters = observations.stream()
+    /**
+     * Requests the hashes at the latest revision that all voters have. Learners refuse that, members with a fault are
+     * reported anyway, and members of another cluster have unrelated revisions.
+     */
+    private Map<Long, KvHash.Value> hashes(ClusterObservations facts) {
+        var voters = Diagnosis.of(facts).members().stream().flatMap(member -> member.observation().stream())
                 .filter(seen -> !seen.status().learner() && seen.fault().isEmpty())
                 .toList();
         long revision = voters.stream()

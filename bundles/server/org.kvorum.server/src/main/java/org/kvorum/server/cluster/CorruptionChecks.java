@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server.cluster;
 
+import java.util.HashMap;
+import org.kvorum.api.kv.HashComparison;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
@@ -91,16 +92,18 @@ public final class CorruptionChecks {
             throw new AssertionError("no hash for the current revision");
         }
         var different = new ArrayList<String>();
-        for (var answer : ask(local.hashRevision()).join()) {
+        var answers = ask(local.hashRevision()).join();
+        var hashes = comparison(local, answers);
+        for (var answer : answers) {
             var remote = answer.value();
             if (remote == null) {
                 report(
                         answer,
                         local,
                         "cannot compare hashes with a remote peer, because it has no hash for this revision");
-            } else if (remote.compactRevision() != local.compactRevision()) {
+            } else if (!hashes.comparableWith(own.id()).contains(answer.id())) {
                 report(answer, local, "found different compact revision values from remote peer");
-            } else if (remote.hash() != local.hash()) {
+            } else if (hashes.differentFrom(own.id()).contains(answer.id())) {
                 report(answer, local, "found different hash values from remote peer");
                 different.add(hex(answer.id()));
             }
@@ -170,6 +173,7 @@ public final class CorruptionChecks {
             alarm.accept(own.id());
             return;
         }
+        var different = comparison(before, answers).differentFrom(own.id());
         for (var answer : answers) {
             var remote = answer.value();
             if (remote == null) {
@@ -180,7 +184,7 @@ public final class CorruptionChecks {
                 reason = "revision from follower must be less than or equal to leader's";
             } else if (remote.compactRevision() > after.compactRevision()) {
                 reason = "compact revision from follower must be less than or equal to leader's";
-            } else if (remote.compactRevision() == before.compactRevision() && remote.hash() != before.hash()) {
+            } else if (different.contains(answer.id())) {
                 reason = "same compact revision then hashes must match";
             }
             if (reason != null) {
@@ -219,17 +223,10 @@ public final class CorruptionChecks {
      * Returns whether the comparison had a result. The majority is right; the members with other hashes are corrupt.
      */
     private boolean judgeCompaction(KvHash.Value local, List<Answer> answers) {
-        var members = new TreeMap<Integer, List<Long>>(Map.of(local.hash(), new ArrayList<>(List.of(own.id()))));
-        int compared = 0;
-        for (var answer : answers) {
-            var remote = answer.value();
-            if (remote != null && remote.compactRevision() == local.compactRevision()) {
-                members.computeIfAbsent(remote.hash(), first -> new ArrayList<>())
-                        .add(answer.id());
-                compared++;
-            }
-        }
-        if (members.size() == 1) {
+        var hashes = comparison(local, answers);
+        var comparable = hashes.comparableWith(own.id());
+        int compared = comparable.size() - 1;
+        if (hashes.differentFrom(own.id()).isEmpty()) {
             if (compared < answers.size() || answers.isEmpty()) {
                 return false;
             }
@@ -241,8 +238,9 @@ public final class CorruptionChecks {
             return true;
         }
         int quorum = (answers.size() + 1) / 2 + 1;
-        boolean decided = members.values().removeIf(same -> same.size() >= quorum);
-        var corrupt = decided ? members.values().stream().flatMap(List::stream).toList() : List.of(0L);
+        var group = hashes.among(comparable).largestGroup();
+        boolean decided = group.size() >= quorum;
+        var corrupt = decided ? comparable.stream().filter(id -> !group.contains(id)).toList() : List.of(0L);
         LOG.atError()
                 .addKeyValue("revision", local.hashRevision())
                 .addKeyValue("compact-revision", local.compactRevision())
@@ -254,6 +252,17 @@ public final class CorruptionChecks {
                 .log("Detected compaction hash mismatch");
         corrupt.forEach(alarm::accept);
         return true;
+    }
+
+    /** As in etcd, a response is taken to be for the requested revision, whichever it names. */
+    private HashComparison comparison(KvHash.Value local, List<Answer> answers) {
+        var hashes = new HashMap<>(Map.of(own.id(), local));
+        for (var answer : answers) {
+            if (answer.hash() instanceof KvHash.Value remote) {
+                hashes.put(answer.id(), new KvHash.Value(remote.hash(), remote.compactRevision(), local.hashRevision(), remote.currentRevision()));
+            }
+        }
+        return new HashComparison(hashes);
     }
 
     /** Asks all other members for their hash at the revision. */

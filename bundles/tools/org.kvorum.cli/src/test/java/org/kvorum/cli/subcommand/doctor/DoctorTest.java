@@ -90,6 +90,20 @@ final class DoctorTest {
     }
 
     @Test
+    void comparesHashesDespiteAMemberOfAnotherCluster() {
+        start(2, config -> config);
+        servers.add(KvorumServer.start(KvorumConfig.in(directory.resolve("other")).name("other")));
+        var own = new Ctl(url(0));
+        assertThat(own.runUntil("OK", "put", "key", "1")).isZero();
+        assertThat(own.runUntil("OK", "put", "key", "2")).isZero();
+        own.runUntil("compacted", "compaction", "3");
+
+        var ctl = new Ctl(url(0), url(2));
+        assertThat(ctl.run("", "doctor", "--hashes")).as(ctl::output).isEqualTo(10);
+        assertThat(ctl.output()).contains("m1", "m2", url(2)).doesNotContain("Error:");
+    }
+
+    @Test
     void readsThePagesWhereNobodyCanLogIn() {
         start(2, config -> config.flag("auto-tls", "true").clientUrls("https://127.0.0.1:0"));
         var ctl = new Ctl(url(0));
