@@ -181,6 +181,11 @@
       </dependency>
       <dependency>
         <groupId>org.kvorum</groupId>
+        <artifactId>org.kvorum.failpoints</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.kvorum</groupId>
         <artifactId>org.kvorum.frames</artifactId>
         <version>${project.version}</version>
       </dependency>

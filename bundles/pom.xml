@@ -74,6 +74,7 @@
     <module>parts/org.kvorum.logging</module>
     <module>tools/org.kvorum.launcher</module>
     <module>tools/org.kvorum.embed</module>
+    <module>testing/org.kvorum.failpoints</module>
     <module>testing/org.kvorum.junit</module>
     <module>testing/org.kvorum.arch</module>
   </modules>

@@ -143,7 +143,7 @@
     <plugins>
       <!--
         This plugin never runs. Its dependencies only give the order of the build: the tests start the distribution and
-        a plugin, and the simulation would take their processors.
+        plugins, and the simulation would take their processors.
       -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
@@ -152,6 +152,11 @@
           <dependency>
             <groupId>org.kvorum</groupId>
             <artifactId>distro</artifactId>
+            <version>${project.version}</version>
+          </dependency>
+          <dependency>
+            <groupId>org.kvorum</groupId>
+            <artifactId>org.kvorum.failpoints</artifactId>
             <version>${project.version}</version>
           </dependency>
           <dependency>

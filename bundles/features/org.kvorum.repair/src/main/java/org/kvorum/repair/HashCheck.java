@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.repair;
 
-import org.kvorum.api.kv.HashComparison;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -10,6 +9,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.kvorum.api.auth.Caller;
+import org.kvorum.api.kv.HashComparison;
 import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.member.KvorumMember;
@@ -214,7 +214,8 @@ final class HashCheck implements MaintenanceTask {
             case SPLIT -> raise(0, at + ", no majority of the members has the same hash");
             case OTHERS_DIFFER ->
                 then.voters().stream()
-                        .filter(voter -> hashes.differentFrom(then.ownId()).contains(voter.id()) && !then.reports().containsKey(voter.id()))
+                        .filter(voter -> hashes.differentFrom(then.ownId()).contains(voter.id())
+                                && !then.reports().containsKey(voter.id()))
                         .forEach(voter -> cannotRepairItself(voter, at));
             default -> disarm(hashes.comparableWith(then.ownId()), then);
         }

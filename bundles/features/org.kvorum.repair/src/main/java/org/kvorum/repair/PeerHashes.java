@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.repair;
 
-import org.kvorum.api.member.MemberInfo;
-import java.util.function.BiFunction;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CompletableFuture;
-import java.util.TreeMap;
-import java.util.Optional;
-import java.util.List;
-import org.kvorum.api.kv.KvHash;
-import org.kvorum.api.kv.HashComparison;
 import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.kv.HashComparison;
+import org.kvorum.api.kv.KvHash;
+import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.repair.RecoveringMember;
 
 /** Compares the hashes of the healthy members for a recovering one. Loop of the recovery. */
@@ -58,9 +58,8 @@ final class PeerHashes {
         comparing = true;
         long begunNanos = context.nanos();
         // After a failure, the revision may be one that a member has compacted.
-        var unused = ask(
-                        majority.healthy(), last == null ? majority.revision() : 0, (other, revision) -> member.peers()
-                                .hashKv(other.peerUrls(), majority.clusterId(), revision, timeout))
+        var unused = ask(majority.healthy(), last == null ? majority.revision() : 0, (other, revision) -> member.peers()
+                        .hashKv(other.peerUrls(), majority.clusterId(), revision, timeout))
                 .thenAcceptAsync(
                         hashes -> {
                             var group = hashes.largestGroup();

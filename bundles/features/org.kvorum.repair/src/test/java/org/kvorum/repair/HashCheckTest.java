@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.repair;
 
-import org.kvorum.api.kv.HashComparison;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.TreeMap;
@@ -9,6 +8,7 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.kvorum.api.kv.HashComparison;
 import org.kvorum.api.kv.KvHash;
 
 final class HashCheckTest {

@@ -7,7 +7,10 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -24,6 +27,7 @@ import org.kvorum.bench.h2.FirstResponses;
 import org.kvorum.bench.load.LeaderSearch;
 import org.kvorum.bench.load.ProcessUsage;
 import org.kvorum.bench.load.Ticks;
+import org.kvorum.failpoints.Gofail;
 
 /**
  * A cluster of one or more members of one kind on this machine. The members keep their ports and their data when they
@@ -97,7 +101,10 @@ public final class Cluster implements AutoCloseable {
     private ServerProcess process(Seat seat) throws IOException {
         String address = failPoints.get(seat);
         Map<String, String> variables = address == null ? Map.of() : Map.of("GOFAIL_HTTP", address);
-        return ServerProcess.start(kind, seat, seats, directory.resolve(seat.name()), variables, complaints);
+        ServerKind server = address == null
+                ? kind
+                : kind.with(List.of("--plugins-dir", plugins().toString()));
+        return ServerProcess.start(server, seat, seats, directory.resolve(seat.name()), variables, complaints);
     }
 
     /** Starts a further member that was added, and returns at once. The caller stops it. */
@@ -107,8 +114,19 @@ public final class Cluster implements AutoCloseable {
                 kind.with(List.of("--initial-cluster-state", "existing")), seat, all, home, Map.of(), complaints);
     }
 
+    private Path plugins() {
+        return directory.resolve("plugins");
+    }
+
     /** Lets the members serve their fail points, from their next start on. */
     void serveFailPoints() throws IOException {
+        Files.createDirectories(plugins());
+        Files.setPosixFilePermissions(plugins(), PosixFilePermissions.fromString("rwx------"));
+        var jar = Path.of(URI.create(
+                Gofail.class.getProtectionDomain().getCodeSource().getLocation().toString()));
+        Files.setPosixFilePermissions(
+                Files.copy(jar, plugins().resolve("failpoints.jar"), StandardCopyOption.REPLACE_EXISTING),
+                PosixFilePermissions.fromString("rw-------"));
         List<Seat> spare = Seat.free(seats.size(), Ticks.nanos());
         for (int i = 0; i < seats.size(); i++) {
             failPoints.put(seats.get(i), "127.0.0.1:" + spare.get(i).peerPort());

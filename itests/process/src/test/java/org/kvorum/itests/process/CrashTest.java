@@ -126,7 +126,11 @@ class CrashTest {
         var points = new ArrayList<>(FAIL_POINTS);
         Collections.shuffle(points, random);
         try (var member = KvorumProcess.start(
-                directory, "--snapshot-count=200", "--compaction-batch-limit=50", "--compaction-sleep-interval=1ms")) {
+                directory,
+                MemberProcess.failPointsFlag(directory),
+                "--snapshot-count=200",
+                "--compaction-batch-limit=50",
+                "--compaction-sleep-interval=1ms")) {
             for (var point : points.subList(0, FAIL_POINT_ROUNDS)) {
                 write(member, client -> endAt(member, point, client));
                 member.restart();

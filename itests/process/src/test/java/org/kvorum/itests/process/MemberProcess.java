@@ -9,10 +9,12 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.itests.support.FreePorts;
@@ -33,6 +35,8 @@ public final class MemberProcess implements AutoCloseable {
      */
     private static final String JAVA_OPTIONS = System.getProperty("kvorum.java.opts", "-XX:TieredStopAtLevel=1");
 
+    private static final String FAIL_POINTS_DIRECTORY = "failpoints-plugin";
+
     private final Path directory;
     private Path program = program();
     private List<String> flags;
@@ -46,6 +50,29 @@ public final class MemberProcess implements AutoCloseable {
         this.directory = directory;
         this.flags = List.copyOf(flags);
         Runtime.getRuntime().addShutdownHook(new Thread(this::destroy));
+    }
+
+    /** Installs the plugin below the directory. Members with the returned flag obey {@link #setFailPoint}. */
+    public static String failPointsFlag(Path directory) {
+        try {
+            return install(
+                    "testing/org.kvorum.failpoints", directory.resolve(FAIL_POINTS_DIRECTORY + "/failpoints.jar"));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Copies the jar of a bundle to a file in a new, private directory, and returns the flag for that directory. */
+    static String install(String bundle, Path file) throws IOException {
+        var plugins = Files.createDirectories(Objects.requireNonNull(file.getParent()));
+        Files.setPosixFilePermissions(plugins, PosixFilePermissions.fromString("rwx------"));
+        try (var built = Files.list(Path.of("../../bundles", bundle, "target"))) {
+            var jar = built.filter(each -> each.toString().matches(".*(\\d|SNAPSHOT)\\.jar"))
+                    .findFirst()
+                    .orElseThrow();
+            Files.setPosixFilePermissions(Files.copy(jar, file), PosixFilePermissions.fromString("rw-------"));
+        }
+        return "--plugins-dir=" + plugins;
     }
 
     private void destroy() {
@@ -89,7 +116,9 @@ public final class MemberProcess implements AutoCloseable {
         builder.environment().clear();
         builder.environment().put("PATH", path);
         builder.environment().put("KVORUM_JAVA_OPTS", JAVA_OPTIONS);
-        builder.environment().put("GOFAIL_HTTP", failPoints);
+        if (flags.stream().anyMatch(flag -> flag.endsWith("/" + FAIL_POINTS_DIRECTORY))) {
+            builder.environment().put("GOFAIL_HTTP", failPoints);
+        }
         builder.environment().putAll(variables);
         builder.redirectOutput(
                 ProcessBuilder.Redirect.to(directory.resolve("stdout").toFile()));

@@ -27,15 +27,7 @@ final class RocksDbPluginTest {
 
     /** Copies the plugin to a new directory in the directory, and returns the flag for that directory. */
     static String install(Path directory) throws IOException {
-        var plugins = privateDirectory(directory.resolve("plugins"));
-        try (var built = Files.list(Path.of("../../bundles/parts", BUNDLE, "target"))) {
-            var jar = built.filter(file -> file.toString().matches(".*(\\d|SNAPSHOT)\\.jar"))
-                    .findFirst()
-                    .orElseThrow();
-            Files.setPosixFilePermissions(
-                    Files.copy(jar, plugins.resolve("rocksdb.jar")), PosixFilePermissions.fromString("rw-------"));
-        }
-        return "--plugins-dir=" + plugins;
+        return MemberProcess.install("parts/" + BUNDLE, directory.resolve("plugins/rocksdb.jar"));
     }
 
     @Test

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.admin.diagnosis;
 
-import org.kvorum.api.kv.HashComparison;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.kvorum.admin.diagnosis.MemberState.Condition;
+import org.kvorum.api.kv.HashComparison;
 import org.kvorum.api.member.Inspection;
 import org.kvorum.api.member.MemberFault;
 import org.kvorum.api.member.MemberInfo;

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.admin.diagnosis;
 
-import org.kvorum.api.kv.HashComparison;
 import static org.kvorum.admin.diagnosis.Finding.Severity.CRITICAL;
 
 import java.util.List;
@@ -9,6 +8,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.kvorum.admin.diagnosis.Finding.Topic;
 import org.kvorum.admin.diagnosis.MemberState.Condition;
+import org.kvorum.api.kv.HashComparison;
 import org.kvorum.command.AlarmRequest;
 
 /** Finds what concerns the whole cluster: the quorum, the leader, and whether they have the same data. */

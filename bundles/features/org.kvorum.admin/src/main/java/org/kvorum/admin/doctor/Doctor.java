@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.admin.doctor;
 
-import org.kvorum.admin.diagnosis.Diagnosis;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -18,6 +17,7 @@ import java.util.stream.Collectors;
 import org.kvorum.admin.AdminException;
 import org.kvorum.admin.BlockingRpc;
 import org.kvorum.admin.diagnosis.ClusterObservations;
+import org.kvorum.admin.diagnosis.Diagnosis;
 import org.kvorum.admin.diagnosis.Observation;
 import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.api.kv.KvHash;
@@ -114,7 +114,8 @@ public final class Doctor implements AutoCloseable {
         }
         visit(earlier.stream().map(Observation::endpoint).toList(), visits);
 
-        var facts = new ClusterObservations(observations(visits),
+        var facts = new ClusterObservations(
+                observations(visits),
                 visits.values().stream()
                         .filter(visit -> visit.observation().isEmpty())
                         .collect(Collectors.toMap(EndpointProbe::endpoint, visit -> visit.failure()
@@ -123,7 +124,9 @@ public final class Doctor implements AutoCloseable {
                         .collect(Collectors.toMap(
                                 Observation::id, seen -> seen.status().committedIndex(), Math::max)),
                 Map.of());
-        return withHashes ? new ClusterObservations(facts.observations(), facts.failures(), facts.earlierCommits(), hashes(facts)) : facts;
+        return withHashes
+                ? new ClusterObservations(facts.observations(), facts.failures(), facts.earlierCommits(), hashes(facts))
+                : facts;
     }
 
     private void visit(List<String> targets, Map<String, EndpointProbe> visits) {
@@ -163,7 +166,8 @@ public final class Doctor implements AutoCloseable {
      * reported anyway, and members of another cluster have unrelated revisions.
      */
     private Map<Long, KvHash.Value> hashes(ClusterObservations facts) {
-        var voters = Diagnosis.of(facts).members().stream().flatMap(member -> member.observation().stream())
+        var voters = Diagnosis.of(facts).members().stream()
+                .flatMap(member -> member.observation().stream())
                 .filter(seen -> !seen.status().learner() && seen.fault().isEmpty())
                 .toList();
         long revision = voters.stream()

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server.cluster;
 
-import java.util.HashMap;
-import org.kvorum.api.kv.HashComparison;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -15,6 +14,7 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.cluster.Membership;
+import org.kvorum.api.kv.HashComparison;
 import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.member.Corruption;
 import org.kvorum.api.member.StartException;
@@ -240,7 +240,8 @@ public final class CorruptionChecks {
         int quorum = (answers.size() + 1) / 2 + 1;
         var group = hashes.among(comparable).largestGroup();
         boolean decided = group.size() >= quorum;
-        var corrupt = decided ? comparable.stream().filter(id -> !group.contains(id)).toList() : List.of(0L);
+        var corrupt =
+                decided ? comparable.stream().filter(id -> !group.contains(id)).toList() : List.of(0L);
         LOG.atError()
                 .addKeyValue("revision", local.hashRevision())
                 .addKeyValue("compact-revision", local.compactRevision())
@@ -259,7 +260,13 @@ public final class CorruptionChecks {
         var hashes = new HashMap<>(Map.of(own.id(), local));
         for (var answer : answers) {
             if (answer.hash() instanceof KvHash.Value remote) {
-                hashes.put(answer.id(), new KvHash.Value(remote.hash(), remote.compactRevision(), local.hashRevision(), remote.currentRevision()));
+                hashes.put(
+                        answer.id(),
+                        new KvHash.Value(
+                                remote.hash(),
+                                remote.compactRevision(),
+                                local.hashRevision(),
+                                remote.currentRevision()));
             }
         }
         return new HashComparison(hashes);

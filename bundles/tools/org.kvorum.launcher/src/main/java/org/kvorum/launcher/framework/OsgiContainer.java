@@ -15,7 +15,6 @@ import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.backup.store.BackupTarget;
-import org.kvorum.launcher.failpoints.Gofail;
 import org.kvorum.launcher.plugins.Plugins;
 import org.kvorum.settings.MemberSettings;
 import org.kvorum.settings.Setting;
@@ -158,7 +157,6 @@ public final class OsgiContainer {
         var context = framework.getBundleContext();
         context.registerService(
                 IntConsumer.class, this::exit, FrameworkUtil.asDictionary(Map.of("kvorum.exit", "true")));
-        Gofail.register(context, System.getenv());
         Readiness.watch(context, () -> {
             ready.set(true);
             listener.beforePlatform(context);
@@ -180,13 +178,24 @@ public final class OsgiContainer {
         framework.start();
         framework.adapt(FrameworkWiring.class).resolveBundles(bundles);
         LOG.debug("bundles resolved");
+        // A member looks for fail points only once, so their plugin must start first. A test must not run without them.
+        boolean failPoints = System.getenv("GOFAIL_HTTP") != null || System.getenv("GOFAIL_FAILPOINTS") != null;
+        if (failPoints) {
+            var refused = plugins.start(context);
+            if (!refused.isEmpty()) {
+                throw new IOException("cannot start the plugin "
+                        + refused.get(0).jar() + ": " + refused.get(0).reason());
+            }
+        }
         for (var bundle : bundles) {
             if (bundle.adapt(BundleRevision.class).getTypes() != BundleRevision.TYPE_FRAGMENT) {
                 bundle.start(Bundle.START_TRANSIENT);
             }
         }
         LOG.debug("bundles started");
-        plugins.start(context);
+        if (!failPoints) {
+            plugins.start(context);
+        }
         var unused = plugins.warnIfEngineIsMissing(config.get(Setting.STORAGE_ENGINE), context);
         if (backsUp()) {
             requireBackupTarget(context);

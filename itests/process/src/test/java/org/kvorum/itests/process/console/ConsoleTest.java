@@ -30,6 +30,7 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.kvorum.itests.process.MemberProcess;
 import org.kvorum.itests.process.cluster.ClusterMember;
 import org.kvorum.itests.process.cluster.KvorumCluster;
 import org.openqa.selenium.Keys;
@@ -54,7 +55,12 @@ final class ConsoleTest {
         console = new ConsolePages(browser);
         var backup = Files.createDirectory(directory.resolve("backup"));
         cluster = KvorumCluster.start(
-                directory, 3, "--backup-to=file://" + backup, "--backup-verify-interval=1h", "--max-txn-ops=200");
+                directory,
+                3,
+                "--backup-to=file://" + backup,
+                "--backup-verify-interval=1h",
+                "--max-txn-ops=200",
+                MemberProcess.failPointsFlag(directory));
     }
 
     @AfterAll

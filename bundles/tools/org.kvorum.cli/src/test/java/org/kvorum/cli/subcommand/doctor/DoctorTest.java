@@ -92,7 +92,8 @@ final class DoctorTest {
     @Test
     void comparesHashesDespiteAMemberOfAnotherCluster() {
         start(2, config -> config);
-        servers.add(KvorumServer.start(KvorumConfig.in(directory.resolve("other")).name("other")));
+        servers.add(
+                KvorumServer.start(KvorumConfig.in(directory.resolve("other")).name("other")));
         var own = new Ctl(url(0));
         assertThat(own.runUntil("OK", "put", "key", "1")).isZero();
         assertThat(own.runUntil("OK", "put", "key", "2")).isZero();

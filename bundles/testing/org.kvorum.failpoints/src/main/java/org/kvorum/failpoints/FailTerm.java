@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.launcher.failpoints;
+package org.kvorum.failpoints;
 
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 @NullMarked
-package org.kvorum.launcher.failpoints;
+package org.kvorum.failpoints;
 
 import org.jspecify.annotations.NullMarked;

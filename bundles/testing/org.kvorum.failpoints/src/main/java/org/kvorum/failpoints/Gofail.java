@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.launcher.failpoints;
+package org.kvorum.failpoints;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
@@ -15,7 +15,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.FailPoint;
 import org.kvorum.api.env.FailPoints;
-import org.osgi.framework.BundleContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -52,26 +51,8 @@ public final class Gofail implements FailPoints {
         }
     }
 
-    /**
-     * Registers the driver as a service, if the environment asks for it. Call this before a bundle starts.
-     *
-     * @throws IOException if it cannot listen at the address
-     * @throws IllegalArgumentException if a variable is not valid
-     */
-    public static void register(BundleContext context, Map<String, String> environment) throws IOException {
-        if (!environment.containsKey(HTTP) && !environment.containsKey(TERMS)) {
-            return;
-        }
-        var driver = new Gofail();
-        driver.setAll(environment.getOrDefault(TERMS, ""));
-        context.registerService(FailPoints.class, driver, null);
-        var address = environment.getOrDefault(HTTP, "");
-        if (!address.isEmpty()) {
-            driver.listen(address);
-        }
-    }
-
-    private void listen(String address) throws IOException {
+    /** Starts the HTTP server. The caller stops it. */
+    HttpServer listen(String address) throws IOException {
         int colon = address.lastIndexOf(':');
         if (colon < 0) {
             throw new IllegalArgumentException(HTTP + " must be host:port, not \"" + address + "\"");
@@ -81,6 +62,7 @@ public final class Gofail implements FailPoints {
         server.createContext("/", this::serve);
         server.start();
         LOG.atWarn().addKeyValue("address", address).log("serving fail points: clients can stop this process");
+        return server;
     }
 
     @Override
