@@ -119,11 +119,6 @@
       <scope>runtime</scope>
     </dependency>
     <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
-      <scope>runtime</scope>
-    </dependency>
-    <dependency>
       <groupId>io.github.java-diff-utils</groupId>
       <artifactId>java-diff-utils</artifactId>
       <scope>runtime</scope>
@@ -361,12 +356,10 @@
                   </manifest>
                 </jar>
                 <copy file="${org.kvorum:org.kvorum.proxy:jar}" tofile="${kvorum.home}/lib/proxy/org.kvorum.proxy.jar"/>
-                <copy file="${info.picocli:picocli:jar}" tofile="${kvorum.home}/lib/proxy/picocli.jar"/>
                 <!-- the client: its own jars, and those of the member's jars that it needs -->
                 <copy file="${org.kvorum:org.kvorum.ctl:jar}" tofile="${kvorum.home}/lib/ctl/org.kvorum.ctl.jar"/>
                 <copy file="${org.kvorum:org.kvorum.cli:jar}" tofile="${kvorum.home}/lib/ctl/org.kvorum.cli.jar"/>
                 <copy file="${org.kvorum:org.kvorum.admin:jar}" tofile="${kvorum.home}/lib/ctl/org.kvorum.admin.jar"/>
-                <copy file="${info.picocli:picocli:jar}" tofile="${kvorum.home}/lib/ctl/picocli.jar"/>
                 <copy file="${io.github.java-diff-utils:java-diff-utils:jar}" tofile="${kvorum.home}/lib/ctl/java-diff-utils.jar"/>
                 <path id="ctl.classes">
                   <fileset dir="${kvorum.home}" includes="lib/ctl/*.jar"/>

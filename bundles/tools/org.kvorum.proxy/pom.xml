@@ -53,8 +53,8 @@
       <artifactId>gson</artifactId>
     </dependency>
     <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
+      <groupId>org.kvorum</groupId>
+      <artifactId>org.kvorum.cli</artifactId>
     </dependency>
     <!-- ServiceLoader finds these parts at run time -->
     <dependency>

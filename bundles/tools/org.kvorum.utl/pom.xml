@@ -38,10 +38,6 @@
       <artifactId>slf4j-api</artifactId>
     </dependency>
     <dependency>
-      <groupId>info.picocli</groupId>
-      <artifactId>picocli</artifactId>
-    </dependency>
-    <dependency>
       <groupId>org.kvorum</groupId>
       <artifactId>org.kvorum.embed</artifactId>
       <scope>test</scope>

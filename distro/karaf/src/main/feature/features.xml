@@ -57,7 +57,6 @@
     <feature>shell</feature>
     <!-- The command config changes settings through it. -->
     <feature version="${project.version}">kvorum-config</feature>
-    <bundle dependency="true">mvn:info.picocli/picocli/${picocli.version}</bundle>
     <bundle dependency="true">mvn:io.github.java-diff-utils/java-diff-utils/${diffutils.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.admin/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.cli/${project.version}</bundle>

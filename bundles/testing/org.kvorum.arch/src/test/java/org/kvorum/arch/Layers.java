@@ -27,6 +27,7 @@ record Layers(Map<String, String> layers) {
             siblings("rpc", "local"),
             siblings("lock", "local"),
             siblings("ctl", "cli"),
+            siblings("proxy", "cli"),
             siblings("utl", "cli"),
             siblings("shell", "cli"));
 

@@ -1,35 +1,40 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.proxy;
 
-import java.time.Duration;
+import java.io.FileDescriptor;
+import java.io.FileOutputStream;
+import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.kvorum.api.env.Environment;
+import org.kvorum.cli.Commands;
+import org.kvorum.cli.Execution;
+import org.kvorum.cli.MemberHost;
+import org.kvorum.cli.StandardStreams;
+import org.kvorum.cli.Stop;
+import org.kvorum.cli.command.Manual;
+import org.kvorum.cli.command.Subcommand;
+import org.kvorum.cli.help.Program;
+import org.kvorum.proxy.common.ClassPathServices;
+import org.kvorum.proxy.gateway.GatewayCommand;
+import org.kvorum.proxy.grpc.GrpcProxyCommand;
 import org.kvorum.sockets.NetworkDefaults;
-import org.kvorum.text.GoDuration;
-import org.slf4j.LoggerFactory;
-import picocli.CommandLine;
-import picocli.CommandLine.Command;
 
 /** The entry point of {@code kvorum gateway} and {@code kvorum grpc-proxy}. */
-@Command(
-        name = "kvorum",
-        subcommands = {Proxies.Gateway.class, Proxies.GrpcProxy.class})
 public final class Proxies {
     private Proxies() {}
 
-    /** {@code kvorum gateway}. */
-    @Command(
-            name = "gateway",
-            description = "Forwards TCP connections of clients to the members of a cluster.",
-            subcommands = org.kvorum.proxy.gateway.GatewayCommand.class)
-    static final class Gateway {}
-
-    /** {@code kvorum grpc-proxy}. */
-    @Command(
-            name = "grpc-proxy",
-            description = "Forwards calls of clients to a cluster, and spares it work.",
-            subcommands = org.kvorum.proxy.grpc.GrpcProxyCommand.class)
-    static final class GrpcProxy {}
+    private static Subcommand make(String name) {
+        return name.equals("gateway")
+                ? Subcommand.family(
+                        Manual.of(name, "", "Forwards TCP connections of clients to the members of a cluster"),
+                        GatewayCommand.command())
+                : Subcommand.family(
+                        Manual.of(name, "", "Forwards calls of clients to a cluster, and spares it work"),
+                        GrpcProxyCommand.command());
+    }
 
     /**
      * Runs until the process is stopped.
@@ -38,19 +43,19 @@ public final class Proxies {
      */
     public static void main(String[] words) {
         NetworkDefaults.apply();
-        var program = commandLine(new Proxies()).setExecutionExceptionHandler((failure, command, parsed) -> {
-            LoggerFactory.getLogger(Proxies.class)
-                    .atError()
-                    .addKeyValue("error", failure.getMessage())
-                    .log("failed to start");
-            return 1;
-        });
-        System.exit(program.execute(withCommandFirst(words)));
-    }
-
-    /** Returns the parser of a command, which reads durations in Go's notation. */
-    public static CommandLine commandLine(Object command) {
-        return new CommandLine(command).registerConverter(Duration.class, GoDuration::parse);
+        var sections = List.of(new Program.Section("Proxies", List.of("gateway", "grpc-proxy")));
+        var program = new Program("Proxies for a cluster.", List.of(), sections, Proxies::make, Map.of());
+        var execution = new Execution(
+                flags -> {
+                    throw new IllegalStateException("a proxy opens its own connections");
+                },
+                new StandardStreams(
+                        InputStream.nullInputStream(),
+                        new FileOutputStream(FileDescriptor.out),
+                        new FileOutputStream(FileDescriptor.err)),
+                new MemberHost(ClassPathServices.load(Environment.class), prompt -> Optional.empty()),
+                new Stop());
+        System.exit(Commands.of("kvorum", program, List.of()).run(List.of(withCommandFirst(words)), execution));
     }
 
     /** Moves {@code start} before its flags. Like etcd, this executable accepts both orders. */

@@ -11,10 +11,7 @@ import java.util.Set;
 import org.kvorum.cli.Values;
 import org.kvorum.cli.text.Suggestions;
 
-/**
- * Parses flags and arguments by the rules of pflag, the library of etcdctl. No library is used here: loading picocli
- * takes a quarter of the run time of a short command, and its rules for switches and single dashes differ.
- */
+/** Parses flags and arguments by the rules of pflag, the library of etcdctl. */
 public final class WordReader {
     private final Map<String, Flag> byName = new HashMap<>();
     private final Map<Character, Flag> byLetter = new HashMap<>();

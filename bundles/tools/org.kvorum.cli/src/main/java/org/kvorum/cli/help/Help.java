@@ -124,6 +124,9 @@ public final class Help {
     }
 
     private String aboutGlobalFlags() {
+        if (global.isEmpty()) {
+            return "";
+        }
         return program.isEmpty() || !commands.names().contains("options")
                 ? "Global flags:\n" + FlagTable.of(global).stream().collect(Collectors.joining("\n  ", "  ", "\n"))
                 : "Run '" + program + " options' for the global flags, such as --endpoints and -w.\n";

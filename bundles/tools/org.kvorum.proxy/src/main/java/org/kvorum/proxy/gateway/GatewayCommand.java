@@ -5,83 +5,67 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Environment;
+import org.kvorum.cli.CommandFailure;
+import org.kvorum.cli.Values;
+import org.kvorum.cli.command.Manual;
+import org.kvorum.cli.command.Subcommand;
+import org.kvorum.cli.flags.Flag;
+import org.kvorum.cli.flags.Kind;
 import org.kvorum.client.net.ConnectionOptions;
 import org.kvorum.proxy.common.Addresses;
 import org.kvorum.proxy.common.ClassPathServices;
+import org.kvorum.proxy.common.ProxyHandler;
 import org.kvorum.proxy.common.SrvOptions;
 import org.kvorum.sockets.ServiceManager;
 import org.kvorum.tls.SocketTls;
 import org.kvorum.tls.TlsFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import picocli.CommandLine;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Option;
-import picocli.CommandLine.Spec;
 
 /** {@code kvorum gateway start}. */
-@Command(
-        name = "start",
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
-        abbreviateSynopsis = true,
-        description = "Forwards each connection to one endpoint, and to another one if that is not reachable.")
-public final class GatewayCommand implements Callable<Integer> {
+public final class GatewayCommand {
     private static final Logger LOG = LoggerFactory.getLogger(GatewayCommand.class);
     private static final int CHECK_MILLIS = 5_000;
 
-    @Spec
-    private @Nullable CommandSpec spec;
+    static final List<Flag> FLAGS = List.of(
+            Flag.text("listen-addr", "127.0.0.1:23790", "address for clients").taking("HOST:PORT"),
+            Flag.of("endpoints", Kind.LIST, "127.0.0.1:2379", "the members' client addresses, separated by commas")
+                    .taking("HOST:PORT"),
+            Flag.text(
+                            "trusted-ca-file",
+                            "",
+                            "use only endpoints from SRV records whose certificate is valid by these CA certificates")
+                    .taking("FILE"),
+            Flag.of("retry-delay", Kind.DURATION, "1m0s", "how long an unreachable endpoint is only the last choice"));
 
-    @Option(
-            names = "--listen-addr",
-            paramLabel = "HOST:PORT",
-            defaultValue = "127.0.0.1:23790",
-            description = "Address for clients (default ${DEFAULT-VALUE}).")
-    private String listenAddress = "";
+    private final Values flags;
+    private final SrvOptions discovery;
 
-    @Option(
-            names = "--endpoints",
-            paramLabel = "HOST:PORT",
-            split = ",",
-            defaultValue = "127.0.0.1:2379",
-            description = "The members' client addresses, separated by commas (default ${DEFAULT-VALUE}).")
-    private List<String> endpoints = List.of();
+    private GatewayCommand(Values flags) {
+        this.flags = flags;
+        this.discovery = new SrvOptions(flags);
+    }
 
-    @Mixin
-    private SrvOptions discovery = new SrvOptions();
+    /** Returns the subcommand {@code start}. */
+    public static Subcommand command() {
+        var manual = Manual.of("start", "", "Start the TCP gateway")
+                .details("Forwards each connection to one endpoint, and to another one if that is not reachable.")
+                .examples("kvorum gateway start --endpoints host1:2379,host2:2379,host3:2379");
+        var flags = Stream.of(FLAGS, SrvOptions.FLAGS).flatMap(List::stream).toArray(Flag[]::new);
+        return Subcommand.of(manual, ProxyHandler.of(values -> new GatewayCommand(values).run()), flags);
+    }
 
-    @Option(
-            names = "--trusted-ca-file",
-            paramLabel = "FILE",
-            description = "Use only endpoints from SRV records whose certificate is valid by these CA certificates.")
-    private @Nullable Path trusted;
-
-    @Option(
-            names = "--retry-delay",
-            paramLabel = "DURATION",
-            defaultValue = "1m0s",
-            description = "How long an unreachable endpoint is only the last choice (default ${DEFAULT-VALUE}).")
-    private Duration retryDelay = Duration.ZERO;
-
-    /** Creates the command. */
-    public GatewayCommand() {}
-
-    @Override
-    public Integer call() throws IOException, InterruptedException {
+    private void run() throws IOException, InterruptedException {
         var environment = ClassPathServices.load(Environment.class);
         var targets = targets(environment.clock());
-        var listen = Target.parse(Addresses.listening(listenAddress), 0, 0);
+        var listen = Target.parse(Addresses.listening(flags.text("listen-addr")), 0, 0);
         var address = new InetSocketAddress(listen.host(), listen.port());
         for (var target : targets) {
             if (Addresses.reaches(new InetSocketAddress(target.host(), target.port()), address)) {
@@ -89,7 +73,8 @@ public final class GatewayCommand implements Callable<Integer> {
                         + ": the gateway would connect to itself");
             }
         }
-        var choice = new EndpointSelector(targets, retryDelay, environment.ticker()::nanos, environment.random());
+        var choice = new EndpointSelector(
+                targets, flags.duration("retry-delay"), environment.ticker()::nanos, environment.random());
         try (var gateway = new TcpGateway(address, choice)) {
             LOG.atInfo()
                     .addKeyValue("listen-address", Objects.toString(gateway.address()))
@@ -99,15 +84,15 @@ public final class GatewayCommand implements Callable<Integer> {
             ServiceManager.ready();
             gateway.await();
         }
-        return 0;
     }
 
     private List<Target> targets(InstantSource clock) throws IOException {
         var targets = new ArrayList<Target>();
-        var certificates = trusted == null ? null : certificates(trusted, clock);
+        var trusted = flags.text("trusted-ca-file");
+        var certificates = trusted.isEmpty() ? null : certificates(Path.of(trusted), clock);
         try {
             if (discovery.domain().isEmpty()) {
-                endpoints.forEach(endpoint -> targets.add(Target.parse(endpoint.strip(), 0, 0)));
+                flags.list("endpoints").forEach(endpoint -> targets.add(Target.parse(endpoint.strip(), 0, 0)));
                 return targets;
             }
             var found = discovery.find();
@@ -150,7 +135,7 @@ public final class GatewayCommand implements Callable<Integer> {
         }
     }
 
-    private CommandLine.ParameterException misuse(@Nullable String text) {
-        return new CommandLine.ParameterException(Objects.requireNonNull(spec).commandLine(), text);
+    private static CommandFailure misuse(@Nullable String text) {
+        return new CommandFailure(CommandFailure.ERROR, String.valueOf(text));
     }
 }

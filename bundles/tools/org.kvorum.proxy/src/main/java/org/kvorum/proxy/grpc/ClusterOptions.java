@@ -9,66 +9,48 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
+import org.kvorum.cli.Values;
+import org.kvorum.cli.flags.Flag;
+import org.kvorum.cli.flags.Kind;
 import org.kvorum.client.net.ConnectionOptions;
 import org.kvorum.client.net.NameServer;
 import org.kvorum.proxy.common.SrvOptions;
 import org.kvorum.tls.TlsFiles;
-import picocli.CommandLine.Option;
 
 /** The flags for the side of the cluster. */
-final class ClusterOptions {
+record ClusterOptions(Values flags) {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
-    @Option(
-            names = "--endpoints",
-            paramLabel = "URL",
-            split = ",",
-            defaultValue = "127.0.0.1:2379",
-            description = "The members, separated by commas (default ${DEFAULT-VALUE}).")
-    private List<String> endpoints = List.of();
-
-    @Option(
-            names = "--endpoints-auto-sync-interval",
-            paramLabel = "DURATION",
-            description = "How often to ask the cluster for its current members (default: never).")
-    private Duration syncInterval = Duration.ZERO;
-
-    @Option(names = "--cacert", paramLabel = "FILE", description = "CA certificates for the members' certificates.")
-    private String authorities = "";
-
-    @Option(
-            names = "--cert",
-            paramLabel = "FILE",
-            description = "Certificate of the proxy for the members. It must not name a user (common name),"
-                    + " because all clients would be that user.")
-    private String certificate = "";
-
-    @Option(names = "--key", paramLabel = "FILE", description = "The private key of that certificate.")
-    private String key = "";
-
-    @Option(names = "--insecure-skip-tls-verify", description = "Accept any certificate of a member. Only for tests.")
-    private boolean anyCertificate;
-
-    @Option(
-            names = "--dial-keepalive-time",
-            paramLabel = "DURATION",
-            description = "How often the connection to a member is checked (default: never).")
-    private Duration pingInterval = Duration.ZERO;
-
-    @Option(
-            names = "--dial-keepalive-timeout",
-            paramLabel = "DURATION",
-            description = "Close a connection without an answer after this time (default 20s).")
-    private Duration pingTimeout = Duration.ofSeconds(20);
-
-    @Option(names = "--permit-without-stream", description = "Also check connections without calls.")
-    private boolean pingsWhenIdle;
-
-    @Option(
-            names = "--max-recv-bytes",
-            paramLabel = "BYTES",
-            description = "Largest answer (default ${DEFAULT-VALUE}).")
-    private long responseBytesMax = Integer.MAX_VALUE;
+    static final List<Flag> FLAGS = List.of(
+            Flag.of("endpoints", Kind.LIST, "127.0.0.1:2379", "the members, separated by commas")
+                    .taking("URL"),
+            Flag.of(
+                    "endpoints-auto-sync-interval",
+                    Kind.DURATION,
+                    "0s",
+                    "how often to ask the cluster for its current members (0 for never)"),
+            Flag.text("cacert", "", "CA certificates for the members' certificates")
+                    .taking("FILE"),
+            Flag.text(
+                            "cert",
+                            "",
+                            "certificate of the proxy for the members; it must not name a user (common name), because"
+                                    + " all clients would be that user")
+                    .taking("FILE"),
+            Flag.text("key", "", "the private key of that certificate").taking("FILE"),
+            Flag.flag("insecure-skip-tls-verify", "accept any certificate of a member; only for tests"),
+            Flag.of(
+                    "dial-keepalive-time",
+                    Kind.DURATION,
+                    "0s",
+                    "how often the connection to a member is checked (0 for never)"),
+            Flag.of(
+                    "dial-keepalive-timeout",
+                    Kind.DURATION,
+                    "20s",
+                    "close a connection without an answer after this time"),
+            Flag.flag("permit-without-stream", "also check connections without calls"),
+            Flag.number("max-recv-bytes", Integer.MAX_VALUE, "largest answer").taking("BYTES"));
 
     /**
      * Returns the settings. Blocks while it looks for SRV records.
@@ -77,33 +59,38 @@ final class ClusterOptions {
      * @throws IOException if the certificate cannot be read
      */
     Proxy.Cluster settings(SrvOptions discovery) throws IOException {
-        if (certificate.isEmpty() != key.isEmpty()) {
+        if (flags.text("cert").isEmpty() != flags.text("key").isEmpty()) {
             throw new IllegalArgumentException("--cert and --key must be used together");
         }
-        if (!certificate.isEmpty()) {
-            refuseUser(Path.of(certificate));
+        if (!flags.text("cert").isEmpty()) {
+            refuseUser(Path.of(flags.text("cert")));
         }
         var connections = new ConnectionOptions(
-                ConnectionOptions.tls(new TlsFiles(certificate, key, authorities, ""), "", anyCertificate),
-                anyCertificate || !(certificate + authorities).isEmpty(),
+                ConnectionOptions.tls(
+                        new TlsFiles(flags.text("cert"), flags.text("key"), flags.text("cacert"), ""),
+                        "",
+                        flags.is("insecure-skip-tls-verify")),
+                flags.is("insecure-skip-tls-verify") || !(flags.text("cert") + flags.text("cacert")).isEmpty(),
                 CONNECT_TIMEOUT,
-                pingInterval,
-                pingTimeout,
-                pingsWhenIdle,
-                responseBytesMax > 0 ? (int) Math.min(responseBytesMax, Integer.MAX_VALUE) : Integer.MAX_VALUE);
+                flags.duration("dial-keepalive-time"),
+                flags.duration("dial-keepalive-timeout"),
+                flags.is("permit-without-stream"),
+                flags.number("max-recv-bytes") > 0
+                        ? (int) Math.min(flags.number("max-recv-bytes"), Integer.MAX_VALUE)
+                        : Integer.MAX_VALUE);
         var members = discovery.domain().isEmpty()
-                ? endpoints.stream().map(String::strip)
+                ? flags.list("endpoints").stream().map(String::strip)
                 : discovery.find().stream().map(NameServer.ClientEndpoint::url);
-        return new Proxy.Cluster(members.toList(), syncInterval, connections);
+        return new Proxy.Cluster(members.toList(), flags.duration("endpoints-auto-sync-interval"), connections);
     }
 
     /** Rejects a certificate that names a user: the cluster would treat all clients as that user. */
     private static void refuseUser(Path file) throws IOException {
         String subject;
         try (var input = Files.newInputStream(file)) {
-            var certificate =
+            var parsed =
                     (X509Certificate) CertificateFactory.getInstance("X.509").generateCertificate(input);
-            subject = certificate.getSubjectX500Principal().getName();
+            subject = parsed.getSubjectX500Principal().getName();
         } catch (CertificateException e) {
             throw new IllegalArgumentException("--cert " + file + " contains no certificate: " + e.getMessage(), e);
         }

@@ -2,54 +2,45 @@
 package org.kvorum.proxy.grpc;
 
 import java.io.IOException;
-import java.util.Objects;
-import java.util.concurrent.Callable;
+import java.util.List;
 import java.util.concurrent.CountDownLatch;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 import org.kvorum.api.env.Environment;
+import org.kvorum.cli.CommandFailure;
+import org.kvorum.cli.Values;
+import org.kvorum.cli.command.Manual;
+import org.kvorum.cli.command.Subcommand;
+import org.kvorum.cli.flags.Flag;
 import org.kvorum.proxy.common.ClassPathServices;
+import org.kvorum.proxy.common.ProxyHandler;
 import org.kvorum.proxy.common.SrvOptions;
 import org.kvorum.sockets.ServiceManager;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import picocli.CommandLine;
-import picocli.CommandLine.ArgGroup;
-import picocli.CommandLine.Command;
-import picocli.CommandLine.Mixin;
-import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Spec;
 
 /** {@code kvorum grpc-proxy start}. */
-@Command(
-        name = "start",
-        mixinStandardHelpOptions = true,
-        sortOptions = false,
-        abbreviateSynopsis = true,
-        description = "Forwards the calls of clients to a cluster. Equal watches share one watch of the cluster,"
-                + " and repeated serializable reads are answered from memory.")
-public final class GrpcProxyCommand implements Callable<Integer> {
+public final class GrpcProxyCommand {
     private static final Logger LOG = LoggerFactory.getLogger(GrpcProxyCommand.class);
 
-    @Spec
-    private @Nullable CommandSpec spec;
+    private final Values flags;
 
-    @ArgGroup(validate = false, heading = "%nClients:%n")
-    private ListenOptions clients = new ListenOptions();
+    GrpcProxyCommand(Values flags) {
+        this.flags = flags;
+    }
 
-    @ArgGroup(validate = false, heading = "%nCluster:%n")
-    private ClusterOptions cluster = new ClusterOptions();
+    /** Returns the subcommand {@code start}. */
+    public static Subcommand command() {
+        var manual = Manual.of("start", "", "Start the gRPC proxy")
+                .details("Forwards the calls of clients to a cluster.\nEqual watches share one watch of the cluster,"
+                        + "\nand repeated serializable reads are answered from memory.")
+                .examples("kvorum grpc-proxy start --endpoints host1:2379,host2:2379,host3:2379");
+        var flags = Stream.of(ListenOptions.FLAGS, ClusterOptions.FLAGS, SrvOptions.FLAGS, ServiceOptions.FLAGS)
+                .flatMap(List::stream)
+                .toArray(Flag[]::new);
+        return Subcommand.of(manual, ProxyHandler.of(values -> new GrpcProxyCommand(values).run()), flags);
+    }
 
-    @Mixin
-    private SrvOptions discovery = new SrvOptions();
-
-    @ArgGroup(validate = false, heading = "%nKeys and the list of proxies:%n")
-    private ServiceOptions services = new ServiceOptions();
-
-    /** Creates the command. */
-    public GrpcProxyCommand() {}
-
-    @Override
-    public Integer call() throws IOException, InterruptedException {
+    private void run() throws IOException, InterruptedException {
         var proxy = open();
         var end = new CountDownLatch(1);
         Runtime.getRuntime().addShutdownHook(new Thread(() -> {
@@ -58,7 +49,6 @@ public final class GrpcProxyCommand implements Callable<Integer> {
         }));
         ServiceManager.ready();
         end.await();
-        return 0;
     }
 
     /**
@@ -68,17 +58,17 @@ public final class GrpcProxyCommand implements Callable<Integer> {
      */
     Proxy open() throws IOException {
         try {
-            var keys = services.settings();
-            var members = cluster.settings(discovery);
-            var proxy = new Proxy(members, keys, clients.settings(), ClassPathServices.load(Environment.class));
+            var keys = new ServiceOptions(flags).settings();
+            var members = new ClusterOptions(flags).settings(new SrvOptions(flags));
+            var proxy = new Proxy(
+                    members, keys, new ListenOptions(flags).settings(), ClassPathServices.load(Environment.class));
             LOG.atInfo()
                     .addKeyValue("address", proxy.addresses().toString())
                     .addKeyValue("endpoints", members.endpoints())
                     .log("started gRPC proxy");
             return proxy;
         } catch (IllegalArgumentException e) {
-            throw new CommandLine.ParameterException(
-                    Objects.requireNonNull(spec).commandLine(), e.getMessage(), e);
+            throw new CommandFailure(CommandFailure.ERROR, String.valueOf(e.getMessage()));
         }
     }
 }

@@ -2,9 +2,11 @@
 package org.kvorum.proxy.grpc;
 
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
+import org.kvorum.cli.Values;
+import org.kvorum.cli.flags.Flag;
+import org.kvorum.cli.flags.Kind;
 import org.kvorum.config.TlsFlags;
 import org.kvorum.http.ServerOptions;
 import org.kvorum.http.ServerSecurity;
@@ -15,102 +17,49 @@ import org.kvorum.text.MemberUrl;
 import org.kvorum.tls.TlsFiles;
 import org.kvorum.tls.TlsProtocols;
 import org.kvorum.tls.TlsProvider;
-import picocli.CommandLine.Option;
 
 /** The flags for the side of the clients. */
-final class ListenOptions {
-    @Option(
-            names = "--listen-addr",
-            paramLabel = "HOST:PORT",
-            description = "Address for clients (default ${DEFAULT-VALUE}).")
-    private String address = "127.0.0.1:23790";
-
-    @Option(
-            names = "--metrics-addr",
-            paramLabel = "URL",
-            description = "Additional URL for the pages with metrics and health.")
-    private String metricsUrl = "";
-
-    @Option(names = "--cert-file", paramLabel = "FILE", description = "Serve TLS with this certificate.")
-    private String certificate = "";
-
-    @Option(names = "--key-file", paramLabel = "FILE", description = "The private key of the certificate.")
-    private String key = "";
-
-    @Option(
-            names = "--trusted-ca-file",
-            paramLabel = "FILE",
-            description = "Accept only clients with a certificate that is valid by these CA certificates.")
-    private String authorities = "";
-
-    @Option(names = "--client-crl-file", paramLabel = "FILE", description = "List of revoked client certificates.")
-    private String revoked = "";
-
-    @Option(names = "--auto-tls", description = "Serve TLS with a certificate that the proxy creates itself.")
-    private boolean autoTls;
-
-    @Option(
-            names = "--self-signed-cert-validity",
-            paramLabel = "YEARS",
-            description = "Validity of that certificate (default ${DEFAULT-VALUE}).")
-    private long certificateYears = 1;
-
-    @Option(
-            names = "--data-dir",
-            paramLabel = "DIRECTORY",
-            description = "Directory of that certificate (default ${DEFAULT-VALUE}).")
-    private Path dataDirectory = Path.of("default.proxy");
-
-    @Option(
-            names = "--listen-cipher-suites",
-            paramLabel = "NAMES",
-            description = "Allowed cipher suites, separated by commas; by default those of the JDK.")
-    private String cipherSuites = "";
-
-    @Option(
-            names = "--tls-min-version",
-            paramLabel = "VERSION",
-            description = "Oldest version of TLS (default ${DEFAULT-VALUE}).")
-    private String tlsMin = "TLS1.2";
-
-    @Option(names = "--tls-max-version", paramLabel = "VERSION", description = "Newest version of TLS.")
-    private String tlsMax = "";
-
-    @Option(
-            names = "--max-concurrent-streams",
-            paramLabel = "COUNT",
-            description = "Most concurrent calls on one connection.")
-    private long streamsMax;
-
-    @Option(
-            names = "--max-send-bytes",
-            paramLabel = "BYTES",
-            description = "Largest request (default ${DEFAULT-VALUE}).")
-    private long requestBytesMax = 1_572_864;
-
-    @Option(
-            names = "--grpc-keepalive-min-time",
-            paramLabel = "DURATION",
-            defaultValue = "5s",
-            description = "Disconnect clients that send pings more often (default ${DEFAULT-VALUE}).")
-    private Duration pingMin = Duration.ZERO;
-
-    @Option(
-            names = "--grpc-keepalive-interval",
-            paramLabel = "DURATION",
-            defaultValue = "2h",
-            description = "How often idle connections are checked (default ${DEFAULT-VALUE}; 0 for never).")
-    private Duration pingInterval = Duration.ZERO;
-
-    @Option(
-            names = "--grpc-keepalive-timeout",
-            paramLabel = "DURATION",
-            defaultValue = "20s",
-            description = "Close a connection without an answer after this time (default ${DEFAULT-VALUE}).")
-    private Duration pingTimeout = Duration.ZERO;
-
-    @Option(names = "--enable-pprof", description = "Offer profiles of the proxy below /debug/pprof/.")
-    private boolean profiles;
+record ListenOptions(Values flags) {
+    static final List<Flag> FLAGS = List.of(
+            Flag.text("listen-addr", "127.0.0.1:23790", "address for clients").taking("HOST:PORT"),
+            Flag.text("metrics-addr", "", "additional URL for the pages with metrics and health")
+                    .taking("URL"),
+            Flag.text("cert-file", "", "serve TLS with this certificate").taking("FILE"),
+            Flag.text("key-file", "", "the private key of the certificate").taking("FILE"),
+            Flag.text(
+                            "trusted-ca-file",
+                            "",
+                            "accept only clients with a certificate that is valid by these CA certificates")
+                    .taking("FILE"),
+            Flag.text("client-crl-file", "", "list of revoked client certificates")
+                    .taking("FILE"),
+            Flag.flag("auto-tls", "serve TLS with a certificate that the proxy creates itself"),
+            Flag.number("self-signed-cert-validity", 1, "validity of that certificate")
+                    .taking("YEARS"),
+            Flag.text("data-dir", "default.proxy", "directory of that certificate")
+                    .taking("DIRECTORY"),
+            Flag.text(
+                            "listen-cipher-suites",
+                            "",
+                            "allowed cipher suites, separated by commas; by default those of the JDK")
+                    .taking("NAMES"),
+            Flag.text("tls-min-version", "TLS1.2", "oldest version of TLS").taking("VERSION"),
+            Flag.text("tls-max-version", "", "newest version of TLS").taking("VERSION"),
+            Flag.number("max-concurrent-streams", 0, "most concurrent calls on one connection")
+                    .taking("COUNT"),
+            Flag.number("max-send-bytes", 1_572_864, "largest request").taking("BYTES"),
+            Flag.of("grpc-keepalive-min-time", Kind.DURATION, "5s", "disconnect clients that send pings more often"),
+            Flag.of(
+                    "grpc-keepalive-interval",
+                    Kind.DURATION,
+                    "2h",
+                    "how often idle connections are checked (0 for never)"),
+            Flag.of(
+                    "grpc-keepalive-timeout",
+                    Kind.DURATION,
+                    "20s",
+                    "close a connection without an answer after this time"),
+            Flag.flag("enable-pprof", "offer profiles of the proxy below /debug/pprof/"));
 
     /**
      * Returns the settings of the server.
@@ -119,26 +68,42 @@ final class ListenOptions {
      */
     ProxyServer.Settings settings() {
         // Each of these flags alone is a mistake, which the server explains.
-        boolean secure = autoTls || !(certificate + key + authorities + revoked).isEmpty();
-        var suites = Stream.of(cipherSuites.split(",", -1))
+        boolean secure = flags.is("auto-tls")
+                || !(flags.text("cert-file")
+                                + flags.text("key-file")
+                                + flags.text("trusted-ca-file")
+                                + flags.text("client-crl-file"))
+                        .isEmpty();
+        var suites = Stream.of(flags.text("listen-cipher-suites").split(",", -1))
                 .map(String::strip)
                 .filter(name -> !name.isEmpty())
                 .toList();
-        TlsFlags.check(tlsMin, tlsMax, suites);
+        TlsFlags.check(flags.text("tls-min-version"), flags.text("tls-max-version"), suites);
         var security = new ServerSecurity(
-                new TlsFiles(certificate, key, authorities, revoked),
+                new TlsFiles(
+                        flags.text("cert-file"),
+                        flags.text("key-file"),
+                        flags.text("trusted-ca-file"),
+                        flags.text("client-crl-file")),
                 false,
                 List.of(),
-                new TlsProtocols(suites, tlsMin, tlsMax),
+                new TlsProtocols(suites, flags.text("tls-min-version"), flags.text("tls-max-version")),
                 TlsProvider.AUTO,
-                dataDirectory.resolve("fixtures/client"),
-                autoTls ? certificateYears : 0);
+                Path.of(flags.text("data-dir")).resolve("fixtures/client"),
+                flags.is("auto-tls") ? flags.number("self-signed-cert-validity") : 0);
         var limits = new GrpcLimits(
-                GrpcLimits.withOverhead(requestBytesMax), streamsMax, pingMin, pingInterval, pingTimeout);
+                GrpcLimits.withOverhead(flags.number("max-send-bytes")),
+                flags.number("max-concurrent-streams"),
+                flags.duration("grpc-keepalive-min-time"),
+                flags.duration("grpc-keepalive-interval"),
+                flags.duration("grpc-keepalive-timeout"));
         return new ProxyServer.Settings(
-                MemberUrl.ofListener((secure ? "https://" : "http://") + Addresses.listening(address)),
-                metricsUrl.isEmpty() ? List.of() : List.of(MemberUrl.ofListener(metricsUrl)),
+                MemberUrl.ofListener(
+                        (secure ? "https://" : "http://") + Addresses.listening(flags.text("listen-addr"))),
+                flags.text("metrics-addr").isEmpty()
+                        ? List.of()
+                        : List.of(MemberUrl.ofListener(flags.text("metrics-addr"))),
                 new ServerOptions(limits, security, false, new ServerErrors("etcdserver: ")),
-                profiles);
+                flags.is("enable-pprof"));
     }
 }

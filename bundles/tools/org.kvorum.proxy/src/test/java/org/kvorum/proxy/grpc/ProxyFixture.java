@@ -19,12 +19,13 @@ import java.util.Arrays;
 import java.util.Deque;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.kvorum.cli.flags.FlagException;
+import org.kvorum.cli.flags.WordReader;
 import org.kvorum.embed.KvorumConfig;
 import org.kvorum.embed.KvorumServer;
 import org.kvorum.proto.etcdserverpb.KVGrpc;
 import org.kvorum.proto.etcdserverpb.PutRequest;
 import org.kvorum.proto.etcdserverpb.RangeRequest;
-import org.kvorum.proxy.Proxies;
 
 /** Members, proxies and clients, which are closed together. */
 final class ProxyFixture implements AutoCloseable {
@@ -51,11 +52,21 @@ final class ProxyFixture implements AutoCloseable {
     Proxy proxy(String... flags) throws IOException {
         var all = new ArrayList<>(List.of("--listen-addr=127.0.0.1:0", "--endpoints=" + endpoints()));
         all.addAll(Arrays.asList(flags));
-        var command = new GrpcProxyCommand();
-        Proxies.commandLine(command).parseArgs(all.toArray(String[]::new));
+        var command = command(all);
         var proxy = command.open();
         open.push(proxy::close);
         return proxy;
+    }
+
+    static GrpcProxyCommand command(List<String> words) {
+        try {
+            return new GrpcProxyCommand(
+                    new WordReader(GrpcProxyCommand.command().flags())
+                            .read(words)
+                            .values());
+        } catch (FlagException e) {
+            throw new AssertionError(e);
+        }
     }
 
     String endpoints() {

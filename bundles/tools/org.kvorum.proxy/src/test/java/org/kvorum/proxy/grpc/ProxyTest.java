@@ -14,10 +14,12 @@ import com.google.protobuf.ByteString;
 import io.grpc.StatusRuntimeException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.kvorum.cli.CommandFailure;
 import org.kvorum.proto.etcdserverpb.AuthEnableRequest;
 import org.kvorum.proto.etcdserverpb.AuthGrpc;
 import org.kvorum.proto.etcdserverpb.AuthUserAddRequest;
@@ -37,8 +39,6 @@ import org.kvorum.proto.etcdserverpb.SnapshotRequest;
 import org.kvorum.proto.v3lockpb.LockGrpc;
 import org.kvorum.proto.v3lockpb.LockRequest;
 import org.kvorum.proto.v3lockpb.UnlockRequest;
-import org.kvorum.proxy.Proxies;
-import picocli.CommandLine;
 
 @Timeout(120)
 final class ProxyTest {
@@ -224,11 +224,10 @@ final class ProxyTest {
     }
 
     private static String mistake(String flag) {
-        var command = new GrpcProxyCommand();
-        Proxies.commandLine(command).parseArgs(flag);
+        var command = ProxyFixture.command(List.of(flag));
         try {
             command.open();
-        } catch (CommandLine.ParameterException | UncheckedIOException e) {
+        } catch (CommandFailure | UncheckedIOException e) {
             return String.valueOf(e.getMessage());
         } catch (java.io.IOException e) {
             throw new AssertionError(e);
