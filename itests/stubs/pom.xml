@@ -14,7 +14,7 @@
   <artifactId>org.kvorum.itests.stubs</artifactId>
 
   <name>org.kvorum.itests.stubs</name>
-  <description>etcd's services for grpc-java, which tests use as an independent client and server. No bundle.</description>
+  <description>etcd's and Kvorum's services for grpc-java, which tests use as an independent client and server. No bundle.</description>
 
   <properties>
     <forbiddenapis.skip>true</forbiddenapis.skip>

@@ -21,6 +21,7 @@ import org.kvorum.api.transport.PeerUnavailableException;
 import org.kvorum.api.transport.PeerVersions;
 import org.kvorum.api.transport.PromoteReply;
 import org.kvorum.api.transport.TransportOptions;
+import org.kvorum.bytes.Bytes;
 import org.kvorum.concurrent.EventLoop;
 import org.kvorum.raft.Message;
 import org.kvorum.raft.RaftCodec;
@@ -187,7 +188,7 @@ final class SimPeerClient implements PeerClient {
     }
 
     @Override
-    public CompletionStage<Optional<String>> answer(List<String> urls, PeerQuestion question, Duration timeout) {
+    public CompletionStage<Optional<Bytes>> answer(List<String> urls, PeerQuestion question, Duration timeout) {
         return ask(urls, timeout, target -> target.service().answer(question));
     }
 

@@ -279,7 +279,7 @@ final class Node implements PeerHandler, PeerService, AutoCloseable {
     }
 
     @Override
-    public CompletionStage<Optional<String>> answer(PeerQuestion question) {
+    public CompletionStage<Optional<Bytes>> answer(PeerQuestion question) {
         return CompletableFuture.completedFuture(Optional.empty());
     }
 

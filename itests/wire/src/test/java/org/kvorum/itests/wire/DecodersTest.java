@@ -120,10 +120,9 @@ class DecodersTest {
             "LeaderKey",
             "LeaderMessage",
             "NameLeaseValue",
-            // a request without fields, and a response of Kvorum that has no protobuf type: InspectionTest
+            // the messages of kvorum.proto: InspectionTest, BackupRangeTest, RevisionTimesTest, KvorumProtoTest
             "InspectionService",
             "InspectionCodec",
-            // messages of Kvorum that have no protobuf type: BackupRangeTest, RevisionTimesTest
             "BackupRange",
             "RevisionTimes",
             // as parts of other messages, or by tests of their own in this class

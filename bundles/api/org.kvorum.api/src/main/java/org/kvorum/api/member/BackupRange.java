@@ -23,10 +23,7 @@ import org.kvorum.command.KeyRange;
 public record BackupRange(KeyRange keys, long limit, RecoveryTarget recoveryTarget) {
     private static final int NUMBERS_BYTES = 48;
 
-    /**
-     * Returns the wire format of protobuf: {@code 1 key, 2 range end, 3 limit, 4 revision, 5 time in ms, 6 log index}.
-     * Without the last three, it means the latest point in time.
-     */
+    /** Returns the message {@code RangeBackupRequest} of {@code kvorum.proto}. */
     public Bytes encode() {
         var out = new WireWriter(keys.key().length() + keys.rangeEnd().length() + NUMBERS_BYTES)
                 .bytes(1, keys.key())

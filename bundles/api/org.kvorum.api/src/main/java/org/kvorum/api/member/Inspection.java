@@ -8,17 +8,21 @@ import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.bytes.Bytes;
 
 /**
- * The diagnostic data that a Kvorum member reports in addition to its own status: the response of
- * {@link ApiMethod#INSPECT}. The member needs no quorum for it.
+ * The status of a Kvorum member: the message {@code InspectResponse} of {@code kvorum.proto}. Clients get it from
+ * {@link ApiMethod#INSPECT}, and peers get {@linkplain #forPeers a part of it}. The member needs no quorum for it.
+ * Times are encoded in whole milliseconds.
  *
- * @param time its clock, in whole milliseconds
+ * @param time its clock
  * @param joined whether it has {@linkplain KvorumMember#joined joined} its cluster, and so serves other methods too
  * @param fault its {@linkplain KvorumMember#fault fault}
  * @param lastIndex the last index of its log; 0 while it has a fault
  * @param members the members as applied there
- * @param repairs what it knows about repairs
+ * @param repairs what it knows about repairs; the {@linkplain RepairReport.Cluster#token tokens} are not encoded
  * @param space its free space; without prefixes unless the caller may see all keys
- * @param backup what it knows about the backup; times are in whole milliseconds
+ * @param backup what it knows about the backup
+ * @param learnersMax its {@code --max-learners}
+ * @param status the state of Raft and of the store; empty without a usable store. The alarms are not encoded
+ * @param report its current report; only for peers, and only with {@code --auto-repair}
  */
 public record Inspection(
         Instant time,
@@ -26,54 +30,38 @@ public record Inspection(
         Optional<MemberFault> fault,
         long lastIndex,
         List<MemberInfo> members,
-        Repairs repairs,
+        RepairStatus repairs,
         SpaceStatus space,
-        BackupStatus backup) {
+        BackupStatus backup,
+        long learnersMax,
+        Optional<MemberStatus> status,
+        Optional<RepairReport> report) {
     /** Copies the list. */
     public Inspection {
         members = List.copyOf(members);
     }
 
-    /**
-     * The repairs, as a member knows them.
-     *
-     * @param enabled whether it has {@code --auto-repair}
-     * @param learnersMax its {@code --max-learners}
-     * @param reports what the members have last reported about themselves, sorted by id
-     * @param pendingReplacements the members that have left to be replaced, and have no replacement yet
-     * @param history its own last actions, oldest first; times are in whole milliseconds
-     * @param quarantined its directories with quarantined data that may have writes which the cluster lacks
-     */
-    public record Repairs(
-            boolean enabled,
-            long learnersMax,
-            List<Report> reports,
-            List<MemberInfo> pendingReplacements,
-            List<RepairEvent> history,
-            List<String> quarantined) {
-        /** Copies the lists. */
-        public Repairs {
-            reports = List.copyOf(reports);
-            pendingReplacements = List.copyOf(pendingReplacements);
-            history = List.copyOf(history);
-            quarantined = List.copyOf(quarantined);
-        }
+    /** Returns the part that a member serves on its peer port, which may be open to unauthenticated clients. */
+    public static Inspection forPeers(Optional<MemberStatus> status, Optional<RepairReport> report) {
+        return new Inspection(
+                Instant.EPOCH,
+                false,
+                Optional.empty(),
+                0,
+                List.of(),
+                RepairStatus.DISABLED,
+                SpaceStatus.UNKNOWN,
+                BackupStatus.OFF,
+                0,
+                status,
+                report);
     }
 
-    /**
-     * The part of a {@link RepairReport} that is for humans.
-     *
-     * @param memberId the id in the member list
-     * @param state the state of that member
-     * @param detail what is wrong, or what it waits for
-     * @param inRaft whether it takes part in Raft, as a member with an intact WAL does during the repair of its store
-     */
-    public record Report(long memberId, RepairReport.State state, String detail, boolean inRaft) {}
-
-    /** Returns the same facts for a client that may not see all keys: prefixes are parts of keys. */
+    /** Returns the same status for a client that may not see all keys: prefixes are parts of keys. */
     public Inspection withoutPrefixes() {
         var unnamed = new SpaceStatus(space.forecasts(), List.of());
-        return new Inspection(time, joined, fault, lastIndex, members, repairs, unnamed, backup);
+        return new Inspection(
+                time, joined, fault, lastIndex, members, repairs, unnamed, backup, learnersMax, status, report);
     }
 
     /** Returns the response in the wire format of protobuf. */
@@ -82,7 +70,8 @@ public record Inspection(
     }
 
     /**
-     * Reads a response. Leaves out fields, states and limits that only a later version knows.
+     * Reads a response. Leaves out fields, limits and reports in {@link #repairs} that only a later version knows. An
+     * unknown state in {@link #report} is read as {@code STALLED}, so that it does not count as healthy.
      *
      * @throws org.kvorum.bytes.WireFormatException if it is malformed
      */

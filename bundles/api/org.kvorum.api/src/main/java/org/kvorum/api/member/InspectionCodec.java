@@ -2,31 +2,33 @@
 package org.kvorum.api.member;
 
 import static org.kvorum.bytes.WireReader.BYTES;
+import static org.kvorum.bytes.WireReader.VARINT;
 import static org.kvorum.bytes.WireReader.findBytes;
+import static org.kvorum.bytes.WireReader.findMessage;
 import static org.kvorum.bytes.WireReader.findMessageOrEmpty;
 import static org.kvorum.bytes.WireReader.findNumber;
 import static org.kvorum.bytes.WireReader.findText;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.kvorum.api.kv.PrefixSize;
+import org.kvorum.api.member.MaintenanceStatus.Defragmentation;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
 
 /**
- * The wire format of an {@link Inspection}. Constants travel by name.
- *
- * <pre>
- * 1 time in ms   2 joined   3 fault {1 corrupt, 2 reason}   4 last index
- * 5 members {1 id, 2 name, 3 peer URLs, 4 client URLs, 5 learner}
- * 6 repairs {1 enabled, 2 most learners, 3 reports {1 id, 2 state, 3 detail, 4 in Raft},
- *            4 history {1 ms, 2 action, 3 reason}, 5 pending replacements, as members, 6 quarantined directories}
- * 7 space {1 forecasts {1 limit, 2 free bytes, 3 seconds}, 2 prefixes {1 prefix, 2 bytes, 3 bytes of history}}
- * 8 backup {1 target, 2 timeline, 3 writing, 4 lag in ms, 5 last snapshot in ms, 6 last verification in ms, 7 problems}
- * </pre>
+ * The wire format of an {@link Inspection}, as {@code kvorum.proto} defines it. It is written by hand because generated
+ * classes are slow to load. The number of an enum constant is its ordinal plus one.
  */
 final class InspectionCodec {
     private static final int USUAL_BYTES = 1024;
@@ -43,10 +45,16 @@ final class InspectionCodec {
                         out.message(3, body -> body.bool(1, fault.corrupt()).string(2, fault.reason())));
         out.varint(4, inspection.lastIndex());
         inspection.members().forEach(member -> out.message(5, body -> write(body, member)));
-        return out.message(6, body -> write(body, inspection.repairs()))
+        out.message(6, body -> write(body, inspection.repairs()))
                 .message(7, body -> write(body, inspection.space()))
                 .message(8, body -> write(body, inspection.backup()))
-                .toBytes();
+                .varint(9, inspection.learnersMax());
+        inspection.status().ifPresent(status -> out.message(10, body -> write(body, status)));
+        inspection
+                .report()
+                .ifPresent(report -> out.message(
+                        11, body -> write(body, report, report.cluster().token())));
+        return out.toBytes();
     }
 
     private static void write(WireWriter out, MemberInfo member) {
@@ -56,26 +64,72 @@ final class InspectionCodec {
         out.bool(5, member.learner());
     }
 
-    private static void write(WireWriter out, Inspection.Repairs repairs) {
-        out.bool(1, repairs.enabled()).varint(2, repairs.learnersMax());
-        for (var report : repairs.reports()) {
-            out.message(3, body -> body.varint(1, report.memberId())
-                    .string(2, report.state().name())
-                    .string(3, report.detail())
-                    .bool(4, report.inRaft()));
-        }
+    private static void write(WireWriter out, MemberStatus status) {
+        out.varint(1, status.memberId())
+                .varint(2, status.clusterId())
+                .varint(3, status.term())
+                .varint(4, status.leader())
+                .bool(5, status.learner())
+                .varint(6, status.committedIndex())
+                .varint(7, status.appliedIndex())
+                .varint(8, status.revision())
+                .string(9, status.clusterVersion())
+                .string(10, status.storageVersion())
+                .varint(11, status.dbSizeBytes())
+                .varint(12, status.dbSizeInUseBytes())
+                .varint(13, status.quotaBytes());
+    }
+
+    private static void write(WireWriter out, RepairStatus repairs) {
+        out.bool(1, repairs.enabled());
+        new TreeMap<>(repairs.reports())
+                .forEach((id, report) ->
+                        out.message(2, entry -> entry.varint(1, id).message(2, body -> write(body, report, 0))));
         for (var event : repairs.history()) {
-            out.message(4, body -> body.varint(1, event.time().toEpochMilli())
+            out.message(3, body -> body.varint(1, event.time().toEpochMilli())
                     .string(2, event.action())
                     .string(3, event.reason()));
         }
-        repairs.pendingReplacements().forEach(member -> out.message(5, body -> write(body, member)));
-        repairs.quarantined().forEach(path -> out.string(6, path));
+        repairs.quarantined().forEach(path -> out.string(4, path));
+    }
+
+    private static void write(WireWriter out, RepairReport report, long token) {
+        var data = report.data();
+        var cluster = report.cluster();
+        var maintenance = report.maintenance();
+        out.varint(1, report.memberId())
+                .varint(2, number(report.state()))
+                .string(3, report.detail())
+                .varint(4, report.term())
+                .bool(5, report.blank())
+                .varint(6, data.appliedIndex())
+                .varint(7, data.revision())
+                .bool(8, data.exact())
+                .varint(9, data.sizeBytes())
+                .bool(10, report.leads())
+                .bool(11, report.confirmed())
+                .varint(12, cluster.id())
+                .varint(13, token);
+        cluster.pendingReplacements().forEach(member -> out.message(14, body -> write(body, member)));
+        cluster.replacements()
+                .forEach((id, mark) ->
+                        out.message(15, entry -> entry.varint(1, id).message(2, body -> write(body, mark))));
+        cluster.forcedOut().forEach(id -> out.varintPresent(16, id));
+        out.varint(17, number(maintenance.defragmentation()))
+                .bool(18, maintenance.hasSpace())
+                .varint(19, maintenance.delayMillis())
+                .bool(20, maintenance.coolingDown());
+    }
+
+    private static void write(WireWriter out, Replacement mark) {
+        out.bool(1, mark.voter())
+                .varint(2, mark.repairs())
+                .varint(3, mark.time().getEpochSecond());
     }
 
     private static void write(WireWriter out, SpaceStatus space) {
         for (var forecast : space.forecasts()) {
-            out.message(1, body -> body.string(1, forecast.limit().name())
+            out.message(1, body -> body.varint(1, number(forecast.limit()))
                     .varint(2, forecast.freeBytes())
                     .varint(3, forecast.secondsUntilFull()));
         }
@@ -105,7 +159,10 @@ final class InspectionCodec {
                 all(5, in).map(InspectionCodec::member).toList(),
                 repairs(findMessageOrEmpty(6, in)),
                 space(findMessageOrEmpty(7, in)),
-                backup(findMessageOrEmpty(8, in)));
+                backup(findMessageOrEmpty(8, in)),
+                findNumber(9, in),
+                Optional.ofNullable(findMessage(10, in)).map(InspectionCodec::status),
+                Optional.ofNullable(findMessage(11, in)).map(InspectionCodec::report));
     }
 
     private static MemberInfo member(Bytes in) {
@@ -117,25 +174,82 @@ final class InspectionCodec {
                 findNumber(5, in) != 0);
     }
 
-    private static Inspection.Repairs repairs(Bytes in) {
-        var reports = all(3, in).flatMap(report -> named(RepairReport.State.values(), findText(2, report))
-                .map(state -> new Inspection.Report(
-                        findNumber(1, report), state, findText(3, report), findNumber(4, report) != 0)));
-        var history = all(4, in)
+    private static MemberStatus status(Bytes in) {
+        return new MemberStatus(
+                findNumber(1, in),
+                findNumber(2, in),
+                findNumber(3, in),
+                findNumber(4, in),
+                findNumber(5, in) != 0,
+                findNumber(6, in),
+                findNumber(7, in),
+                findNumber(8, in),
+                findText(9, in),
+                findText(10, in),
+                findNumber(11, in),
+                findNumber(12, in),
+                findNumber(13, in),
+                List.of());
+    }
+
+    private static RepairStatus repairs(Bytes in) {
+        var history = all(3, in)
                 .map(event -> new RepairEvent(
                         Instant.ofEpochMilli(findNumber(1, event)), findText(2, event), findText(3, event)));
-        return new Inspection.Repairs(
+        return new RepairStatus(
                 findNumber(1, in) != 0,
-                findNumber(2, in),
-                reports.toList(),
-                all(5, in).map(InspectionCodec::member).toList(),
+                map(2, in, report -> state(report).isEmpty() ? null : report(report)),
                 history.toList(),
-                all(6, in).map(Bytes::toStringUtf8).toList());
+                all(4, in).map(Bytes::toStringUtf8).toList());
+    }
+
+    private static Optional<RepairReport.State> state(Bytes report) {
+        return constant(RepairReport.State.values(), findNumber(2, report));
+    }
+
+    private static RepairReport report(Bytes in) {
+        var forcedOut = new HashSet<Long>();
+        var fields = new WireReader(in);
+        while (fields.next()) {
+            if (fields.tag() == VARINT + 16 || fields.tag() == BYTES + 16) {
+                fields.varints(forcedOut::add);
+            } else {
+                fields.skip();
+            }
+        }
+        var replacements = map(
+                15,
+                in,
+                mark -> new Replacement(
+                        findNumber(1, mark) != 0,
+                        (int) findNumber(2, mark),
+                        Instant.ofEpochSecond(findNumber(3, mark))));
+        var defragmentation =
+                constant(Defragmentation.values(), findNumber(17, in)).orElse(Defragmentation.ACTIVE);
+        return new RepairReport(
+                findNumber(1, in),
+                state(in).orElse(RepairReport.State.STALLED),
+                findText(3, in),
+                findNumber(4, in),
+                findNumber(5, in) != 0,
+                new RepairReport.Data(findNumber(6, in), findNumber(7, in), findNumber(8, in) != 0, findNumber(9, in)),
+                findNumber(10, in) != 0,
+                findNumber(11, in) != 0,
+                new RepairReport.Cluster(
+                        findNumber(12, in),
+                        findNumber(13, in),
+                        all(14, in).map(InspectionCodec::member).toList(),
+                        replacements,
+                        forcedOut),
+                new MaintenanceStatus(
+                        defragmentation, findNumber(18, in) != 0, findNumber(19, in), findNumber(20, in) != 0));
     }
 
     private static SpaceStatus space(Bytes in) {
-        var forecasts = all(1, in).flatMap(forecast -> named(SpaceStatus.Limit.values(), findText(1, forecast))
-                .map(limit -> new SpaceStatus.Forecast(limit, findNumber(2, forecast), findNumber(3, forecast))));
+        var forecasts = all(1, in)
+                .flatMap(forecast -> constant(SpaceStatus.Limit.values(), findNumber(1, forecast)).stream()
+                        .map(limit ->
+                                new SpaceStatus.Forecast(limit, findNumber(2, forecast), findNumber(3, forecast))));
         var prefixes =
                 all(2, in).map(size -> new PrefixSize(findBytes(1, size), findNumber(2, size), findNumber(3, size)));
         return new SpaceStatus(forecasts.toList(), prefixes.toList());
@@ -156,8 +270,24 @@ final class InspectionCodec {
         return millis == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(millis));
     }
 
-    private static <E extends Enum<E>> Stream<E> named(E[] constants, String name) {
-        return Stream.of(constants).filter(constant -> constant.name().equals(name));
+    @SuppressWarnings("EnumOrdinal") // a test compares the order with kvorum.proto
+    private static long number(Enum<?> constant) {
+        return constant.ordinal() + 1L;
+    }
+
+    private static <E extends Enum<E>> Optional<E> constant(E[] constants, long number) {
+        return Stream.of(constants)
+                .filter(constant -> number(constant) == number)
+                .findFirst();
+    }
+
+    /** Reads a map by member ID. Leaves out the entries whose value is read as {@code null}. */
+    private static <V> Map<Long, V> map(int field, Bytes message, Function<Bytes, @Nullable V> read) {
+        var map = new HashMap<Long, V>();
+        all(field, message)
+                .forEach(entry ->
+                        map.compute(findNumber(1, entry), (id, old) -> read.apply(findMessageOrEmpty(2, entry))));
+        return map;
     }
 
     private static Stream<Bytes> all(int field, Bytes message) {

@@ -9,6 +9,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.client.ErrorCode;
+import org.kvorum.bytes.Bytes;
 import org.kvorum.concurrent.Cancellable;
 import org.osgi.annotation.versioning.ProviderType;
 
@@ -53,7 +54,7 @@ public interface MemberCluster {
      *     {@link ErrorCode#MEMBER_NOT_FOUND}, with {@link ErrorCode#UNREACHABLE} if the member has not received the
      *     query, or with {@link ErrorCode#TIMEOUT} if it has received it, but its response is missing
      */
-    CompletableFuture<Optional<String>> ask(long id, String topic, String question, Duration timeout);
+    CompletableFuture<Optional<Bytes>> ask(long id, String topic, String question, Duration timeout);
 
     /**
      * Registers a handler for the {@linkplain #ask queries} of other members. Only those in the member list can send
@@ -63,5 +64,5 @@ public interface MemberCluster {
      * @param handler called on an event loop; must not block
      * @return unregisters the handler
      */
-    Cancellable answer(String topic, Function<String, CompletionStage<String>> handler);
+    Cancellable answer(String topic, Function<String, CompletionStage<Bytes>> handler);
 }

@@ -90,7 +90,7 @@ public record RevisionTimes(List<Span> spans) {
         return index < spans.size() ? Optional.of(spans.get(index)) : Optional.empty();
     }
 
-    /** Returns the wire format of protobuf: {@code 1 spans {1 last revision, 2 from, 3 to minus from}}. */
+    /** Returns the message {@code RevisionTimesResponse} of {@code kvorum.proto}. */
     public Bytes encode() {
         var out = new WireWriter(USUAL_SPAN_BYTES * spans.size());
         for (var span : spans) {

@@ -9,6 +9,7 @@ import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberStatus;
 import org.kvorum.api.member.RepairReport;
+import org.kvorum.bytes.Bytes;
 import org.kvorum.raft.Message;
 import org.osgi.annotation.versioning.ProviderType;
 
@@ -48,7 +49,7 @@ public interface PeerClient extends AutoCloseable {
     CompletionStage<Boolean> downgradeEnabled(List<String> urls, Duration timeout);
 
     /**
-     * Requests the report of a member with {@code --auto-repair} ({@code GET /kvorum/repair}); empty if the member
+     * Requests the report of a member with {@code --auto-repair} ({@code GET /kvorum/status}); empty if the member
      * responds that it has none.
      */
     CompletionStage<Optional<RepairReport>> repairReport(List<String> urls, Duration timeout);
@@ -63,7 +64,7 @@ public interface PeerClient extends AutoCloseable {
      * Notifies a Kvorum member that it should fetch a query and respond to it ({@code POST /kvorum/question}).
      * Completes with the response; empty if the member accepts no such queries.
      */
-    CompletionStage<Optional<String>> answer(List<String> urls, PeerQuestion question, Duration timeout);
+    CompletionStage<Optional<Bytes>> answer(List<String> urls, PeerQuestion question, Duration timeout);
 
     /** Fetches a query from the member that has named it ({@code POST /kvorum/ticket}); empty if it has none. */
     CompletionStage<Optional<String>> question(List<String> urls, PeerQuestion question, Duration timeout);

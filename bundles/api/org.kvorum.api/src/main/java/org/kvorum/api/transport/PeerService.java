@@ -8,6 +8,7 @@ import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberStatus;
 import org.kvorum.api.member.RepairReport;
+import org.kvorum.bytes.Bytes;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
@@ -51,7 +52,7 @@ public interface PeerService {
     CompletionStage<Void> sendDatabase(long to);
 
     /** Fetches a query from its sender, and responds to it; empty if there is no such topic, member or query. */
-    CompletionStage<Optional<String>> answer(PeerQuestion question);
+    CompletionStage<Optional<Bytes>> answer(PeerQuestion question);
 
     /** Returns a query that this member has for the sender, and forgets it; empty if there is none. */
     Optional<String> question(PeerQuestion question);

@@ -8,7 +8,7 @@ import org.osgi.annotation.versioning.ConsumerType;
 /** Responds for a member that waits for its repair. Called on a loop of the transport; must not block. */
 @ConsumerType
 public interface RecoveringPeerHandler {
-    /** Returns the report for {@code GET /kvorum/repair}. */
+    /** Returns the report for {@code GET /kvorum/status}. */
     CompletionStage<RepairReport> report();
 
     /**

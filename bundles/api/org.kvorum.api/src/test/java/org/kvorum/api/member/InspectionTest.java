@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.kv.PrefixSize;
@@ -21,11 +22,9 @@ final class InspectionTest {
                 Optional.of(new MemberFault(true, "a checksum differs")),
                 17,
                 List.of(new MemberInfo(-2, "m1", List.of("p1", "p2"), List.of("c1"), true)),
-                new Inspection.Repairs(
+                new RepairStatus(
                         true,
-                        2,
-                        List.of(new Inspection.Report(-2, RepairReport.State.HELD_BACK, "for 15s", true)),
-                        List.of(new MemberInfo(3, "m3", List.of("p3"), List.of(), false)),
+                        Map.of(-2L, RepairReport.idle(RepairReport.State.HELD_BACK, "for 15s", true)),
                         List.of(new RepairEvent(Instant.ofEpochMilli(99), "defragment", "it pays")),
                         List.of("/d/quarantine/1")),
                 new SpaceStatus(
@@ -38,7 +37,10 @@ final class InspectionTest {
                         Duration.ofMillis(1_500),
                         Optional.of(Instant.ofEpochMilli(1_000)),
                         Optional.of(Instant.ofEpochMilli(500)),
-                        List.of("one", "two")));
+                        List.of("one", "two")),
+                2,
+                Optional.empty(),
+                Optional.empty());
 
         assertThat(Inspection.decode(inspection.encode())).isEqualTo(inspection);
     }
@@ -51,10 +53,22 @@ final class InspectionTest {
     @Test
     void aStateOfALaterVersionIsLeftOut() {
         var response = new WireWriter(32)
-                .message(6, repairs -> repairs.bool(1, true).message(3, report -> report.string(2, "NEW")))
+                .message(6, repairs -> repairs.bool(1, true)
+                        .message(2, entry -> entry.message(2, report -> report.varint(2, 99))))
                 .toBytes();
 
         assertThat(Inspection.decode(response).repairs())
-                .isEqualTo(new Inspection.Repairs(true, 0, List.of(), List.of(), List.of(), List.of()));
+                .isEqualTo(new RepairStatus(true, Map.of(), List.of(), List.of()));
+    }
+
+    @Test
+    void aPeerOfALaterVersionIsNotTakenForHealthy() {
+        var response = new WireWriter(32)
+                .message(11, report -> report.varint(2, 99).varint(17, 99))
+                .toBytes();
+
+        var report = Inspection.decode(response).report().orElseThrow();
+        assertThat(report.state()).isEqualTo(RepairReport.State.STALLED);
+        assertThat(report.maintenance().defragmentation()).isEqualTo(MaintenanceStatus.Defragmentation.ACTIVE);
     }
 }

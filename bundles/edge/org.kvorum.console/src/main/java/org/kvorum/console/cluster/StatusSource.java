@@ -19,7 +19,6 @@ import org.kvorum.client.rpc.Credentials;
 import org.kvorum.client.rpc.RpcClient;
 import org.kvorum.client.rpc.Scheduler;
 import org.kvorum.concurrent.EventLoop;
-import org.kvorum.console.request.Base64Text;
 import org.kvorum.console.request.ConsoleServices;
 
 /**
@@ -39,14 +38,14 @@ public record StatusSource(ConsoleServices services, EventLog timeline, Environm
     /** The query for the page of the metrics. */
     static final String METRICS = "/metrics";
 
-    /** Serves one of the constants, or the path of a method with its response in base64. */
-    public CompletionStage<String> answer(String question) {
+    /** Serves one of the constants, or the path of a method with its response . */
+    public CompletionStage<Bytes> answer(String question) {
         if (question.equals(EVENTS)) {
             return CompletableFuture.completedFuture(
-                    Event.json(timeline.events()).toString());
+                    Bytes.utf8(Event.json(timeline.events()).toString()));
         }
         if (question.equals(METRICS)) {
-            return CompletableFuture.supplyAsync(this::metrics, loop);
+            return CompletableFuture.supplyAsync(() -> Bytes.utf8(metrics()), loop);
         }
         return method(question)
                 .flatMap(method -> services.channel().map(channel -> call(channel, method)))
@@ -68,12 +67,11 @@ public record StatusSource(ConsoleServices services, EventLog timeline, Environm
                 .collect(Collectors.joining("\n"));
     }
 
-    private CompletableFuture<String> call(RpcChannel channel, ApiMethod method) {
+    private CompletableFuture<Bytes> call(RpcChannel channel, ApiMethod method) {
         return new RpcClient(
                         ChannelSource.of(channel),
                         Credentials.NONE,
                         Scheduler.of(loop, environment.ticker(), environment.random()))
-                .call(method, Bytes.EMPTY, CallOptions.within(TIMEOUT).once())
-                .thenApply(Base64Text::encode);
+                .call(method, Bytes.EMPTY, CallOptions.within(TIMEOUT).once());
     }
 }

@@ -15,7 +15,6 @@ import org.kvorum.api.member.MemberInfo;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.client.net.HttpGetResponse;
 import org.kvorum.concurrent.Futures;
-import org.kvorum.console.request.Base64Text;
 
 /**
  * Connects one health check to the {@link StatusSource} of each member. It uses the peer port, because the client ports
@@ -45,20 +44,20 @@ record StatusSources(KvorumMember member, List<MemberInfo> members, StatusSource
         return members.stream()
                 .sorted(Comparator.comparing(info -> info.id() != member.memberId()))
                 .map(info -> ask(endpoint(info), StatusSource.EVENTS)
-                        .handle((json, failure) -> failure == null ? Event.parse(json) : List.<Event>of()))
+                        .handle((json, failure) ->
+                                failure == null ? Event.parse(json.toStringUtf8()) : List.<Event>of()))
                 .toList();
     }
 
     /** Returns what a member reports about itself. */
     CompletableFuture<Inspection> inspect(MemberInfo info) {
-        return ask(endpoint(info), ApiMethod.INSPECT.path())
-                .thenApply(text -> Inspection.decode(Base64Text.decode(text)));
+        return ask(endpoint(info), ApiMethod.INSPECT.path()).thenApply(Inspection::decode);
     }
 
     @Override
     public Future<Bytes> call(String endpoint, ApiMethod method, Bytes request) {
         return StatusSource.method(method.path()).isPresent()
-                ? ask(endpoint, method.path()).thenApply(Base64Text::decode)
+                ? ask(endpoint, method.path())
                 : failed(method.name() + " is not allowed between peers");
     }
 
@@ -68,13 +67,13 @@ record StatusSources(KvorumMember member, List<MemberInfo> members, StatusSource
             throw new IOException("it has not reported its status");
         }
         try {
-            return HttpGetResponse.of(ask(endpoint, path).join());
+            return HttpGetResponse.of(ask(endpoint, path).join().toStringUtf8());
         } catch (CompletionException e) {
             throw new IOException(Futures.unwrap(e).getMessage(), e);
         }
     }
 
-    private CompletableFuture<String> ask(String endpoint, String question) {
+    private CompletableFuture<Bytes> ask(String endpoint, String question) {
         var asked = members.stream()
                 .filter(info ->
                         endpoint(info).equals(endpoint) || info.clientUrls().contains(endpoint))

@@ -17,6 +17,7 @@ import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.api.web.WebRequest;
 import org.kvorum.api.web.WebResponse;
+import org.kvorum.bytes.Bytes;
 
 /** Finds the route of a request, admits the request, and has the right member carry it out. Thread-safe. */
 public final class ConsoleRouter {
@@ -60,13 +61,13 @@ public final class ConsoleRouter {
     }
 
     /** Responds to a request that the console of another member has forwarded, after admitting it here too. */
-    public CompletionStage<String> answerForwarded(String question) {
+    public CompletionStage<Bytes> answerForwarded(String question) {
         var request = JsonParser.parseString(question).getAsJsonObject();
         var route = routes.get(Forwarding.path(request));
         CompletableFuture<String> answer = route == null || route.place() == ConsoleRoute.Place.HERE
                 ? CompletableFuture.failedFuture(unknown())
                 : admitted(route, forwarding.query(request, route.method()), query -> here(route, query));
-        return answer.handle(Forwarding::reply);
+        return answer.handle(Forwarding::reply).thenApply(Bytes::utf8);
     }
 
     private static ConsoleException unknown() {

@@ -33,7 +33,8 @@ public record Forwarding(KvorumMember member) {
                 .ask(target, TOPIC, question, route.writes() ? ACTION_TIMEOUT : DATA_TIMEOUT)
                 .handle((reply, failure) -> {
                     if (failure == null && reply.isPresent()) {
-                        return answerIn(JsonParser.parseString(reply.get()).getAsJsonObject());
+                        return answerIn(JsonParser.parseString(reply.get().toStringUtf8())
+                                .getAsJsonObject());
                     }
                     if (route.writes()) {
                         var title = route.place() == ConsoleRoute.Place.LEADER ? "The leader " : "Member ";

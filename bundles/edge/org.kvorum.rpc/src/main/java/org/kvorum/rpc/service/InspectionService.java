@@ -3,7 +3,7 @@ package org.kvorum.rpc.service;
 
 import java.time.InstantSource;
 import java.util.List;
-import java.util.TreeMap;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.rpc.ApiMethod;
@@ -66,30 +66,13 @@ public final class InspectionService extends MemberRpcService {
                     fault,
                     index,
                     member.cluster().members(),
-                    repairs(),
+                    member.diagnostics().repairs(),
                     member.diagnostics().space(),
-                    member.diagnostics().backup());
+                    member.diagnostics().backup(),
+                    learnersMax,
+                    Optional.of(member.status()),
+                    Optional.empty());
             return (root ? inspection : inspection.withoutPrefixes()).encode();
         });
-    }
-
-    private Inspection.Repairs repairs() {
-        var status = member.diagnostics().repairs();
-        var reports = new TreeMap<>(status.reports())
-                .entrySet().stream()
-                        .map(entry -> new Inspection.Report(
-                                entry.getKey(),
-                                entry.getValue().state(),
-                                entry.getValue().detail(),
-                                entry.getValue().term() != 0))
-                        .toList();
-        var own = status.reports().get(member.memberId());
-        return new Inspection.Repairs(
-                status.enabled(),
-                learnersMax,
-                reports,
-                own == null ? List.of() : own.cluster().pendingReplacements(),
-                status.history(),
-                status.quarantined());
     }
 }

@@ -583,12 +583,12 @@ public final class FakeMember
     }
 
     @Override
-    public CompletableFuture<Optional<String>> ask(long id, String topic, String question, Duration timeout) {
+    public CompletableFuture<Optional<Bytes>> ask(long id, String topic, String question, Duration timeout) {
         throw new UnsupportedOperationException();
     }
 
     @Override
-    public Cancellable answer(String topic, Function<String, CompletionStage<String>> handler) {
+    public Cancellable answer(String topic, Function<String, CompletionStage<Bytes>> handler) {
         throw new UnsupportedOperationException();
     }
 

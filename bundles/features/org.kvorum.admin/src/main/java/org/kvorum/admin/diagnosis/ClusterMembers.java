@@ -8,6 +8,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.kvorum.api.member.Inspection;
 import org.kvorum.api.member.MemberInfo;
+import org.kvorum.api.member.RepairStatus;
 import org.kvorum.command.AlarmRequest;
 
 /**
@@ -118,7 +119,7 @@ record ClusterMembers(List<MemberState> members, List<Observation> strangers) {
     }
 
     /** Returns what the Kvorum members that have a leader, and so are up to date, know about repairs. */
-    List<Inspection.Repairs> repairs() {
+    List<RepairStatus> repairs() {
         return observations().stream()
                 .filter(Observation::hasLeader)
                 .flatMap(seen -> seen.inspection().map(Inspection::repairs).stream())
@@ -127,8 +128,11 @@ record ClusterMembers(List<MemberState> members, List<Observation> strangers) {
 
     /** Returns the members that have left to be replaced, and have no replacement yet. */
     List<MemberInfo> pendingReplacements() {
-        return repairs().stream()
-                .flatMap(known -> known.pendingReplacements().stream())
+        return observations().stream()
+                .filter(Observation::hasLeader)
+                .flatMap(seen ->
+                        seen.inspection().map(own -> own.repairs().reports().get(seen.id())).stream())
+                .flatMap(report -> report.cluster().pendingReplacements().stream())
                 .distinct()
                 .toList();
     }

@@ -6,9 +6,9 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.kvorum.admin.diagnosis.MemberState.Condition;
 import org.kvorum.api.kv.HashComparison;
-import org.kvorum.api.member.Inspection;
 import org.kvorum.api.member.MemberFault;
 import org.kvorum.api.member.MemberInfo;
+import org.kvorum.api.member.RepairReport;
 import org.kvorum.command.AlarmRequest;
 
 /**
@@ -38,7 +38,7 @@ record Conditions(ClusterObservations facts, List<Observation> observations) {
                     case LEADERLESS, STALLED, DOWN -> false;
                     case CORRUPT, WAITING, REPAIRING, HELD_BACK, BLOCKED ->
                         seen.map(Observation::hasLeader)
-                                .orElseGet(() -> reports(member.id(), seen).anyMatch(Inspection.Report::inRaft));
+                                .orElseGet(() -> reports(member.id(), seen).anyMatch(report -> report.term() != 0));
                 };
         return new MemberState(info, reason.condition(), reason.detail(), seen, votes);
     }
@@ -46,11 +46,11 @@ record Conditions(ClusterObservations facts, List<Observation> observations) {
     private record Reason(Condition condition, String detail) {}
 
     /** A member that responds reports its own condition. If its client port is closed, its peers report it. */
-    private Stream<Inspection.Report> reports(long id, Optional<Observation> seen) {
+    private Stream<RepairReport> reports(long id, Optional<Observation> seen) {
         return seen.map(List::of).orElse(observations).stream()
                 .flatMap(statusSource -> statusSource.inspection().stream())
-                .flatMap(inspection -> inspection.repairs().reports().stream())
-                .filter(report -> report.memberId() == id);
+                .flatMap(inspection ->
+                        Stream.ofNullable(inspection.repairs().reports().get(id)));
     }
 
     private Optional<Reason> repair(long id, Optional<Observation> seen) {
@@ -60,7 +60,7 @@ record Conditions(ClusterObservations facts, List<Observation> observations) {
                 .findFirst();
     }
 
-    private static Optional<Condition> conditionOf(Inspection.Report report) {
+    private static Optional<Condition> conditionOf(RepairReport report) {
         return switch (report.state()) {
             case HEALTHY -> Optional.empty();
             case STALLED -> Optional.of(Condition.STALLED);

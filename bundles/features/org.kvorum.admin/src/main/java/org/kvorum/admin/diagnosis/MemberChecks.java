@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.kvorum.admin.diagnosis.Finding.Topic;
-import org.kvorum.api.member.Inspection;
 import org.kvorum.api.member.MemberInfo;
+import org.kvorum.api.member.RepairStatus;
 
 /** Finds the members that do not work, are being repaired, or are behind. */
 final class MemberChecks {
@@ -149,7 +149,7 @@ final class MemberChecks {
     }
 
     private static String afterLoss(ClusterMembers roster, MemberState member) {
-        return roster.repairs().stream().anyMatch(Inspection.Repairs::enabled)
+        return roster.repairs().stream().anyMatch(RepairStatus::enabled)
                 ? "If its data is lost, start it anyway: with --auto-repair, it repairs itself."
                 : "If its data is lost, " + replacement(member);
     }

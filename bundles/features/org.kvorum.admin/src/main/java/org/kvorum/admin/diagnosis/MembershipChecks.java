@@ -12,7 +12,6 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import org.kvorum.admin.diagnosis.Finding.Topic;
 import org.kvorum.admin.diagnosis.MemberState.Condition;
-import org.kvorum.api.member.Inspection;
 
 /** Finds what is wrong with the composition of the cluster: its size, its versions, and its ability to repair. */
 final class MembershipChecks {
@@ -156,9 +155,9 @@ final class MembershipChecks {
         var off = new ArrayList<Long>();
         var places = new ArrayList<Long>();
         for (var seen : roster.observations()) {
-            seen.inspection().map(Inspection::repairs).ifPresent(repairs -> {
-                if (repairs.enabled()) {
-                    places.add(repairs.learnersMax());
+            seen.inspection().ifPresent(inspection -> {
+                if (inspection.repairs().enabled()) {
+                    places.add(inspection.learnersMax());
                 } else {
                     off.add(seen.id());
                 }

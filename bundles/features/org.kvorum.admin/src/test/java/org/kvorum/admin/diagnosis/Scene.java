@@ -17,11 +17,13 @@ import java.util.stream.LongStream;
 import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.member.BackupStatus;
 import org.kvorum.api.member.Inspection;
+import org.kvorum.api.member.MaintenanceStatus;
 import org.kvorum.api.member.MemberFault;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberStatus;
 import org.kvorum.api.member.RepairEvent;
 import org.kvorum.api.member.RepairReport;
+import org.kvorum.api.member.RepairStatus;
 import org.kvorum.api.member.SpaceStatus;
 import org.kvorum.command.AlarmRequest;
 
@@ -30,7 +32,7 @@ final class Scene {
     private final Map<Long, Actor> actors = new TreeMap<>();
     private final Map<String, ClusterObservations.Failure> failures = new HashMap<>();
     private final Map<Long, KvHash.Value> hashes = new HashMap<>();
-    private final List<Inspection.Report> reports = new ArrayList<>();
+    private final Map<Long, RepairReport> reports = new HashMap<>();
     private final List<MemberInfo> pendingReplacements = new ArrayList<>();
     private final List<AlarmRequest> alarms = new ArrayList<>();
 
@@ -113,14 +115,28 @@ final class Scene {
     }
 
     Scene reported(long id, RepairReport.State state) {
-        reports.add(new Inspection.Report(id, state, "its detail", false));
+        reports.put(id, report(state, 0, List.of()));
         return down(id);
     }
 
     /** Lets a member vote without a store. */
     Scene votesOnly(long id, RepairReport.State state) {
-        reports.add(new Inspection.Report(id, state, "its detail", true));
+        reports.put(id, report(state, 2, List.of()));
         return hidden(id);
+    }
+
+    private static RepairReport report(RepairReport.State state, long term, List<MemberInfo> pending) {
+        return new RepairReport(
+                0,
+                state,
+                "its detail",
+                term,
+                false,
+                RepairReport.Data.NONE,
+                false,
+                false,
+                new RepairReport.Cluster(0, 0, pending, Map.of(), Set.of()),
+                MaintenanceStatus.NONE);
     }
 
     Scene vacated(long id) {
@@ -169,14 +185,15 @@ final class Scene {
                 connected.stream().collect(Collectors.toMap(other -> other, other -> actor.roundTrip)),
                 connected,
                 Map.of("peer", actor.certificate));
+        var known = new HashMap<>(reports);
+        known.putIfAbsent(id, report(RepairReport.State.HEALTHY, 2, pendingReplacements));
         var inspection = new Inspection(
                 Instant.EPOCH,
                 true,
                 actor.fault,
                 actor.lastIndex,
                 members,
-                new Inspection.Repairs(
-                        actor.autoRepair, 1, reports, pendingReplacements, actor.history, actor.quarantined),
+                new RepairStatus(actor.autoRepair, known, actor.history, actor.quarantined),
                 actor.space,
                 new BackupStatus(
                         actor.target,
@@ -185,7 +202,10 @@ final class Scene {
                         actor.lag,
                         Optional.of(Instant.EPOCH.minus(actor.snapshotAge)),
                         actor.verificationAge.map(Instant.EPOCH::minus),
-                        actor.backupProblems));
+                        actor.backupProblems),
+                1,
+                Optional.empty(),
+                Optional.empty());
         return new Observation(
                 url(id),
                 new MemberStatus(

@@ -12,6 +12,7 @@ import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpVersion;
+import java.time.DateTimeException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -22,6 +23,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.kvorum.api.kv.KvHash;
+import org.kvorum.api.member.Inspection;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberStatus;
 import org.kvorum.api.member.RepairReport;
@@ -41,6 +43,12 @@ import org.kvorum.text.MemberUrl;
 
 /** Sends requests to peers over HTTP/1.1. */
 public final class HttpPeerClient implements PeerClient {
+    /** The path of the status of a Kvorum member: {@link Inspection#forPeers}. etcd responds with 404. */
+    public static final String STATUS_PATH = "/kvorum/status";
+
+    /** The path of the request for a database; the ID of the receiver follows, in hexadecimal. */
+    public static final String DATABASE_PATH = "/kvorum/database/";
+
     private static final String COMPACTED = "mvcc: required revision has been compacted";
     private static final String FUTURE = "mvcc: required revision is a future revision";
 
@@ -81,9 +89,11 @@ public final class HttpPeerClient implements PeerClient {
 
     @Override
     public CompletionStage<MemberStatus> status(List<String> urls, Duration timeout) {
-        return ask(urls, timeout, () -> get(StatusMessage.PATH), reply -> {
+        return ask(urls, timeout, () -> get(STATUS_PATH), reply -> {
             expectOk(reply);
-            return StatusMessage.read(JsonParser.parseString(reply.text()).getAsJsonObject());
+            return Inspection.decode(reply.body())
+                    .status()
+                    .orElseThrow(() -> new PeerUnavailableException("the member has no usable store"));
         });
     }
 
@@ -172,7 +182,7 @@ public final class HttpPeerClient implements PeerClient {
     @Override
     public CompletionStage<Optional<RepairReport>> repairReport(List<String> urls, Duration timeout) {
         Supplier<FullHttpRequest> request = () -> {
-            var get = get(RepairMessage.PATH);
+            var get = get(STATUS_PATH);
             stamp.accept(get.headers());
             return get;
         };
@@ -181,14 +191,13 @@ public final class HttpPeerClient implements PeerClient {
                 return Optional.empty();
             }
             expectOk(reply);
-            return Optional.of(
-                    RepairMessage.read(JsonParser.parseString(reply.text()).getAsJsonObject()));
+            return Inspection.decode(reply.body()).report();
         });
     }
 
     @Override
     public CompletionStage<Void> requestDatabase(List<String> urls, long to, Duration timeout) {
-        return tell(urls, timeout, () -> post(RepairMessage.DATABASE_PATH + Long.toHexString(to), Bytes.EMPTY));
+        return tell(urls, timeout, () -> post(DATABASE_PATH + Long.toHexString(to), Bytes.EMPTY));
     }
 
     @Override
@@ -204,22 +213,23 @@ public final class HttpPeerClient implements PeerClient {
     }
 
     @Override
-    public CompletionStage<Optional<String>> answer(List<String> urls, PeerQuestion question, Duration timeout) {
-        return textAt(urls, timeout, QuestionPath.write(QuestionPath.ANSWER, question));
+    public CompletionStage<Optional<Bytes>> answer(List<String> urls, PeerQuestion question, Duration timeout) {
+        return bodyAt(urls, timeout, QuestionPath.write(QuestionPath.ANSWER, question));
     }
 
     @Override
     public CompletionStage<Optional<String>> question(List<String> urls, PeerQuestion question, Duration timeout) {
-        return textAt(urls, timeout, QuestionPath.write(QuestionPath.FETCH, question));
+        return bodyAt(urls, timeout, QuestionPath.write(QuestionPath.FETCH, question))
+                .thenApply(body -> body.map(Bytes::toStringUtf8));
     }
 
-    private CompletionStage<Optional<String>> textAt(List<String> urls, Duration timeout, String path) {
+    private CompletionStage<Optional<Bytes>> bodyAt(List<String> urls, Duration timeout, String path) {
         return ask(urls, timeout, () -> request(HttpMethod.POST, path, Bytes.EMPTY), reply -> {
             if (reply.status() == 404) {
                 return Optional.empty();
             }
             expectOk(reply);
-            return Optional.of(reply.body().toStringUtf8());
+            return Optional.of(reply.body());
         });
     }
 
@@ -282,6 +292,7 @@ public final class HttpPeerClient implements PeerClient {
                                 | UnsupportedOperationException
                                 | ClassCastException
                                 | NumberFormatException
+                                | DateTimeException
                                 | NullPointerException
                                 | WireFormatException e) {
                             reason = String.valueOf(e.getMessage());
@@ -325,12 +336,8 @@ public final class HttpPeerClient implements PeerClient {
     }
 
     private static List<MemberInfo> readMembers(HttpReply reply) {
-        return readMembers(JsonParser.parseString(reply.text()));
-    }
-
-    static List<MemberInfo> readMembers(JsonElement array) {
         List<MemberInfo> members = new ArrayList<>();
-        for (var element : array.getAsJsonArray()) {
+        for (var element : JsonParser.parseString(reply.text()).getAsJsonArray()) {
             var json = element.getAsJsonObject();
             members.add(new MemberInfo(
                     Long.parseUnsignedLong(text(json, "id")),

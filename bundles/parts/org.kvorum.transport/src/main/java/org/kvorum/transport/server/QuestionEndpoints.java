@@ -13,6 +13,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import org.kvorum.api.kv.KvHash;
+import org.kvorum.api.member.Inspection;
+import org.kvorum.api.member.MemberStatus;
+import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.transport.PeerLeaseResponse;
 import org.kvorum.api.transport.PeerQuestion;
 import org.kvorum.api.transport.PeerService;
@@ -20,12 +23,11 @@ import org.kvorum.api.transport.PromoteReply;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireFormatException;
 import org.kvorum.sockets.UnexpectedErrors;
+import org.kvorum.transport.net.HttpPeerClient;
 import org.kvorum.transport.net.JsonResponses;
 import org.kvorum.transport.net.LeaseMessages;
 import org.kvorum.transport.net.PeerHeaders;
 import org.kvorum.transport.net.QuestionPath;
-import org.kvorum.transport.net.RepairMessage;
-import org.kvorum.transport.net.StatusMessage;
 import org.kvorum.transport.peer.TransportContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -35,6 +37,7 @@ import org.slf4j.LoggerFactory;
 final class QuestionEndpoints {
     private static final Logger LOG = LoggerFactory.getLogger(QuestionEndpoints.class);
     private static final String PROMOTE = "/members/promote/";
+    private static final String PROTOBUF = "application/protobuf";
     private static final String JSON = "application/json";
     private static final String TEXT = "text/plain; charset=utf-8";
     private static final DateTimeFormatter NOW = DateTimeFormatter.ofPattern(
@@ -55,8 +58,8 @@ final class QuestionEndpoints {
             case "/raft/probing" -> exchange.answer(HttpResponses.of(200, TEXT, probing()));
             case "/members" -> get(exchange, this::members);
             case "/version" -> get(exchange, this::version);
-            case StatusMessage.PATH -> get(exchange, this::status);
-            case RepairMessage.PATH -> get(exchange, this::repair);
+            case HttpPeerClient.STATUS_PATH -> get(exchange, this::status);
+
             case "/downgrade/enabled" -> get(exchange, this::downgrade);
             case "/members/hashkv" -> get(exchange, asked -> hash(asked, body));
             case "/leases" -> post(exchange, body, this::renew);
@@ -64,12 +67,16 @@ final class QuestionEndpoints {
             default -> {
                 if (path.startsWith(PROMOTE)) {
                     promote(exchange, path.substring(PROMOTE.length()));
-                } else if (path.startsWith(RepairMessage.DATABASE_PATH)) {
+                } else if (path.startsWith(HttpPeerClient.DATABASE_PATH)) {
                     post(exchange, body, this::database);
                 } else if (path.startsWith(QuestionPath.ANSWER)) {
                     named(exchange, QuestionPath.ANSWER, question -> answerOf(exchange, question));
                 } else if (path.startsWith(QuestionPath.FETCH)) {
-                    named(exchange, QuestionPath.FETCH, question -> exchange.answer(text(service.question(question))));
+                    named(
+                            exchange,
+                            QuestionPath.FETCH,
+                            question -> exchange.answer(
+                                    binary(service.question(question).map(Bytes::utf8))));
                 } else {
                     exchange.answer(HttpResponses.notFound());
                 }
@@ -91,23 +98,18 @@ final class QuestionEndpoints {
     }
 
     private void status(PeerExchange exchange) {
-        var status = service.status();
-        exchange.answer(
-                status.revision() == 0
-                        ? HttpResponses.text(503, "the member has no usable database; it only votes")
-                        : withCluster(json(StatusMessage.write(status))));
+        // A member without a usable store only votes.
+        var status = Optional.of(service.status()).filter(own -> own.revision() != 0);
+        later(exchange, service.repairReport(), report -> status(status, report), HttpResponses.internalError());
     }
 
-    private void repair(PeerExchange exchange) {
-        later(
-                exchange,
-                service.repairReport(),
-                report -> report.map(known -> json(RepairMessage.write(known))).orElseGet(HttpResponses::notFound),
-                HttpResponses.internalError());
+    static FullHttpResponse status(Optional<MemberStatus> status, Optional<RepairReport> report) {
+        return HttpResponses.of(
+                200, PROTOBUF, Inspection.forPeers(status, report).encode());
     }
 
     private void database(PeerExchange exchange, Bytes body) {
-        PeerHeaders.id(exchange.path().substring(RepairMessage.DATABASE_PATH.length()))
+        PeerHeaders.id(exchange.path().substring(HttpPeerClient.DATABASE_PATH.length()))
                 .ifPresentOrElse(
                         to -> later(
                                 exchange,
@@ -131,11 +133,12 @@ final class QuestionEndpoints {
         var connection = exchange.channel().config();
         connection.setAutoRead(false);
         var answer = service.answer(question).whenComplete((text, failure) -> connection.setAutoRead(true));
-        later(exchange, answer, QuestionEndpoints::text, HttpResponses.internalError());
+        later(exchange, answer, QuestionEndpoints::binary, HttpResponses.internalError());
     }
 
-    private static FullHttpResponse text(Optional<String> text) {
-        return text.map(known -> HttpResponses.of(200, TEXT, Bytes.utf8(known))).orElseGet(HttpResponses::notFound);
+    private static FullHttpResponse binary(Optional<Bytes> body) {
+        return body.map(known -> HttpResponses.of(200, "application/octet-stream", known))
+                .orElseGet(HttpResponses::notFound);
     }
 
     private void downgrade(PeerExchange exchange) {
@@ -201,10 +204,10 @@ final class QuestionEndpoints {
 
     private static FullHttpResponse lease(PeerLeaseResponse reply) {
         if (reply instanceof PeerLeaseResponse.Renewed renewed) {
-            return HttpResponses.of(200, "application/protobuf", LeaseMessages.renewed(renewed));
+            return HttpResponses.of(200, PROTOBUF, LeaseMessages.renewed(renewed));
         }
         if (reply instanceof PeerLeaseResponse.Alive alive) {
-            return HttpResponses.of(200, "application/protobuf", LeaseMessages.alive(alive));
+            return HttpResponses.of(200, PROTOBUF, LeaseMessages.alive(alive));
         }
         if (reply instanceof PeerLeaseResponse.NotFound) {
             return HttpResponses.text(404, "lease not found");
@@ -250,7 +253,7 @@ final class QuestionEndpoints {
         return HttpResponses.text(404, "member " + decimal + " not found in cluster");
     }
 
-    static FullHttpResponse json(String text) {
+    private static FullHttpResponse json(String text) {
         return HttpResponses.of(200, JSON, Bytes.utf8(text));
     }
 

@@ -7,9 +7,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.transport.PeerCall;
 import org.kvorum.api.transport.RecoveringPeerHandler;
+import org.kvorum.transport.net.HttpPeerClient;
 import org.kvorum.transport.net.PeerHeaders;
 import org.kvorum.transport.net.PeerLoop;
-import org.kvorum.transport.net.RepairMessage;
 import org.kvorum.transport.net.ResumeMessage;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -43,7 +43,7 @@ final class RecoveringEndpoints {
         if (receiver != null && exchange.path().equals(ResumeMessage.PATH)) {
             return PeerRouter.noBody(exchange, receiver::transfer);
         }
-        boolean report = exchange.path().equals(RepairMessage.PATH) && exchange.is("GET");
+        boolean report = exchange.path().equals(HttpPeerClient.STATUS_PATH) && exchange.is("GET");
         if (report || exchange.path().startsWith("/raft/stream/")) {
             callOf(exchange.request().headers()).ifPresent(handler::called);
         }
@@ -56,7 +56,7 @@ final class RecoveringEndpoints {
         var unused = handler.report()
                 .whenComplete((report, failure) -> loop.run(() -> {
                     if (failure == null) {
-                        exchange.answer(QuestionEndpoints.json(RepairMessage.write(report)));
+                        exchange.answer(QuestionEndpoints.status(Optional.empty(), Optional.of(report)));
                     } else {
                         LOG.atWarn().addKeyValue("error", failure.toString()).log("failed to handle a peer request");
                         exchange.answer(HttpResponses.internalError());

@@ -19,6 +19,7 @@ import org.kvorum.api.member.RequestException;
 import org.kvorum.api.transport.PeerClient;
 import org.kvorum.api.transport.PeerQuestion;
 import org.kvorum.api.transport.PeerService;
+import org.kvorum.bytes.Bytes;
 import org.kvorum.concurrent.Cancellable;
 import org.kvorum.concurrent.EventLoop;
 
@@ -37,7 +38,7 @@ public final class Questions {
     private final Supplier<PeerClient> client;
     private final EventLoop timers;
     private final RandomGenerator random;
-    private final Map<String, Function<String, CompletionStage<String>>> handlers = new ConcurrentHashMap<>();
+    private final Map<String, Function<String, CompletionStage<Bytes>>> handlers = new ConcurrentHashMap<>();
 
     /** The queries that have not been fetched, by the name that their receiver will send. */
     private final Map<PeerQuestion, String> unfetched = new ConcurrentHashMap<>();
@@ -61,7 +62,7 @@ public final class Questions {
     }
 
     /** See {@link MemberCluster#ask}. */
-    public CompletableFuture<Optional<String>> ask(long id, String topic, String question, Duration timeout) {
+    public CompletableFuture<Optional<Bytes>> ask(long id, String topic, String question, Duration timeout) {
         var receiver = members.apply(id);
         if (receiver.isEmpty()) {
             return RequestException.failed(ErrorCode.MEMBER_NOT_FOUND);
@@ -69,7 +70,7 @@ public final class Questions {
         var ticket = new UUID(random.nextLong(), random.nextLong()).toString();
         var fetch = new PeerQuestion(id, topic, ticket);
         unfetched.put(fetch, question);
-        var answer = new CompletableFuture<Optional<String>>();
+        var answer = new CompletableFuture<Optional<Bytes>>();
         var timer = timers.schedule(FETCH_TIMEOUT, () -> {
             if (unfetched.remove(fetch) != null) {
                 answer.completeExceptionally(new RequestException(ErrorCode.UNREACHABLE));
@@ -91,16 +92,16 @@ public final class Questions {
     }
 
     /** See {@link MemberCluster#answer}. */
-    public Cancellable register(String topic, Function<String, CompletionStage<String>> handler) {
+    public Cancellable register(String topic, Function<String, CompletionStage<Bytes>> handler) {
         handlers.put(topic, handler);
         return () -> handlers.remove(topic, handler);
     }
 
     /** See {@link PeerService#answer}. */
-    public CompletionStage<Optional<String>> answer(PeerQuestion named) {
+    public CompletionStage<Optional<Bytes>> answer(PeerQuestion named) {
         var handler = handlers.get(named.topic());
         var sender = members.apply(named.sender());
-        CompletionStage<Optional<String>> none = CompletableFuture.completedFuture(Optional.empty());
+        CompletionStage<Optional<Bytes>> none = CompletableFuture.completedFuture(Optional.empty());
         if (handler == null || sender.isEmpty()) {
             return none;
         }

@@ -25,6 +25,7 @@ import org.kvorum.api.transport.PromoteReply;
 import org.kvorum.api.wal.Wal;
 import org.kvorum.api.wal.WalRecovery;
 import org.kvorum.api.wal.WalSnapshot;
+import org.kvorum.bytes.Bytes;
 import org.kvorum.concurrent.EventLoop;
 import org.kvorum.raft.ConfChangeType;
 import org.kvorum.raft.Entry;
@@ -301,7 +302,7 @@ final class Voter implements ConsensusOutput, PeerService, AutoCloseable {
     }
 
     @Override
-    public CompletionStage<Optional<String>> answer(PeerQuestion question) {
+    public CompletionStage<Optional<Bytes>> answer(PeerQuestion question) {
         return refused();
     }
 

@@ -13,6 +13,7 @@ import org.kvorum.api.cluster.Membership;
 import org.kvorum.api.member.MemberChange;
 import org.kvorum.api.member.MemberCluster;
 import org.kvorum.api.member.MemberInfo;
+import org.kvorum.bytes.Bytes;
 import org.kvorum.command.RequestText;
 import org.kvorum.concurrent.Cancellable;
 import org.kvorum.server.cluster.Promotion;
@@ -67,12 +68,12 @@ public record ClusterRequests(
     }
 
     @Override
-    public CompletableFuture<Optional<String>> ask(long id, String topic, String question, Duration timeout) {
+    public CompletableFuture<Optional<Bytes>> ask(long id, String topic, String question, Duration timeout) {
         return dispatcher.lifecycle().track(questions.ask(id, topic, question, timeout));
     }
 
     @Override
-    public Cancellable answer(String topic, Function<String, CompletionStage<String>> handler) {
+    public Cancellable answer(String topic, Function<String, CompletionStage<Bytes>> handler) {
         return questions.register(topic, handler);
     }
 }

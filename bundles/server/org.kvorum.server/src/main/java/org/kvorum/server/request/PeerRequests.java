@@ -20,6 +20,7 @@ import org.kvorum.api.transport.PeerQuestion;
 import org.kvorum.api.transport.PeerService;
 import org.kvorum.api.transport.PeerVersions;
 import org.kvorum.api.transport.PromoteReply;
+import org.kvorum.bytes.Bytes;
 import org.kvorum.command.RequestText;
 import org.kvorum.server.admission.Admission;
 import org.kvorum.server.cluster.ClusterVersions;
@@ -112,7 +113,7 @@ public record PeerRequests(
     }
 
     @Override
-    public CompletionStage<Optional<String>> answer(PeerQuestion question) {
+    public CompletionStage<Optional<Bytes>> answer(PeerQuestion question) {
         return questions.answer(question);
     }
 
