@@ -29,10 +29,13 @@ public final class Proxies {
     private static Subcommand make(String name) {
         return name.equals("gateway")
                 ? Subcommand.family(
-                        Manual.of(name, "", "Forwards TCP connections of clients to the members of a cluster"),
+                        Manual.of(name, "", "A TCP proxy that forwards client connections to the members of a cluster"),
                         GatewayCommand.command())
                 : Subcommand.family(
-                        Manual.of(name, "", "Forwards calls of clients to a cluster, and spares it work"),
+                        Manual.of(
+                                name,
+                                "",
+                                "A gRPC proxy that forwards client requests to a cluster and reduces its load"),
                         GrpcProxyCommand.command());
     }
 

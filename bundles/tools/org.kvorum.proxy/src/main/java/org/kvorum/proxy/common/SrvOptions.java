@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 public record SrvOptions(Values flags) {
     /** The flags. */
     public static final List<Flag> FLAGS = List.of(
-            Flag.text("discovery-srv", "", "find the members by the SRV records of this domain")
+            Flag.text("discovery-srv", "", "discover the members from the DNS SRV records of this domain")
                     .taking("DOMAIN"),
             Flag.text("discovery-srv-name", "", "suffix of the service names in the SRV records")
                     .taking("NAME"),

@@ -35,15 +35,16 @@ public final class GatewayCommand {
     private static final int CHECK_MILLIS = 5_000;
 
     static final List<Flag> FLAGS = List.of(
-            Flag.text("listen-addr", "127.0.0.1:23790", "address for clients").taking("HOST:PORT"),
+            Flag.text("listen-addr", "127.0.0.1:23790", "address to listen on for clients")
+                    .taking("HOST:PORT"),
             Flag.of("endpoints", Kind.LIST, "127.0.0.1:2379", "the members' client addresses, separated by commas")
                     .taking("HOST:PORT"),
             Flag.text(
                             "trusted-ca-file",
                             "",
-                            "use only endpoints from SRV records whose certificate is valid by these CA certificates")
+                            "use only endpoints from SRV records whose certificate is verified by these CA certificates")
                     .taking("FILE"),
-            Flag.of("retry-delay", Kind.DURATION, "1m0s", "how long an unreachable endpoint is only the last choice"));
+            Flag.of("retry-delay", Kind.DURATION, "1m0s", "delay before an unreachable endpoint is retried"));
 
     private final Values flags;
     private final SrvOptions discovery;
@@ -56,7 +57,7 @@ public final class GatewayCommand {
     /** Returns the subcommand {@code start}. */
     public static Subcommand command() {
         var manual = Manual.of("start", "", "Start the TCP gateway")
-                .details("Forwards each connection to one endpoint, and to another one if that is not reachable.")
+                .details("Forwards each connection to one endpoint, and fails over to another if that is unreachable.")
                 .examples("kvorum gateway start --endpoints host1:2379,host2:2379,host3:2379");
         var flags = Stream.of(FLAGS, SrvOptions.FLAGS).flatMap(List::stream).toArray(Flag[]::new);
         return Subcommand.of(manual, ProxyHandler.of(values -> new GatewayCommand(values).run()), flags);
@@ -106,7 +107,7 @@ public final class GatewayCommand {
             throw misuse(e.getMessage());
         }
         if (targets.isEmpty()) {
-            throw misuse("no endpoint of " + discovery.domain() + " can be used; the log says why");
+            throw misuse("no endpoint of " + discovery.domain() + " can be used; see the log output for the cause");
         }
         return targets;
     }

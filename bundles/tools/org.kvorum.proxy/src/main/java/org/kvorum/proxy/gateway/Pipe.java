@@ -43,7 +43,7 @@ final class Pipe extends ChannelInboundHandlerAdapter {
 
     @Override
     public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-        UnexpectedErrors.log("a connection is closed after an error", cause);
+        UnexpectedErrors.log("closing a connection after an error", cause);
         var unused = ctx.close();
     }
 }

@@ -22,35 +22,32 @@ record ClusterOptions(Values flags) {
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(5);
 
     static final List<Flag> FLAGS = List.of(
-            Flag.of("endpoints", Kind.LIST, "127.0.0.1:2379", "the members, separated by commas")
+            Flag.of("endpoints", Kind.LIST, "127.0.0.1:2379", "the members' client endpoints, separated by commas")
                     .taking("URL"),
             Flag.of(
                     "endpoints-auto-sync-interval",
                     Kind.DURATION,
                     "0s",
-                    "how often to ask the cluster for its current members (0 for never)"),
-            Flag.text("cacert", "", "CA certificates for the members' certificates")
+                    "interval for refreshing the endpoints from the member list (0 disables it)"),
+            Flag.text("cacert", "", "CA certificates that verify the members' certificates")
                     .taking("FILE"),
             Flag.text(
                             "cert",
                             "",
-                            "certificate of the proxy for the members; it must not name a user (common name), because"
-                                    + " all clients would be that user")
+                            "TLS client certificate of the proxy; it must not have a common name (CN), because all"
+                                    + " clients would be authenticated as that user")
                     .taking("FILE"),
             Flag.text("key", "", "the private key of that certificate").taking("FILE"),
-            Flag.flag("insecure-skip-tls-verify", "accept any certificate of a member; only for tests"),
+            Flag.flag("insecure-skip-tls-verify", "skip verification of the members' certificates; only for tests"),
             Flag.of(
                     "dial-keepalive-time",
                     Kind.DURATION,
                     "0s",
-                    "how often the connection to a member is checked (0 for never)"),
-            Flag.of(
-                    "dial-keepalive-timeout",
-                    Kind.DURATION,
-                    "20s",
-                    "close a connection without an answer after this time"),
-            Flag.flag("permit-without-stream", "also check connections without calls"),
-            Flag.number("max-recv-bytes", Integer.MAX_VALUE, "largest answer").taking("BYTES"));
+                    "interval of keepalive pings to a member (0 disables them)"),
+            Flag.of("dial-keepalive-timeout", Kind.DURATION, "20s", "timeout for the response to a keepalive ping"),
+            Flag.flag("permit-without-stream", "send keepalive pings on connections without active requests, too"),
+            Flag.number("max-recv-bytes", Integer.MAX_VALUE, "maximum response size in bytes")
+                    .taking("BYTES"));
 
     /**
      * Returns the settings. Blocks while it looks for SRV records.

@@ -31,8 +31,8 @@ public final class GrpcProxyCommand {
     /** Returns the subcommand {@code start}. */
     public static Subcommand command() {
         var manual = Manual.of("start", "", "Start the gRPC proxy")
-                .details("Forwards the calls of clients to a cluster.\nEqual watches share one watch of the cluster,"
-                        + "\nand repeated serializable reads are answered from memory.")
+                .details("Forwards client requests to a cluster.\nIdentical watches are coalesced into one,\nand"
+                        + " serializable reads are cached.")
                 .examples("kvorum grpc-proxy start --endpoints host1:2379,host2:2379,host3:2379");
         var flags = Stream.of(ListenOptions.FLAGS, ClusterOptions.FLAGS, SrvOptions.FLAGS, ServiceOptions.FLAGS)
                 .flatMap(List::stream)

@@ -21,19 +21,17 @@ import org.kvorum.tls.TlsProvider;
 /** The flags for the side of the clients. */
 record ListenOptions(Values flags) {
     static final List<Flag> FLAGS = List.of(
-            Flag.text("listen-addr", "127.0.0.1:23790", "address for clients").taking("HOST:PORT"),
-            Flag.text("metrics-addr", "", "additional URL for the pages with metrics and health")
+            Flag.text("listen-addr", "127.0.0.1:23790", "address to listen on for clients")
+                    .taking("HOST:PORT"),
+            Flag.text("metrics-addr", "", "additional URL to listen on for /metrics and /health")
                     .taking("URL"),
             Flag.text("cert-file", "", "serve TLS with this certificate").taking("FILE"),
             Flag.text("key-file", "", "the private key of the certificate").taking("FILE"),
-            Flag.text(
-                            "trusted-ca-file",
-                            "",
-                            "accept only clients with a certificate that is valid by these CA certificates")
+            Flag.text("trusted-ca-file", "", "require client certificates, verified by these CA certificates")
                     .taking("FILE"),
-            Flag.text("client-crl-file", "", "list of revoked client certificates")
+            Flag.text("client-crl-file", "", "certificate revocation list (CRL) for client certificates")
                     .taking("FILE"),
-            Flag.flag("auto-tls", "serve TLS with a certificate that the proxy creates itself"),
+            Flag.flag("auto-tls", "serve TLS with a generated self-signed certificate"),
             Flag.number("self-signed-cert-validity", 1, "validity of that certificate")
                     .taking("YEARS"),
             Flag.text("data-dir", "default.proxy", "directory of that certificate")
@@ -43,23 +41,24 @@ record ListenOptions(Values flags) {
                             "",
                             "allowed cipher suites, separated by commas; by default those of the JDK")
                     .taking("NAMES"),
-            Flag.text("tls-min-version", "TLS1.2", "oldest version of TLS").taking("VERSION"),
-            Flag.text("tls-max-version", "", "newest version of TLS").taking("VERSION"),
-            Flag.number("max-concurrent-streams", 0, "most concurrent calls on one connection")
+            Flag.text("tls-min-version", "TLS1.2", "minimum TLS version").taking("VERSION"),
+            Flag.text("tls-max-version", "", "maximum TLS version").taking("VERSION"),
+            Flag.number("max-concurrent-streams", 0, "maximum number of concurrent streams on one connection")
                     .taking("COUNT"),
-            Flag.number("max-send-bytes", 1_572_864, "largest request").taking("BYTES"),
-            Flag.of("grpc-keepalive-min-time", Kind.DURATION, "5s", "disconnect clients that send pings more often"),
+            Flag.number("max-send-bytes", 1_572_864, "maximum request size in bytes")
+                    .taking("BYTES"),
+            Flag.of(
+                    "grpc-keepalive-min-time",
+                    Kind.DURATION,
+                    "5s",
+                    "minimum interval between a client's keepalive pings"),
             Flag.of(
                     "grpc-keepalive-interval",
                     Kind.DURATION,
                     "2h",
-                    "how often idle connections are checked (0 for never)"),
-            Flag.of(
-                    "grpc-keepalive-timeout",
-                    Kind.DURATION,
-                    "20s",
-                    "close a connection without an answer after this time"),
-            Flag.flag("enable-pprof", "offer profiles of the proxy below /debug/pprof/"));
+                    "interval of keepalive pings to clients (0 disables them)"),
+            Flag.of("grpc-keepalive-timeout", Kind.DURATION, "20s", "timeout for the response to a keepalive ping"),
+            Flag.flag("enable-pprof", "serve runtime profiling data at /debug/pprof/"));
 
     /**
      * Returns the settings of the server.

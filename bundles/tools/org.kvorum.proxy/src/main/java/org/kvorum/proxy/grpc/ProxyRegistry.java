@@ -86,7 +86,7 @@ final class ProxyRegistry implements AutoCloseable {
             } else if (!registration.isCancelled()) {
                 LOG.atWarn()
                         .addKeyValue("error", Errors.of(failure).getMessage())
-                        .log("failed to register this proxy; trying again");
+                        .log("failed to register this proxy; retrying");
                 later.execute(() -> register(put, ttl));
             }
         });

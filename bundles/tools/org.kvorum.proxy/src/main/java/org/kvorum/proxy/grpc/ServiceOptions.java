@@ -14,27 +14,27 @@ record ServiceOptions(Values flags) {
             Flag.text(
                             "advertise-client-url",
                             "127.0.0.1:23790",
-                            "address of this proxy for clients that ask for the members; if empty, clients get the"
+                            "address of this proxy to advertise in the member list; if empty, clients get the"
                                     + " addresses of the members")
                     .taking("HOST:PORT"),
             Flag.text(
                             "resolver-prefix",
                             "",
-                            "register this proxy below this key, so that clients get the addresses of all proxies")
+                            "register this proxy under this key prefix, so that clients get the addresses of all proxies")
                     .taking("KEY"),
-            Flag.number("resolver-ttl", 0, "how long the registration remains after the proxy was killed")
+            Flag.number("resolver-ttl", 0, "TTL of the registration, in seconds")
                     .taking("SECONDS"),
-            Flag.text("namespace", "", "put the keys of all clients below this prefix; clients do not see it")
+            Flag.text("namespace", "", "namespace: a prefix for the keys of all clients, which they do not see")
                     .taking("PREFIX"),
             Flag.text(
                             "experimental-leasing-prefix",
                             "",
-                            "answer reads of single keys from memory, with leasing keys below this prefix; all"
-                                    + " writers must use a proxy with the same prefix")
+                            "cache reads of single keys, with leasing keys under this prefix; all writers must use a"
+                                    + " proxy with the same prefix")
                     .taking("PREFIX"),
             Flag.flag(
                     "experimental-serializable-ordering",
-                    "never answer a serializable read with an older revision than before"),
+                    "ensure that serializable reads never return an older revision than before"),
             Flag.flag("debug", "accepted for compatibility; has no effect"),
             Flag.flag("experimental-enable-grpc-logging", "accepted for compatibility; has no effect"));
 
@@ -46,11 +46,11 @@ record ServiceOptions(Values flags) {
     ProxyServices.Settings settings() {
         if (flags.text("resolver-prefix").isEmpty() != (flags.number("resolver-ttl") < 1)) {
             throw new IllegalArgumentException(
-                    "--resolver-prefix and --resolver-ttl need each other, and the latter must be at least 1");
+                    "--resolver-prefix and --resolver-ttl must be used together, and the TTL must be at least 1");
         }
         if (!flags.text("resolver-prefix").isEmpty()
                 && flags.text("advertise-client-url").isEmpty()) {
-            throw new IllegalArgumentException("--resolver-prefix needs --advertise-client-url, which is empty");
+            throw new IllegalArgumentException("--resolver-prefix requires --advertise-client-url, which is empty");
         }
         var registry = new ProxyRegistry.Settings(
                 hostName(),
