@@ -18,6 +18,10 @@
   <dependencies>
     <dependency>
       <groupId>org.kvorum</groupId>
+      <artifactId>org.kvorum.api</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.kvorum</groupId>
       <artifactId>org.kvorum.client</artifactId>
     </dependency>
     <dependency>

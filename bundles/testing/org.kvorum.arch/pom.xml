@@ -16,10 +16,25 @@
   <description>Architecture tests: checks the dependencies between bundles</description>
 
   <dependencies>
-    <!-- for the comparison of its public API with api.txt -->
+    <!-- for the comparison of their public API with api.txt -->
     <dependency>
       <groupId>org.kvorum</groupId>
       <artifactId>org.kvorum.api</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.kvorum</groupId>
+      <artifactId>org.kvorum.client</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.kvorum</groupId>
+      <artifactId>org.kvorum.junit</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.kvorum</groupId>
+      <artifactId>org.kvorum.admin</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

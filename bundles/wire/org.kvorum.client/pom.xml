@@ -18,10 +18,6 @@
   <dependencies>
     <dependency>
       <groupId>org.kvorum</groupId>
-      <artifactId>org.kvorum.api</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.kvorum</groupId>
       <artifactId>org.kvorum.api.client</artifactId>
     </dependency>
     <dependency>

@@ -4,51 +4,37 @@ package org.kvorum.arch;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.List;
-import org.junit.jupiter.api.Test;
-import org.kvorum.api.env.Environment;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Until there is a release to compare with, this test makes every change of the ports visible as a change of a text
- * file.
+ * Makes every change of the public API visible as a change of the file {@code src/api.txt} of its bundle.
  *
- * <p>{@code -Dkvorum.rewrite} writes the current state; check the diff, and the versions of the packages, before you
- * commit it.
+ * <p>{@code -Dkvorum.rewrite} writes the current state. Check the diff and the package versions before you commit it.
  */
 final class ApiTextTest {
-    private static final Bundle API = Bundle.named("org.kvorum.api");
-    private static final Path WRITTEN = API.directory().resolve("src/api.txt");
-
-    @Test
-    void portsAreUnchanged() throws Exception {
-        var now = ApiText.of(Environment.class, exported());
+    @ParameterizedTest
+    @ValueSource(strings = {"api.client", "api", "settings", "client", "admin", "embed", "junit", "bytes", "concurrent", "command"})
+    void publicApiIsUnchanged(String name) throws Exception {
+        var bundle = Bundle.named("org.kvorum." + name);
+        var file = bundle.directory().resolve("src/api.txt");
+        var packages = exportedPackages(bundle);
+        var now = ApiText.of(Class.forName(packages.get(0) + ".package-info"), packages);
+        assertThat(packages).allMatch(exported -> now.contains(" " + exported + "."));
         if (Boolean.getBoolean("kvorum.rewrite") || "".equals(System.getProperty("kvorum.rewrite"))) {
-            Files.writeString(WRITTEN, now);
-        } else {
-            assertThat(Files.exists(WRITTEN) ? Files.readString(WRITTEN) : "")
-                    .as(
-                            "%s; if the change is meant, run ./mvnw -pl bundles/testing/org.kvorum.arch test -Dkvorum.rewrite",
-                            WRITTEN)
-                    .isEqualTo(now);
+            Files.writeString(file, now);
         }
+        assertThat(Files.readString(file))
+                .as("%s; if the change is intended, run ./mvnw -pl :org.kvorum.arch test -Dkvorum.rewrite", file)
+                .isEqualTo(now);
     }
 
-    @Test
-    void everyExportedPackageIsInTheText() throws Exception {
-        var text = Files.readString(WRITTEN);
-        assertThat(exported()).hasSizeGreaterThan(5).allSatisfy(name -> assertThat(text)
-                .contains(" " + name + "."));
-    }
-
-    private static List<String> exported() {
-        return API.sources().stream()
+    private static List<String> exportedPackages(Bundle bundle) {
+        return bundle.sources().stream()
                 .filter(source -> source.path().endsWith("package-info.java"))
                 .filter(source -> source.code().contains("@Export"))
-                .map(source -> API.main()
-                        .relativize(source.path().getParent())
-                        .toString()
-                        .replace('/', '.'))
+                .map(source -> bundle.main().relativize(source.path().getParent()).toString().replace('/', '.'))
                 .toList();
     }
 }
