@@ -15,7 +15,19 @@ import org.junit.jupiter.params.provider.ValueSource;
  */
 final class ApiTextTest {
     @ParameterizedTest
-    @ValueSource(strings = {"api.client", "api", "settings", "client", "admin", "embed", "junit", "bytes", "concurrent", "command"})
+    @ValueSource(
+            strings = {
+                "api.client",
+                "api",
+                "settings",
+                "client",
+                "admin",
+                "embed",
+                "junit",
+                "bytes",
+                "concurrent",
+                "command"
+            })
     void publicApiIsUnchanged(String name) throws Exception {
         var bundle = Bundle.named("org.kvorum." + name);
         var file = bundle.directory().resolve("src/api.txt");
@@ -34,7 +46,10 @@ final class ApiTextTest {
         return bundle.sources().stream()
                 .filter(source -> source.path().endsWith("package-info.java"))
                 .filter(source -> source.code().contains("@Export"))
-                .map(source -> bundle.main().relativize(source.path().getParent()).toString().replace('/', '.'))
+                .map(source -> bundle.main()
+                        .relativize(source.path().getParent())
+                        .toString()
+                        .replace('/', '.'))
                 .toList();
     }
 }

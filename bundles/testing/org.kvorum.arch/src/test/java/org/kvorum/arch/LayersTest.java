@@ -74,11 +74,16 @@ final class LayersTest {
                 .isEmpty();
     }
 
-@Test
-void theClientNeedsNoServerCode() {
-    var used = Stream.of("org.kvorum.client", "org.kvorum.api.client").flatMap(name -> Bundle.named(name).sources().stream()).flatMap(source -> source.packagesUsed().stream()).flatMap(name -> target(name).stream());
-    assertThat(used).contains("org.kvorum.bytes").doesNotContain("org.kvorum.api", "org.kvorum.settings", "org.kvorum.raft");
-}
+    @Test
+    void theClientNeedsNoServerCode() {
+        var used = Stream.of("org.kvorum.client", "org.kvorum.api.client")
+                .flatMap(name -> Bundle.named(name).sources().stream())
+                .flatMap(source -> source.packagesUsed().stream())
+                .flatMap(name -> target(name).stream());
+        assertThat(used)
+                .contains("org.kvorum.bytes")
+                .doesNotContain("org.kvorum.api", "org.kvorum.settings", "org.kvorum.raft");
+    }
 
     @Test
     void raftUsesNoClockThreadFileOrSocket() {

@@ -52,13 +52,21 @@ final class PackagesTest {
         }
     }
 
-@Test
-void publicTypesHaveUniqueNamesThatTheJdkDoesNotUse() {
-    var jdkPackages = ModuleLayer.boot().modules().stream().flatMap(module -> module.getPackages().stream()).filter(name -> name.startsWith("java.") && !name.startsWith("java.awt")).toList();
-    var names = BUNDLES.stream().flatMap(bundle -> bundle.sources().stream()).filter(source -> source.code().contains("\npublic ")).map(source -> source.path().getFileName().toString().replace(".java", "")).toList();
-    assertThat(names).hasSizeGreaterThan(100).doesNotHaveDuplicates();
-    assertThat(names).noneMatch(name -> jdkPackages.stream().anyMatch(jdk -> ClassLoader.getSystemResource(jdk.replace('.', '/') + "/" + name + ".class") != null));
-}
+    @Test
+    void publicTypesHaveUniqueNamesThatTheJdkDoesNotUse() {
+        var jdkPackages = ModuleLayer.boot().modules().stream()
+                .flatMap(module -> module.getPackages().stream())
+                .filter(name -> name.startsWith("java.") && !name.startsWith("java.awt"))
+                .toList();
+        var names = BUNDLES.stream()
+                .flatMap(bundle -> bundle.sources().stream())
+                .filter(source -> source.code().contains("\npublic "))
+                .map(source -> source.path().getFileName().toString().replace(".java", ""))
+                .toList();
+        assertThat(names).hasSizeGreaterThan(100).doesNotHaveDuplicates();
+        assertThat(names).noneMatch(name -> jdkPackages.stream()
+                .anyMatch(jdk -> ClassLoader.getSystemResource(jdk.replace('.', '/') + "/" + name + ".class") != null));
+    }
 
     private static Map<String, List<SourceFile>> packages(Bundle bundle) {
         return bundle.sources().stream()
