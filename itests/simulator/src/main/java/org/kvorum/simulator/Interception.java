@@ -5,6 +5,8 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.extension.MemberExtension;
+import org.kvorum.api.extension.MemberExtensionFactory;
 
 /** Replaces calls between a member and one of its parts. */
 final class Interception {
@@ -40,5 +42,15 @@ final class Interception {
         } catch (InvocationTargetException e) {
             throw e.getCause() == null ? e : e.getCause();
         }
+    }
+
+    /** Replaces the calls to each extension that a factory opens. */
+    static MemberExtensionFactory extensions(MemberExtensionFactory factory, Instead instead) {
+        return wrap(MemberExtensionFactory.class, factory, (method, arguments, call) -> {
+            var result = call.with(arguments);
+            return result instanceof MemberExtension extension
+                    ? wrap(MemberExtension.class, extension, instead)
+                    : result;
+        });
     }
 }

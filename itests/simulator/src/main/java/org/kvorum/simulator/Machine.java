@@ -272,11 +272,8 @@ final class Machine {
                 settings.get(Setting.INITIAL_CLUSTER), settings.get(Setting.INITIAL_CLUSTER_TOKEN));
         try {
             started = MemberStart.begin(
-                    parts(),
-                    settings,
-                    request -> CompletableFuture.completedFuture(initialMembers),
-                    () -> RepairRules.checked(run, network, this, run.sabotage.on(new AutoRepairFactory())),
-                    this::failed);
+                    parts(), settings, request -> CompletableFuture.completedFuture(initialMembers), this::failed);
+
         } catch (PowerFailure e) {
             return refused(e, before);
         }
@@ -658,6 +655,8 @@ final class Machine {
                 () -> null,
                 new PartList(List.of(
                         environment,
+                        new BackendMembershipFactory(),
+                        RepairRules.checked(run, network, this, run.sabotage.onRepair(new AutoRepairFactory())),
                         Restores.checked(run, run.sabotage.on(new Backups())),
                         run.target.seenBy(this),
                         new FileTarget())));

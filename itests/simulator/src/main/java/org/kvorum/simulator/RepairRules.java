@@ -10,10 +10,9 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.extension.MemberExtensionFactory;
+import org.kvorum.api.extension.RecoveringMember;
 import org.kvorum.api.member.Corruption.Part;
-import org.kvorum.api.repair.RecoveringMember;
-import org.kvorum.api.repair.Repair;
-import org.kvorum.api.repair.RepairFactory;
 
 /**
  * Checks what the repair of a member does, against what really is the case. The main rule is <b>no harm</b>:
@@ -31,24 +30,23 @@ final class RepairRules {
     private RepairRules() {}
 
     /** Returns repairs that are checked. The check sees what a mutant inside of them does to the real member. */
-    static RepairFactory checked(Run run, SimNetwork network, Machine machine, RepairFactory repairs) {
-        return (settings, environment, memberships, metrics) -> wrap(
-                Repair.class, repairs.open(settings, environment, memberships, metrics), (method, arguments, call) -> {
-                    if (!method.equals("recover")) {
-                        return call.with(arguments);
-                    }
-                    var idle = (RecoveringMember) Objects.requireNonNull(arguments[0]);
-                    idle.corruption().ifPresent(corruption -> {
-                        run.trace.add(() -> machine.name() + " waits for a repair: " + corruption);
-                        machine.complain();
-                        if (!machine.isCorrupt()) {
-                            run.violation(
-                                    "repair", machine.name() + " finds corruption where there is none: " + corruption);
-                        }
-                    });
-                    checkVoting(run, machine, idle);
-                    return call.with(checked(run, network, machine, idle));
-                });
+    static MemberExtensionFactory checked(
+            Run run, SimNetwork network, Machine machine, MemberExtensionFactory repairs) {
+        return Interception.extensions(repairs, (method, arguments, call) -> {
+            if (!method.equals("recover")) {
+                return call.with(arguments);
+            }
+            var idle = (RecoveringMember) Objects.requireNonNull(arguments[0]);
+            idle.corruption().ifPresent(corruption -> {
+                run.trace.add(() -> machine.name() + " waits for a repair: " + corruption);
+                machine.complain();
+                if (!machine.isCorrupt()) {
+                    run.violation("repair", machine.name() + " finds corruption where there is none: " + corruption);
+                }
+            });
+            checkVoting(run, machine, idle);
+            return call.with(checked(run, network, machine, idle));
+        });
     }
 
     private static void checkVoting(Run run, Machine machine, RecoveringMember idle) {

@@ -12,13 +12,13 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.kvorum.api.backup.Backup;
 import org.kvorum.api.backup.BackupFactory;
 import org.kvorum.api.backup.BackupRepository;
 import org.kvorum.api.backup.BackupRepository.Progress;
 import org.kvorum.api.backup.Position;
 import org.kvorum.api.backup.RecoveryTarget;
 import org.kvorum.api.backup.Timeline;
+import org.kvorum.api.extension.MemberExtension;
 import org.kvorum.api.member.BackupStatus;
 import org.kvorum.checker.history.History;
 import org.kvorum.checker.history.Outcome;
@@ -67,8 +67,8 @@ final class Restores {
     static BackupFactory checked(Run run, BackupFactory backups) {
         return wrap(BackupFactory.class, backups, (name, given, open) -> {
             var opened = open.with(given);
-            return opened instanceof Backup backup
-                    ? wrap(Backup.class, backup, (method, arguments, call) -> {
+            return opened instanceof MemberExtension backup
+                    ? wrap(MemberExtension.class, backup, (method, arguments, call) -> {
                         if (method.equals("applied") && arguments[0] instanceof Entry entry && lacksTime(entry)) {
                             run.violation("backup", "an entry has no time: " + Envelope.decode(entry.data()));
                         }

@@ -2,8 +2,8 @@
 package org.kvorum.simulator;
 
 import org.kvorum.api.backup.BackupFactory;
+import org.kvorum.api.extension.MemberExtensionFactory;
 import org.kvorum.api.member.KvorumMember;
-import org.kvorum.api.repair.RepairFactory;
 import org.kvorum.server.start.MemberParts;
 
 /** Inserts a fault between a member and its parts or its clients, to test whether the checks detect it. */
@@ -22,7 +22,7 @@ public interface Sabotage {
     }
 
     /** Changes the repair of a member that is about to start. */
-    default RepairFactory on(RepairFactory repairs) {
+    default MemberExtensionFactory onRepair(MemberExtensionFactory repairs) {
         return repairs;
     }
 

@@ -12,19 +12,28 @@ import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.assembly.PartSource;
-import org.kvorum.api.backup.Backup;
 import org.kvorum.api.backup.BackupFactory;
-import org.kvorum.api.backup.BackupSource;
 import org.kvorum.api.backup.store.BackupTarget;
 import org.kvorum.api.backup.store.ObjectStore;
 import org.kvorum.api.backup.store.StoredObject;
 import org.kvorum.api.env.Environment;
+import org.kvorum.api.extension.MemberExtension;
+import org.kvorum.api.extension.SupervisedMember;
 import org.kvorum.concurrent.Ticker;
 import org.kvorum.server.start.PartList;
 
 /** Mistakes of the backup's writer, made at its ports. */
 final class BackupMutations {
     private BackupMutations() {}
+
+    /** Replaces the call that opens the backup of a member. */
+    static BackupFactory opening(BackupFactory backups, Interception.Instead instead) {
+        return wrap(
+                BackupFactory.class,
+                backups,
+                (method, arguments, call) ->
+                        method.equals("open") ? instead.happens(method, arguments, call) : call.with(arguments));
+    }
 
     /** The writer takes a target without its own objects for an empty one. */
     static BackupFactory blindToOtherClusters(BackupFactory backups) {
@@ -85,15 +94,14 @@ final class BackupMutations {
 
     /** Replaces the calls of the backup to its member. */
     static BackupFactory source(BackupFactory backups, Interception.Instead instead) {
-        return wrap(
-                BackupFactory.class,
+        return opening(
                 backups,
                 (name, given, open) -> wrap(
-                        Backup.class,
-                        (Backup) Objects.requireNonNull(open.with(given)),
+                        MemberExtension.class,
+                        (MemberExtension) Objects.requireNonNull(open.with(given)),
                         (method, arguments, call) ->
-                                method.equals("start") && arguments[0] instanceof BackupSource source
-                                        ? call.with(wrap(BackupSource.class, source, instead))
+                                method.equals("start") && arguments[0] instanceof SupervisedMember source
+                                        ? call.with(wrap(SupervisedMember.class, source, instead))
                                         : call.with(arguments)));
     }
 
@@ -112,7 +120,7 @@ final class BackupMutations {
     }
 
     static BackupFactory parts(BackupFactory backups, UnaryOperator<Object> change) {
-        return wrap(BackupFactory.class, backups, (method, arguments, call) -> {
+        return opening(backups, (method, arguments, call) -> {
             if (method.equals("open") && arguments[1] instanceof PartSource source) {
                 arguments[1] = new PartList(
                         source.parts(Object.class).stream().map(change).toList());

@@ -330,7 +330,7 @@ final class BackupSimTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"corrupt", "cut", "missing"})
+    @ValueSource(strings = {"corrupt", "truncated", "missing"})
     void badChunkNamesTheLastMomentThatCanBeReached(String kind) throws IOException {
         long good = putAndWait("a");
         putAndWait("b");
@@ -338,7 +338,8 @@ final class BackupSimTest {
         var object = fromEnd("/log/", 1);
         switch (kind) {
             case "corrupt" -> flipBit(object);
-            case "cut" -> cluster.target().objects().computeIfPresent(object, (name, all) -> Arrays.copyOf(all, 9));
+            case "truncated" ->
+                cluster.target().objects().computeIfPresent(object, (name, all) -> Arrays.copyOf(all, 9));
             default -> cluster.target().objects().remove(object);
         }
         assertThatThrownBy(() -> restore(LATEST))

@@ -23,11 +23,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.api.auth.Caller;
-import org.kvorum.api.backup.Backup;
 import org.kvorum.api.backup.BackupFactory;
 import org.kvorum.api.backup.RecoveryTarget;
 import org.kvorum.api.backup.Timeline;
 import org.kvorum.api.backup.Timeline.Origin;
+import org.kvorum.api.extension.MemberExtension;
 import org.kvorum.api.member.BackupStatus;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MemberStatus;
@@ -226,12 +226,11 @@ final class BackupWriterSimTest {
     @Test
     void mutantWhoseMembersNameTheTimelineByThemselves() {
         assertNoticed(
-                backups -> wrap(
-                        BackupFactory.class,
+                backups -> BackupMutations.opening(
                         backups,
                         (name, given, open) -> wrap(
-                                Backup.class,
-                                (Backup) Objects.requireNonNull(open.with(given)),
+                                MemberExtension.class,
+                                (MemberExtension) Objects.requireNonNull(open.with(given)),
                                 (method, arguments, call) -> method.equals("applied")
                                                 && arguments[0] instanceof Entry entry
                                                 && entry.index() <= 5
@@ -645,7 +644,7 @@ final class BackupWriterSimTest {
     void mutantThatForgetsTheTargetOfItsTimeline() {
         var starts = new int[1];
         assertNoticed(
-                backups -> wrap(BackupFactory.class, backups, (method, arguments, call) -> {
+                backups -> BackupMutations.opening(backups, (method, arguments, call) -> {
                     // The same directory by another URL.
                     var url = "file:///mnt/backup" + "/".repeat(++starts[0]);
                     arguments[0] = ((MemberSettings) Objects.requireNonNull(arguments[0])).with(Setting.BACKUP_TO, url);
@@ -658,7 +657,7 @@ final class BackupWriterSimTest {
     @Test
     void mutantThatIgnoresNewRecipients() {
         assertNoticed(
-                backups -> wrap(BackupFactory.class, backups, (method, arguments, call) -> {
+                backups -> BackupMutations.opening(backups, (method, arguments, call) -> {
                     arguments[0] = ((MemberSettings) Objects.requireNonNull(arguments[0]))
                             .with(Setting.BACKUP_RECIPIENTS, List.of());
                     return call.with(arguments);

@@ -57,14 +57,18 @@ import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.assembly.PartSource;
 import org.kvorum.api.auth.AuthStore;
 import org.kvorum.api.auth.AuthStoreFactory;
-import org.kvorum.api.backup.Backup;
 import org.kvorum.api.backup.BackupFactory;
 import org.kvorum.api.cluster.MembershipFactory;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.DiskFile;
 import org.kvorum.api.env.Environment;
+import org.kvorum.api.extension.MemberExtension;
+import org.kvorum.api.extension.MemberExtensionFactory;
+import org.kvorum.api.extension.RecoveringMember;
+import org.kvorum.api.extension.RecoveryOutcome;
 import org.kvorum.api.kv.CompactedException;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.kv.KvStoreFactory;
@@ -74,10 +78,7 @@ import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberKeys;
 import org.kvorum.api.member.RepairReport;
-import org.kvorum.api.repair.RecoveringMember;
-import org.kvorum.api.repair.RecoveryOutcome;
-import org.kvorum.api.repair.Repair;
-import org.kvorum.api.repair.RepairFactory;
+import org.kvorum.api.offline.OfflineTools;
 import org.kvorum.api.snapshot.SnapshotFormat;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.BackendFactory;
@@ -88,6 +89,7 @@ import org.kvorum.api.storage.StoreCursor;
 import org.kvorum.api.storage.StoreOptions;
 import org.kvorum.api.storage.StoreView;
 import org.kvorum.api.storage.WriteBatch;
+import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.transport.PeerClient;
 import org.kvorum.api.transport.PeerHandler;
 import org.kvorum.api.transport.PeerListener;
@@ -789,7 +791,7 @@ enum Mutant implements Sabotage {
     /** A member whose disk is empty starts under its old id, as if it were new. */
     EMPTIED_MEMBER_VOTES(repairs(Fault.EMPTY_DISK)) {
         @Override
-        public RepairFactory on(RepairFactory repairs) {
+        public MemberExtensionFactory onRepair(MemberExtensionFactory repairs) {
             return recoveries(
                     repairs,
                     (idle, repair) -> idle.corruption().isPresent()
@@ -849,7 +851,7 @@ enum Mutant implements Sabotage {
     RETENTION_TOO_EAGER(Mixture.backups()) {
         @Override
         public BackupFactory on(BackupFactory backups) {
-            return wrap(BackupFactory.class, backups, (method, arguments, call) -> {
+            return BackupMutations.opening(backups, (method, arguments, call) -> {
                 var settings = (MemberSettings) Objects.requireNonNull(arguments[0]);
                 arguments[0] = settings.with(Setting.BACKUP_RETENTION_LOG, Duration.ofMillis(100));
                 return call.with(arguments);
@@ -860,7 +862,7 @@ enum Mutant implements Sabotage {
     /** An initial member that does not answer counts as one without data. */
     BOOTSTRAPPED_BESIDE_A_SILENT_MEMBER(repairs(Fault.MISPLACED_DISKS)) {
         @Override
-        public RepairFactory on(RepairFactory repairs) {
+        public MemberExtensionFactory onRepair(MemberExtensionFactory repairs) {
             var empty = Optional.of(RepairReport.idle(RepairReport.State.BOOTSTRAP, "", true));
             return answers(
                     repairs,
@@ -872,7 +874,7 @@ enum Mutant implements Sabotage {
     /** A recovering member does not read its data directory again. */
     LATE_VOLUME_IGNORED(repairs(Fault.MISPLACED_DISKS)) {
         @Override
-        public RepairFactory on(RepairFactory repairs) {
+        public MemberExtensionFactory onRepair(MemberExtensionFactory repairs) {
             return recoveries(
                     repairs,
                     (idle, repair) -> repair.recover(wrap(
@@ -886,9 +888,11 @@ enum Mutant implements Sabotage {
     /** The address is taken as verification of the identity: the token is not compared. */
     IDENTITY_BY_ADDRESS(repairs(Fault.REUSED_ADDRESS)) {
         @Override
-        public RepairFactory on(RepairFactory repairs) {
-            return (settings, environment, memberships, metrics) -> repairs.open(
-                    settings.with(Setting.INITIAL_CLUSTER_TOKEN, "etcd-cluster"), environment, memberships, metrics);
+        public MemberExtensionFactory onRepair(MemberExtensionFactory repairs) {
+            return opening(
+                    repairs,
+                    (settings, parts, tools, metrics) -> repairs.open(
+                            settings.with(Setting.INITIAL_CLUSTER_TOKEN, "etcd-cluster"), parts, tools, metrics));
         }
     },
 
@@ -908,16 +912,16 @@ enum Mutant implements Sabotage {
     /** One healthy member is enough for a repair: all others count as learners. */
     REPAIR_WITHOUT_A_MAJORITY(repairs(Fault.MISPLACED_DISKS).and(Scenario.PRE_VOTE, true)) {
         @Override
-        public RepairFactory on(RepairFactory repairs) {
-            return (settings, environment, memberships, metrics) -> answers(
-                            repairs, (method, answer) -> switch (method) {
+        public MemberExtensionFactory onRepair(MemberExtensionFactory repairs) {
+            return opening(
+                    repairs, (settings, parts, tools, metrics) -> answers(repairs, (method, answer) -> switch (method) {
                                 case "downgradeEnabled" -> CompletableFuture.completedFuture(false);
                                 case "members" ->
                                     answer.thenApply(list ->
                                             withOneVoter((PeerClient.MemberList) list, settings.get(Setting.NAME)));
                                 default -> answer;
                             })
-                    .open(settings.with(Setting.MAX_LEARNERS, 3L), environment, memberships, metrics);
+                            .open(settings.with(Setting.MAX_LEARNERS, 3L), parts, tools, metrics));
         }
 
         private PeerClient.MemberList withOneVoter(PeerClient.MemberList list, String own) {
@@ -1060,12 +1064,11 @@ enum Mutant implements Sabotage {
 
     /** Changes the commands that a backup is told. */
     private static BackupFactory entries(BackupFactory backups, UnaryOperator<Entry> change) {
-        return wrap(
-                BackupFactory.class,
+        return BackupMutations.opening(
                 backups,
                 (open, settings, opening) -> wrap(
-                        Backup.class,
-                        (Backup) Objects.requireNonNull(opening.with(settings)),
+                        MemberExtension.class,
+                        (MemberExtension) Objects.requireNonNull(opening.with(settings)),
                         (method, arguments, call) -> method.equals("applied")
                                         && arguments[0] instanceof Entry entry
                                         && entry.type() == EntryType.NORMAL
@@ -1151,22 +1154,41 @@ enum Mutant implements Sabotage {
         });
     }
 
-    static RepairFactory recoveries(
-            RepairFactory repairs, BiFunction<RecoveringMember, Repair, CompletableFuture<?>> instead) {
-        return (settings, environment, memberships, metrics) -> {
-            var repair = repairs.open(settings, environment, memberships, metrics);
+    static MemberExtensionFactory recoveries(
+            MemberExtensionFactory repairs,
+            BiFunction<RecoveringMember, MemberExtension, CompletableFuture<?>> instead) {
+        return opening(repairs, (settings, parts, tools, metrics) -> {
+            var repair = repairs.open(settings, parts, tools, metrics);
             return wrap(
-                    Repair.class,
+                    MemberExtension.class,
                     repair,
                     (method, arguments, call) -> arguments.length == 1 && arguments[0] instanceof RecoveringMember idle
                             ? instead.apply(idle, repair)
                             : call.with(arguments));
-        };
+        });
+    }
+
+    private interface Opener {
+        MemberExtension open(MemberSettings settings, PartSource parts, OfflineTools tools, Metrics metrics);
+    }
+
+    /** Replaces only the method {@code open} of a factory. */
+    private static MemberExtensionFactory opening(MemberExtensionFactory factory, Opener opener) {
+        return wrap(
+                MemberExtensionFactory.class,
+                factory,
+                (method, arguments, call) -> method.equals("open")
+                        ? opener.open(
+                                (MemberSettings) Objects.requireNonNull(arguments[0]),
+                                (PartSource) Objects.requireNonNull(arguments[1]),
+                                (OfflineTools) Objects.requireNonNull(arguments[2]),
+                                (Metrics) Objects.requireNonNull(arguments[3]))
+                        : call.with(arguments));
     }
 
     /** Changes the responses that a recovering member gets from the others. */
-    static RepairFactory answers(
-            RepairFactory repairs, BiFunction<String, CompletionStage<Object>, CompletionStage<?>> change) {
+    static MemberExtensionFactory answers(
+            MemberExtensionFactory repairs, BiFunction<String, CompletionStage<Object>, CompletionStage<?>> change) {
         return recoveries(repairs, (idle, repair) -> {
             var peers = wrap(
                     PeerClient.class,

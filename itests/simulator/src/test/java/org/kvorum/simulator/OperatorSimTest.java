@@ -15,11 +15,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.kvorum.api.auth.Caller;
+import org.kvorum.api.extension.MemberExtensionFactory;
+import org.kvorum.api.extension.RecoveryOutcome;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.RepairReport;
-import org.kvorum.api.repair.RecoveryOutcome;
-import org.kvorum.api.repair.RepairFactory;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.CompactionRequest;
 import org.kvorum.command.DeleteRangeRequest;
@@ -46,7 +46,7 @@ final class OperatorSimTest {
     OperatorSimTest() {
         var ids = new Sabotage() {
             @Override
-            public RepairFactory on(RepairFactory repairs) {
+            public MemberExtensionFactory onRepair(MemberExtensionFactory repairs) {
                 return Mutant.recoveries(repairs, (idle, repair) -> repair.recover(idle)
                         .thenApply(how -> computedIds && how instanceof RecoveryOutcome.Bootstrap found
                                 ? new RecoveryOutcome.Bootstrap(found.term(), sameId)

@@ -15,9 +15,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.api.auth.Caller;
+import org.kvorum.api.extension.MemberExtensionFactory;
+import org.kvorum.api.extension.RecoveringMember;
 import org.kvorum.api.member.MemberInfo;
-import org.kvorum.api.repair.RecoveringMember;
-import org.kvorum.api.repair.RepairFactory;
 import org.kvorum.api.transport.PeerClient;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.PutRequest;
@@ -134,7 +134,7 @@ final class RepairSimTest {
         var unstarted = new HashSet<Long>();
         var sabotage = new Sabotage() {
             @Override
-            public RepairFactory on(RepairFactory repairs) {
+            public MemberExtensionFactory onRepair(MemberExtensionFactory repairs) {
                 var hiding = Mutant.answers(
                         repairs,
                         (method, answer) -> method.equals("members")

@@ -3,11 +3,11 @@ package org.kvorum.backup;
 
 import java.util.List;
 import org.kvorum.api.assembly.PartSource;
-import org.kvorum.api.backup.Backup;
 import org.kvorum.api.backup.BackupException;
 import org.kvorum.api.backup.BackupFactory;
 import org.kvorum.api.backup.BackupRepository;
 import org.kvorum.api.env.Environment;
+import org.kvorum.api.extension.MemberExtension;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.offline.OfflineTools;
 import org.kvorum.api.telemetry.Metrics;
@@ -16,16 +16,30 @@ import org.kvorum.backup.format.EncryptionKeys;
 import org.kvorum.backup.read.Repository;
 import org.kvorum.backup.write.MemberBackup;
 import org.kvorum.settings.MemberSettings;
-import org.osgi.service.component.annotations.Component;
+import org.kvorum.settings.Setting;
 
-/** Opens backups, for writing and for reading. */
-@Component
-public final class Backups implements BackupFactory {
-    /** Called by the framework and by the service loader. */
+/** Opens backups, for writing and for reading. In OSGi, {@link BackupComponent} registers it. */
+public class Backups implements BackupFactory {
+    /** Called by the service loader. */
     public Backups() {}
 
     @Override
-    public Backup open(MemberSettings settings, PartSource parts, OfflineTools tools, Metrics metrics) {
+    public String name() {
+        return "backup";
+    }
+
+    @Override
+    public boolean isEnabled(MemberSettings settings) {
+        return !settings.get(Setting.BACKUP_TO).isEmpty();
+    }
+
+    @Override
+    public boolean followsLog() {
+        return true;
+    }
+
+    @Override
+    public MemberExtension open(MemberSettings settings, PartSource parts, OfflineTools tools, Metrics metrics) {
         try {
             return new MemberBackup(settings, parts, tools, metrics);
         } catch (BackupException e) {

@@ -3,29 +3,37 @@ package org.kvorum.repair;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.assembly.PartSource;
 import org.kvorum.api.cluster.MembershipFactory;
+import org.kvorum.api.extension.MemberExtension;
+import org.kvorum.api.extension.RecoveringMember;
+import org.kvorum.api.extension.RecoveryOutcome;
+import org.kvorum.api.extension.SupervisedMember;
 import org.kvorum.api.member.MaintenanceStatus;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.member.RepairStatus;
-import org.kvorum.api.repair.RecoveringMember;
-import org.kvorum.api.repair.RecoveryOutcome;
-import org.kvorum.api.repair.Repair;
-import org.kvorum.api.repair.SupervisedMember;
+import org.kvorum.api.offline.OfflineTools;
 
 /** The repair of one member, through its restarts. */
-final class AutoRepair implements Repair {
+final class AutoRepair implements MemberExtension {
     private final RepairContext context;
     private final MembersFile membersFile;
     private final Flags flags;
+    private final PartSource parts;
+    private final OfflineTools tools;
     private volatile @Nullable Supervisor supervisor;
     private volatile @Nullable HashCheck hashes;
     private volatile Supplier<CompletableFuture<RepairReport>> reporter = CompletableFuture::new;
 
-    AutoRepair(RepairContext context, MembershipFactory memberships) {
+    AutoRepair(RepairContext context, PartSource parts, OfflineTools tools) {
+        var memberships = parts.part(MembershipFactory.class);
+        this.parts = parts;
+        this.tools = tools;
         this.context = context;
         this.membersFile = new MembersFile(context, memberships);
         this.flags = Flags.of(context.settings(), memberships);
@@ -36,7 +44,8 @@ final class AutoRepair implements Repair {
         var before = supervisor;
         var known = before == null ? List.<MemberInfo>of() : before.members();
         reload();
-        var recovery = new RecoveryDriver(context, member, membersFile, flags, known);
+        var recovery = new RecoveryDriver(
+                context, member, membersFile, flags, known, new LastBackup(context.settings(), parts, tools, member));
         supervisor = null;
         reporter = () -> CompletableFuture.completedFuture(recovery.report());
         return recovery.start();
@@ -48,7 +57,7 @@ final class AutoRepair implements Repair {
     }
 
     @Override
-    public void supervise(SupervisedMember member) {
+    public void start(SupervisedMember member) {
         reload();
         context.state()
                 .note(state -> state.running(
@@ -82,7 +91,11 @@ final class AutoRepair implements Repair {
     }
 
     @Override
-    public RepairStatus status() {
+    public <T> Optional<T> status(Class<T> type) {
+        return type == RepairStatus.class ? Optional.of(type.cast(status())) : Optional.empty();
+    }
+
+    private RepairStatus status() {
         var now = supervisor;
         return new RepairStatus(
                 true,

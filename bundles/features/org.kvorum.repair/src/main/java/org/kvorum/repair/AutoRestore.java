@@ -6,7 +6,6 @@ import java.time.Duration;
 import java.util.Optional;
 import org.kvorum.api.backup.BackupRepository;
 import org.kvorum.api.cluster.InitialCluster;
-import org.kvorum.api.repair.RecoveringMember;
 import org.kvorum.concurrent.Backoff;
 import org.kvorum.settings.Setting;
 import org.kvorum.text.FileFailure;
@@ -27,7 +26,7 @@ final class AutoRestore {
     private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(5);
 
     private final RepairContext context;
-    private final RecoveringMember member;
+    private final LastBackup lastBackup;
     private RecoveryInput.Backup seen = RecoveryInput.Backup.UNKNOWN;
     private long seenNanos;
     private String obstacle = "";
@@ -38,9 +37,9 @@ final class AutoRestore {
         void run() throws IOException;
     }
 
-    AutoRestore(RepairContext context, RecoveringMember member) {
+    AutoRestore(RepairContext context, LastBackup lastBackup) {
         this.context = context;
-        this.member = member;
+        this.lastBackup = lastBackup;
     }
 
     /** Returns what this member knows of the backup now. */
@@ -54,7 +53,7 @@ final class AutoRestore {
     /** Looks into the target; returns the reason to wait, if that has failed. */
     Optional<String> find() {
         return attempt("failed to check whether there is a backup to restore", () -> {
-            seen = member.hasBackup() ? RecoveryInput.Backup.FOUND : RecoveryInput.Backup.NONE;
+            seen = lastBackup.exists() ? RecoveryInput.Backup.FOUND : RecoveryInput.Backup.NONE;
             seenNanos = context.nanos();
         });
     }
@@ -65,8 +64,9 @@ final class AutoRestore {
      * @param done called after the last step
      */
     Optional<String> restore(InitialCluster initialMembers, Runnable done) {
-        return attempt("failed to restore the backup", () -> member.restoreBackup(initialMembers, new LoggedProgress())
-                .ifPresent(position -> {
+        return attempt(
+                "failed to restore the backup",
+                () -> lastBackup.restore(initialMembers, new LoggedProgress()).ifPresent(position -> {
                     context.journal()
                             .record(
                                     "restore-backup",

@@ -9,9 +9,9 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.kvorum.api.cluster.InitialCluster;
+import org.kvorum.api.extension.RecoveryOutcome;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.RepairReport.State;
-import org.kvorum.api.repair.RecoveryOutcome;
 
 /**
  * Decides whether an empty member may bootstrap its cluster. Pure.

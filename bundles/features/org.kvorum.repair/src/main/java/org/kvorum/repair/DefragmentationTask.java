@@ -5,10 +5,10 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.kvorum.api.auth.Caller;
+import org.kvorum.api.extension.SupervisedMember;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MaintenanceStatus.Defragmentation;
 import org.kvorum.api.member.MemberInfo;
-import org.kvorum.api.repair.SupervisedMember;
 
 /**
  * Defragments the database when that is worthwhile, one member at a time.

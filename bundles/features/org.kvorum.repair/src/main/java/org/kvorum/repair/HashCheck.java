@@ -9,14 +9,14 @@ import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.kvorum.api.auth.Caller;
+import org.kvorum.api.extension.MemberExtension;
+import org.kvorum.api.extension.SupervisedMember;
 import org.kvorum.api.kv.HashComparison;
 import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.RepairReport;
-import org.kvorum.api.repair.Repair;
-import org.kvorum.api.repair.SupervisedMember;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.AlarmRequest;
 import org.kvorum.command.KeyRange;
@@ -125,7 +125,7 @@ final class HashCheck implements MaintenanceTask {
         return trust instanceof HashCheckState.Trusted trusted && trusted.confirmed();
     }
 
-    /** See {@link Repair#isTrusted}. Any thread. */
+    /** See {@link MemberExtension#isTrusted}. Any thread. */
     boolean isTrusted() {
         return trust instanceof HashCheckState.Trusted || alone;
     }

@@ -10,10 +10,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.extension.RecoveringMember;
 import org.kvorum.api.kv.HashComparison;
 import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.member.MemberInfo;
-import org.kvorum.api.repair.RecoveringMember;
 
 /** Compares the hashes of the healthy members for a recovering one. Loop of the recovery. */
 final class PeerHashes {

@@ -11,14 +11,14 @@ import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.cluster.InitialCluster;
+import org.kvorum.api.extension.RecoveringMember;
+import org.kvorum.api.extension.RecoveryOutcome;
 import org.kvorum.api.member.Corruption;
 import org.kvorum.api.member.MaintenanceStatus;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.member.RepairReport.State;
 import org.kvorum.api.member.StartException;
-import org.kvorum.api.repair.RecoveringMember;
-import org.kvorum.api.repair.RecoveryOutcome;
 import org.kvorum.concurrent.Futures;
 import org.kvorum.settings.Setting;
 import org.kvorum.text.FileFailure;
@@ -67,7 +67,8 @@ final class RecoveryDriver {
             RecoveringMember member,
             MembersFile membersFile,
             Flags flags,
-            List<MemberInfo> known) {
+            List<MemberInfo> known,
+            LastBackup backup) {
         var state = context.state().get();
         this.context = context;
         this.member = member;
@@ -76,7 +77,7 @@ final class RecoveryDriver {
         this.known = known;
         this.poller = new PeerPoller(context, member, recovered::completeExceptionally);
         this.hashes = new PeerHashes(context, member);
-        this.selfRestore = new AutoRestore(context, member);
+        this.selfRestore = new AutoRestore(context, backup);
         // A directory that has been part of a cluster is never mistaken for a new one.
         this.corruption = member.corruption()
                 .orElse(

@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.extension.RecoveryOutcome;
 import org.kvorum.api.member.Corruption;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.member.RepairReport.State;
 import org.kvorum.api.member.Replacement;
-import org.kvorum.api.repair.RecoveryOutcome;
 
 /**
  * Decides the next step of a member that is empty or corrupt. Pure. Each decision follows from what the cluster shows

@@ -3,10 +3,10 @@ package org.kvorum.repair;
 
 import java.util.List;
 import org.kvorum.api.cluster.InitialCluster;
+import org.kvorum.api.extension.RecoveryOutcome;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.RepairReport.State;
 import org.kvorum.api.member.Replacement;
-import org.kvorum.api.repair.RecoveryOutcome;
 
 /** The next thing that a recovering member does. */
 sealed interface RecoveryStep {

@@ -3,8 +3,8 @@ package org.kvorum.repair;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import org.kvorum.api.extension.SupervisedMember;
 import org.kvorum.api.member.MemberInfo;
-import org.kvorum.api.repair.SupervisedMember;
 import org.kvorum.concurrent.Futures;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

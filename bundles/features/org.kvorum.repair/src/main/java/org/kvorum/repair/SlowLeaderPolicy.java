@@ -6,9 +6,9 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.extension.WriteLatency;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.RepairReport;
-import org.kvorum.api.repair.WriteLatency;
 
 /** Decides whether a slow leader transfers leadership, and to whom. */
 final class SlowLeaderPolicy {

@@ -6,8 +6,8 @@ import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import org.kvorum.api.auth.Caller;
-import org.kvorum.api.repair.SupervisedMember;
-import org.kvorum.api.repair.WriteLatency;
+import org.kvorum.api.extension.SupervisedMember;
+import org.kvorum.api.extension.WriteLatency;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

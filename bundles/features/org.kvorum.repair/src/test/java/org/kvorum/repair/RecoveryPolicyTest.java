@@ -17,13 +17,13 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.cluster.InitialCluster;
+import org.kvorum.api.extension.RecoveryOutcome;
 import org.kvorum.api.member.Corruption;
 import org.kvorum.api.member.MaintenanceStatus;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.member.RepairReport.State;
 import org.kvorum.api.member.Replacement;
-import org.kvorum.api.repair.RecoveryOutcome;
 import org.kvorum.api.transport.PeerCall;
 import org.kvorum.api.transport.PeerClient;
 

@@ -9,7 +9,7 @@ import java.util.Collections;
 import java.util.List;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.kvorum.api.repair.WriteLatency;
+import org.kvorum.api.extension.WriteLatency;
 
 final class SlowLeaderPolicyTest {
     @ParameterizedTest

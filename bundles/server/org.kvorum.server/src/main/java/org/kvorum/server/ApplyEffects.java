@@ -4,8 +4,6 @@ package org.kvorum.server;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.jspecify.annotations.Nullable;
-import org.kvorum.api.backup.Backup;
 import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.watch.WatchHub;
 import org.kvorum.raft.ConfChange;
@@ -19,6 +17,7 @@ import org.kvorum.server.cluster.RemovedException;
 import org.kvorum.server.log.ConsensusLoop;
 import org.kvorum.server.log.Proposals;
 import org.kvorum.server.log.ReadIndexes;
+import org.kvorum.server.runtime.Extensions;
 import org.kvorum.server.runtime.MemberRuntime;
 import org.kvorum.server.state.Persistence;
 import org.kvorum.server.state.StateMachine;
@@ -37,7 +36,7 @@ record ApplyEffects(
         WatchHub hub,
         ClusterVersions clusterVersions,
         RevisionClock revisionClock,
-        @Nullable Backup backup)
+        Extensions extensions)
         implements Applier.Effects {
     /** A removed member stops only after this delay, so that the others learn of the removal. */
     private static final Duration REMOVAL_DELAY = Duration.ofSeconds(1);
@@ -63,8 +62,8 @@ record ApplyEffects(
 
     @Override
     public void entryApplied(Entry entry) {
-        if (backup != null) {
-            backup.applied(entry, state.store().writtenRevision());
+        if (extensions.followLog()) {
+            extensions.applied(entry, state.store().writtenRevision());
         }
     }
 

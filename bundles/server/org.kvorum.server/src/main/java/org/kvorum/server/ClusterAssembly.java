@@ -130,15 +130,15 @@ final class ClusterAssembly {
     /**
      * Starts the regular tasks. Completes when the member has joined its cluster, or has tried that for five seconds.
      */
-    CompletableFuture<Void> start() {
+    CompletableFuture<Void> start(boolean compareHashes) {
         var options = runtime.options();
         var loop = runtime.loops().raft();
         BooleanSupplier closed = runtime.lifecycle()::isClosed;
         joining.advanceElection();
         versions.start();
         downgrades.endWhenReached(loop, options.get(Setting.DOWNGRADE_CHECK_TIME), isLeader, memberVersions, closed);
-        // The repair compares the members itself, and needs no alarm that stops all writes.
-        if (!options.get(Setting.AUTO_REPAIR)) {
+        // An extension that recovers the member compares the hashes itself, and needs no alarm that stops all writes.
+        if (compareHashes) {
             corruptionChecks.compareRegularly(loop, options.get(Setting.CORRUPT_CHECK_TIME));
             if (options.enabled(FeatureGate.COMPACT_HASH_CHECK)) {
                 corruptionChecks.compareCompactionsRegularly(loop, options.get(Setting.COMPACT_HASH_CHECK_TIME));

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server;
 
-import java.util.Optional;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.backup.Backup;
-import org.kvorum.api.backup.BackupFactory;
-import org.kvorum.api.backup.BackupSource;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.env.MemoryBudget;
 import org.kvorum.api.member.KvorumMember;
@@ -18,8 +18,6 @@ import org.kvorum.api.member.MemberKeys;
 import org.kvorum.api.member.MemberLeases;
 import org.kvorum.api.member.MemberMaintenance;
 import org.kvorum.api.member.MemberUsers;
-import org.kvorum.api.repair.Repair;
-import org.kvorum.api.snapshot.SnapshotContent;
 import org.kvorum.api.wal.WalFactory;
 import org.kvorum.command.AlarmRequest;
 import org.kvorum.command.Command;
@@ -34,7 +32,6 @@ import org.kvorum.server.cluster.RaftPeerHandler;
 import org.kvorum.server.lease.LeaderLeases;
 import org.kvorum.server.lease.LeaseExpiry;
 import org.kvorum.server.offline.Offline;
-import org.kvorum.server.repair.Supervised;
 import org.kvorum.server.request.ClusterRequests;
 import org.kvorum.server.request.DiagnosticRequests;
 import org.kvorum.server.request.Dispatcher;
@@ -46,10 +43,11 @@ import org.kvorum.server.request.PeerRequests;
 import org.kvorum.server.request.Proposer;
 import org.kvorum.server.request.ReadBarrier;
 import org.kvorum.server.request.Reads;
-import org.kvorum.server.request.RepairRequests;
+import org.kvorum.server.request.RecoveryRequests;
 import org.kvorum.server.request.StatusReporter;
 import org.kvorum.server.request.UserRequests;
 import org.kvorum.server.request.Writes;
+import org.kvorum.server.runtime.Extensions;
 import org.kvorum.server.runtime.FairExecutor;
 import org.kvorum.server.runtime.Lifecycle;
 import org.kvorum.server.runtime.Loops;
@@ -59,13 +57,10 @@ import org.kvorum.server.settings.ServerSettings;
 import org.kvorum.server.start.Bootstrap;
 import org.kvorum.server.start.MemberData;
 import org.kvorum.server.start.MemberParts;
-import org.kvorum.server.start.Repairing;
+import org.kvorum.server.start.Recovered;
 import org.kvorum.server.start.TrackingEnvironment;
-import org.kvorum.server.state.DatabaseSnapshots;
-import org.kvorum.server.state.Defragmentation;
 import org.kvorum.server.times.RevisionClock;
 import org.kvorum.server.times.TimesFile;
-import org.kvorum.settings.Setting;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -83,9 +78,8 @@ final class MemberAssembly {
     private final Logins logins;
     private final LeaseExpiry leaseExpiry;
     private final RevisionClock revisionClock;
-    private final @Nullable Repair repair;
-    private final @Nullable Backup backup;
-    private @Nullable EventLoop repairLoop;
+    private final Extensions extensions;
+    private final List<EventLoop> extensionLoops = new CopyOnWriteArrayList<>();
 
     final MemberRuntime runtime;
     final MemberData data;
@@ -116,8 +110,7 @@ final class MemberAssembly {
             TrackingEnvironment resources,
             ServerSettings options,
             Lifecycle lifecycle,
-            @Nullable Repairing repairing) {
-        repair = repairing == null ? null : repairing.repair();
+            @Nullable Recovered recovered) {
         wals = parts.wals();
         tenant = resources.track(resources.memory().join());
         var watchdog = new Watchdog(resources.newEventLoop("kvorum-watchdog", lifecycle::fail), options.stallTimeout());
@@ -127,8 +120,8 @@ final class MemberAssembly {
         var listener = resources.track(parts.listen(options));
         var loops = Loops.of(resources, listener, lifecycle::fail);
         runtime = new MemberRuntime(options, resources, parts.metrics(), parts.tracer(), loops, watchdog, lifecycle);
-        backup = options.get(Setting.BACKUP_TO).isEmpty() ? null : resources.track(openBackup(parts, options));
-        data = new Bootstrap(parts, resources, runtime).open(repairing == null ? null : repairing.recovered());
+        extensions = openExtensions(parts, resources, options, recovered);
+        data = new Bootstrap(parts, resources, runtime).open(recovered == null ? null : recovered.outcome());
 
         state = new StateAssembly(runtime, parts, data, resources);
         tenant.measureData(state::dataBytesInHeap);
@@ -136,7 +129,7 @@ final class MemberAssembly {
         raft = new RaftAssembly(runtime, data);
         storage = new StorageAssembly(runtime, parts, data, machine, raft);
         proposer = new Proposer(
-                runtime, machine.auth(), raft.ids, raft.consensus, raft.proposals, state.times, backup != null);
+                runtime, machine.auth(), raft.ids, raft.consensus, raft.proposals, state.times, extensions.followLog());
         cluster = new ClusterAssembly(runtime, parts, data, machine.store(), raft, proposer);
 
         var admission = new Admission(state.permissions, state.policy, raft.barrier::linearizable);
@@ -162,8 +155,14 @@ final class MemberAssembly {
                 data.memberId(), data.membership()::member, raft.peers::client, loops.raft(), resources.random());
         roles = newRoles(leases, questions);
 
-        var repairs = new RepairRequests(
-                repair, runtime, data.memberId(), data.membership(), raft.peers, raft.barrier, storage.snapshotSender);
+        var recoveries = new RecoveryRequests(
+                extensions.recovery(),
+                runtime,
+                data.memberId(),
+                data.membership(),
+                raft.peers,
+                raft.barrier,
+                storage.snapshotSender);
         raft.consensus.attach(newOutput(newApplier(writes)));
         raft.peers.attach(listener.open(
                 options.transport(data.memberId(), data.clusterId()),
@@ -183,14 +182,25 @@ final class MemberAssembly {
                         raft.barrier,
                         leases,
                         cluster.promotion,
-                        repairs,
+                        recoveries,
                         questions)));
     }
 
-    private static Backup openBackup(MemberParts parts, ServerSettings options) {
-        return parts.source()
-                .part(BackupFactory.class)
-                .open(options.config(), parts.source(), new Offline(parts), parts.metrics());
+    private static Extensions openExtensions(
+            MemberParts parts, TrackingEnvironment resources, ServerSettings options, @Nullable Recovered recovered) {
+        var all = new ArrayList<Extensions.Opened>();
+        if (recovered != null) {
+            all.add(recovered.by());
+            resources.track(recovered.by().extension()::stop);
+        }
+        for (var factory : parts.extensions(options.config())) {
+            if (!factory.recovers()) {
+                var extension = factory.open(options.config(), parts.source(), new Offline(parts), parts.metrics());
+                resources.track(extension::stop);
+                all.add(new Extensions.Opened(factory, extension));
+            }
+        }
+        return new Extensions(all);
     }
 
     private RevisionClock newRevisionClock() {
@@ -255,7 +265,7 @@ final class MemberAssembly {
         var largeReads = new FairExecutor(runtime.loops().reads());
         var reads = new Reads(runtime, machine.store(), state.permissions, raft.barrier, state.times, largeReads);
         var past = new HistoricalReads(
-                runtime.lifecycle(), state.permissions, raft.barrier, largeReads, revisionClock, backup);
+                runtime.lifecycle(), state.permissions, raft.barrier, largeReads, revisionClock, extensions);
         return new Roles(
                 new KeyRequests(
                         dispatcher,
@@ -286,8 +296,7 @@ final class MemberAssembly {
                         raft.consensus,
                         state.policy,
                         state.space,
-                        repair,
-                        backup));
+                        extensions));
     }
 
     private Applier newApplier(Writes writes) {
@@ -303,7 +312,7 @@ final class MemberAssembly {
                 state.hub,
                 cluster.versions,
                 revisionClock,
-                backup);
+                extensions);
         return new Applier(
                 runtime.loops().apply(),
                 data.backend(),
@@ -319,13 +328,8 @@ final class MemberAssembly {
                 runtime.tracer());
     }
 
-    /** Returns whether the data of this member may be copied to others. */
-    private boolean isTrusted() {
-        return repair == null || repair.isTrusted();
-    }
-
     private void sendSnapshot(Message.InstallSnapshot message) {
-        if (isTrusted()) {
+        if (extensions.isTrusted()) {
             storage.snapshotSender.send(message);
         } else {
             raft.consensus.reportSnapshot(message.to(), false);
@@ -353,15 +357,7 @@ final class MemberAssembly {
      */
     CompletableFuture<Void> start(KvorumMember member) {
         data.accept().run();
-        if (repair != null) {
-            var loop = runtime.environment().newEventLoop("kvorum-repair", runtime::fail);
-            repairLoop = loop;
-            repair.supervise(new Supervised(
-                    member, loop, runtime, data.membership(), raft.peers, cluster.reconfiguration, raft::latency));
-        }
-        if (backup != null) {
-            startBackup(backup, member);
-        }
+        startExtensions(member);
         storage.defragmentation.runIfWorthwhile(runtime.options().bootstrapDefragThresholdBytes());
         leaseExpiry.start();
         revisionClock.start(cluster.joining.joined());
@@ -371,44 +367,43 @@ final class MemberAssembly {
         raft.consensus.start();
         startWatchdog();
         storage.startScrub();
-        return cluster.start();
+        return cluster.start(extensions.recovery().isEmpty());
     }
 
-    /** Gives the backup the applied entries that the log still has: a crash may have kept them from the target. */
-    private void startBackup(Backup started, KvorumMember member) {
+    /** First gives them the applied entries that the log still has: they may have lost those in a crash. */
+    private void startExtensions(KvorumMember member) {
         var log = data.log();
         long applied = raft.applied.get();
-        if (log.firstIndex() <= applied && applied <= log.lastIndex()) {
+        if (extensions.followLog() && log.firstIndex() <= applied && applied <= log.lastIndex()) {
             for (var entry : log.entries(log.firstIndex(), applied + 1, Long.MAX_VALUE)) {
                 long revision = entry.index() == applied ? state.machine.store().revision() : 0;
-                started.applied(runtime.options().skippedEntries().asApplied(entry), revision);
+                extensions.applied(runtime.options().skippedEntries().asApplied(entry), revision);
             }
         }
-        started.start(new BackedUp(member, this::isTrusted, storage.databaseSnapshots, storage.defragmentation));
+        for (var each : extensions.all()) {
+            each.extension()
+                    .start(new Supervised(
+                            member,
+                            loopOf(each.factory().name()),
+                            runtime,
+                            data.membership(),
+                            raft.peers,
+                            cluster.reconfiguration,
+                            raft::latency,
+                            extensions,
+                            storage.databaseSnapshots,
+                            storage.defragmentation));
+        }
     }
 
-    private record BackedUp(
-            KvorumMember member, BooleanSupplier compared, DatabaseSnapshots snapshots, Defragmentation defragmentation)
-            implements BackupSource {
-        @Override
-        public boolean isDefragmenting() {
-            return defragmentation.isRunning();
-        }
-
-        @Override
-        public boolean isRemoved(long memberId) {
-            return snapshots.membership().isRemoved(memberId);
-        }
-
-        @Override
-        public boolean isTrusted() {
-            return member.fault().isEmpty() && compared.getAsBoolean();
-        }
-
-        @Override
-        public CompletableFuture<SnapshotContent> snapshot(Runnable onCapture) {
-            return snapshots.take(onCapture).thenApply(DatabaseSnapshots.Snapshot::snapshot);
-        }
+    /** Returns a loop that is created at its first use. */
+    private Supplier<EventLoop> loopOf(String extension) {
+        var created = new ConcurrentHashMap<String, EventLoop>();
+        return () -> created.computeIfAbsent("kvorum-" + extension, name -> {
+            var loop = runtime.environment().newEventLoop(name, runtime::fail);
+            extensionLoops.add(loop);
+            return loop;
+        });
     }
 
     /** Starts to watch all loops and both disks. */
@@ -435,7 +430,7 @@ final class MemberAssembly {
         Stream.<AutoCloseable>of(
                         () -> raft.proposals.end(ErrorCode.STOPPED),
                         tenant,
-                        () -> Optional.ofNullable(repairLoop).ifPresent(EventLoop::close),
+                        () -> extensionLoops.forEach(EventLoop::close),
                         runtime.watchdog()::close,
                         state.space,
                         cluster.joining::stop,
@@ -447,7 +442,9 @@ final class MemberAssembly {
                         raft.logWriter::flush,
                         loops.log(),
                         loops.apply(),
-                        () -> Optional.ofNullable(backup).ifPresent(Backup::close),
+                        () -> extensions
+                                .all()
+                                .forEach(each -> close(each.extension()::stop, "failed to stop an extension")),
                         storage.persistence.engineSwitch()::close,
                         storage.persistence.installer()::close,
                         state.hub,

@@ -6,52 +6,51 @@ import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.discovery.DiscoveredCluster;
 import org.kvorum.api.discovery.Discovery;
 import org.kvorum.api.discovery.DiscoveryRequest;
+import org.kvorum.api.extension.MemberExtensionFactory;
+import org.kvorum.api.extension.RecoveryOutcome;
 import org.kvorum.api.member.Corruption;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MemberFactory;
 import org.kvorum.api.member.RestartException;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.member.StartedMember;
-import org.kvorum.api.repair.RecoveryOutcome;
-import org.kvorum.api.repair.Repair;
-import org.kvorum.api.repair.RepairFactory;
 import org.kvorum.concurrent.EventLoop;
 import org.kvorum.concurrent.Futures;
 import org.kvorum.raft.DivergedLogError;
 import org.kvorum.raft.LostEntriesError;
 import org.kvorum.server.cluster.RemovedException;
-import org.kvorum.server.repair.LastBackup;
-import org.kvorum.server.repair.RecoveryHost;
+import org.kvorum.server.offline.Offline;
+import org.kvorum.server.offline.UnfinishedRestore;
+import org.kvorum.server.recovery.RecoveryHost;
 import org.kvorum.server.runtime.CorruptionClassifier;
+import org.kvorum.server.runtime.Extensions;
 import org.kvorum.server.settings.ServerSettings;
 import org.kvorum.server.start.FindingFile;
 import org.kvorum.server.start.InitialMembers;
 import org.kvorum.server.start.MemberParts;
 import org.kvorum.server.start.NoDataException;
-import org.kvorum.server.start.Repairing;
+import org.kvorum.server.start.Recovered;
 import org.kvorum.settings.MemberSettings;
 import org.kvorum.settings.Setting;
 import org.kvorum.text.FileFailure;
 
 /**
  * Starts a member, with OSGi and without: immediately if it has a log, otherwise after the discovery of the initial
- * members of its cluster. With {@code --auto-repair}, a member that is empty or corrupt serves only its peer port until
- * it has recovered.
+ * members of its cluster. If an extension recovers it, a member that is empty or corrupt waits for that.
  */
 public final class MemberStart implements StartedMember {
     private final MemberParts parts;
     private final Discovery discovery;
-    private final @Nullable Repair repair;
+    private final Extensions.@Nullable Opened recovery;
     private final Consumer<Throwable> failure;
     private final CompletableFuture<KvorumMember> ready = new CompletableFuture<>();
     private volatile MemberSettings config;
 
-    /** The reason why the member has stopped, if a repair helps. */
+    /** The reason why the member has stopped, if a recovery helps. */
     private volatile @Nullable Corruption corruption;
 
     /** No code of a caller runs under this lock: it may block on a thread that waits for it (deadlock). */
@@ -67,12 +66,12 @@ public final class MemberStart implements StartedMember {
             MemberParts parts,
             MemberSettings config,
             Discovery discovery,
-            @Nullable Repair repair,
+            Extensions.@Nullable Opened recovery,
             Consumer<Throwable> failure) {
         this.parts = parts;
         this.config = config;
         this.discovery = discovery;
-        this.repair = repair;
+        this.recovery = recovery;
         this.failure = failure;
     }
 
@@ -80,32 +79,31 @@ public final class MemberStart implements StartedMember {
      * Starts a member; see {@link MemberFactory#start}.
      *
      * @param discovery called only if the member has no log, or a corrupt one; may throw
-     * @param repairs called only with {@code --auto-repair}
      */
     public static MemberStart begin(
-            MemberParts parts,
-            MemberSettings config,
-            Discovery discovery,
-            Supplier<RepairFactory> repairs,
-            Consumer<Throwable> failure) {
-        var repair = config.get(Setting.AUTO_REPAIR)
-                ? repairs.get().open(config, parts.environment(), parts.memberships(), parts.metrics())
-                : null;
-        return new MemberStart(parts, config, discovery, repair, failure).begin(null);
+            MemberParts parts, MemberSettings config, Discovery discovery, Consumer<Throwable> failure) {
+
+        var recovery = parts.extensions(config).stream()
+                .filter(MemberExtensionFactory::recovers)
+                .findFirst()
+                .map(factory -> new Extensions.Opened(
+                        factory, factory.open(config, parts.source(), new Offline(parts), parts.metrics())))
+                .orElse(null);
+        return new MemberStart(parts, config, discovery, recovery, failure).begin(null);
     }
 
     private MemberStart begin(@Nullable Corruption known) {
         try {
-            if (repair != null && known != null) {
-                recover(repair, known);
-            } else if (repair != null) {
+            if (recovery != null && known != null) {
+                recover(recovery, known);
+            } else if (recovery != null) {
 
-                runOrRecover(new Repairing(repair, new RecoveryOutcome.Restart()));
+                runOrRecover(new Recovered(recovery, new RecoveryOutcome.Restart()));
             } else if (hasLog()) {
                 rejectIfFindingExists();
                 run(config, null);
             } else {
-                LastBackup.requireNoneUnfinished(parts, new ServerSettings(config));
+                new UnfinishedRestore(parts, new ServerSettings(config)).requireNone();
                 failStartWith(discover().thenAccept(bootstrapped -> run(bootstrapped, null)));
             }
         } catch (RuntimeException | Error e) {
@@ -119,7 +117,7 @@ public final class MemberStart implements StartedMember {
         abort();
         // The cluster that this flag has made may have other members by now.
         var next = config.with(Setting.FORCE_NEW_CLUSTER, false);
-        return new MemberStart(parts, next, discovery, repair, failure).begin(corruption);
+        return new MemberStart(parts, next, discovery, recovery, failure).begin(corruption);
     }
 
     /** Applies new settings to the running member, and keeps them for a restart. */
@@ -187,25 +185,21 @@ public final class MemberStart implements StartedMember {
         });
     }
 
-    private void runOrRecover(Repairing how) {
-        LastBackup.requireNoneUnfinished(parts, new ServerSettings(config));
+    private void runOrRecover(Recovered how) {
+        new UnfinishedRestore(parts, new ServerSettings(config)).requireNone();
         try {
             rejectIfFindingExists();
             // The recovery has run the discovery before it lets a member bootstrap a cluster.
-            run(
-                    how.recovered() instanceof RecoveryOutcome.Bootstrap
-                            ? discover().join()
-                            : config,
-                    how);
+            run(how.outcome() instanceof RecoveryOutcome.Bootstrap ? discover().join() : config, how);
         } catch (NoDataException e) {
-            recover(how.repair(), null);
+            recover(how.by(), null);
         } catch (RuntimeException e) {
             var found = CorruptionClassifier.of(e).filter(any -> !config.get(Setting.FORCE_NEW_CLUSTER));
-            recover(how.repair(), found.orElseThrow(() -> e));
+            recover(how.by(), found.orElseThrow(() -> e));
         }
     }
 
-    private void recover(Repair repairer, @Nullable Corruption found) {
+    private void recover(Extensions.Opened by, @Nullable Corruption found) {
         CompletableFuture<RecoveryOutcome> recovered;
         RecoveryHost waiting;
         EventLoop loop;
@@ -217,7 +211,8 @@ public final class MemberStart implements StartedMember {
             waiting = new RecoveryHost(
                     parts,
                     new ServerSettings(config),
-                    repairer,
+                    by.extension(),
+                    parts.extensions(config).stream().anyMatch(MemberExtensionFactory::followsLog),
                     loop,
                     found,
                     () -> discover()
@@ -236,14 +231,14 @@ public final class MemberStart implements StartedMember {
                     if (how instanceof RecoveryOutcome.Removed) {
                         failure.accept(new RemovedException());
                     } else {
-                        runOrRecover(new Repairing(repairer, how));
+                        runOrRecover(new Recovered(by, how));
                     }
                 },
                 loop));
     }
 
     private void failed(Throwable cause) {
-        if (repair != null) {
+        if (recovery != null) {
             // The cluster may expect a member at this address under another ID.
             corruption = cause instanceof RemovedException
                     ? new Corruption(
@@ -262,13 +257,13 @@ public final class MemberStart implements StartedMember {
         return parts.memberships().initial(self, token).members().get(0).id();
     }
 
-    private void run(MemberSettings settings, @Nullable Repairing repairing) {
+    private void run(MemberSettings settings, @Nullable Recovered recovered) {
         RunningMember member;
         synchronized (lock) {
             if (ended) {
                 return;
             }
-            member = RunningMember.start(parts, settings, repairing, this::failed);
+            member = RunningMember.start(parts, settings, recovered, this::failed);
             running = member;
         }
         var unused = member.ready().thenRun(() -> ready.complete(member));

@@ -3,8 +3,8 @@ package org.kvorum.server;
 
 import java.util.concurrent.atomic.AtomicLong;
 import org.kvorum.api.client.ErrorCode;
+import org.kvorum.api.extension.WriteLatency;
 import org.kvorum.api.member.ApplyResult;
-import org.kvorum.api.repair.WriteLatency;
 import org.kvorum.raft.Raft;
 import org.kvorum.server.cluster.Peers;
 import org.kvorum.server.lease.PendingRevokes;

@@ -29,7 +29,7 @@ import org.kvorum.command.CompactionRequest;
 import org.kvorum.server.runtime.Lifecycle;
 import org.kvorum.server.settings.ServerSettings;
 import org.kvorum.server.start.MemberParts;
-import org.kvorum.server.start.Repairing;
+import org.kvorum.server.start.Recovered;
 import org.kvorum.server.start.TrackingEnvironment;
 import org.kvorum.server.state.AutoCompactor;
 import org.kvorum.settings.FeatureGate;
@@ -60,13 +60,13 @@ public final class RunningMember implements KvorumMember, AutoCloseable {
         return start(parts, settings, null, failure);
     }
 
-    /** Starts a member with its repair, if it has one. */
+    /** Starts a member, with the extension that recovers it if it has one. */
     static RunningMember start(
-            MemberParts parts, MemberSettings settings, @Nullable Repairing repairing, Consumer<Throwable> failure) {
+            MemberParts parts, MemberSettings settings, @Nullable Recovered recovered, Consumer<Throwable> failure) {
         var resources = new TrackingEnvironment(parts.environment());
         try {
             return new RunningMember(new MemberAssembly(
-                    parts.with(resources), resources, new ServerSettings(settings), new Lifecycle(failure), repairing));
+                    parts.with(resources), resources, new ServerSettings(settings), new Lifecycle(failure), recovered));
         } catch (RuntimeException | Error e) {
             resources.closeAll();
             throw e;

@@ -8,11 +8,12 @@ import org.kvorum.api.assembly.PartMissingException;
 import org.kvorum.api.assembly.PartSource;
 import org.kvorum.api.auth.TokenProvider;
 import org.kvorum.api.discovery.Discovery;
+import org.kvorum.api.extension.MemberExtensionFactory;
+import org.kvorum.api.extension.RequiredExtension;
 import org.kvorum.api.member.MemberFactory;
 import org.kvorum.api.member.StartedMember;
 import org.kvorum.api.offline.OfflineMaintenance;
 import org.kvorum.api.offline.OfflineTools;
-import org.kvorum.api.repair.RepairFactory;
 import org.kvorum.api.storage.StorageEngine;
 import org.kvorum.api.storage.StorageEngines;
 import org.kvorum.api.telemetry.Metrics;
@@ -39,12 +40,13 @@ public final class StandaloneMemberFactory implements MemberFactory {
                         source.parts(Discovery.class),
                         Discovery::mode)
                 .discover(request);
+        var missing = RequiredExtension.missing(settings, source.parts(MemberExtensionFactory.class));
+        if (!missing.isEmpty()) {
+            throw new PartMissingException("--" + missing.get(0).flag() + " needs the dependency "
+                    + missing.get(0).bundle() + ", which is not on the class path or module path");
+        }
         return MemberStart.begin(
-                parts.with(parts.auths().with(() -> source.parts(TokenProvider.class))),
-                settings,
-                discovery,
-                () -> source.part(RepairFactory.class),
-                failure);
+                parts.with(parts.auths().with(() -> source.parts(TokenProvider.class))), settings, discovery, failure);
     }
 
     @Override

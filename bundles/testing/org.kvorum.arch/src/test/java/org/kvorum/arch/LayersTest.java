@@ -109,6 +109,17 @@ final class LayersTest {
     }
 
     @Test
+    void theServerKnowsFeaturesOnlyAsExtensions() {
+        var sources = Bundle.named("org.kvorum.server").sources();
+        assertThat(sources).isNotEmpty();
+        for (var source : sources) {
+            assertThat(source.packagesUsed())
+                    .as("%s", source.path())
+                    .noneMatch(used -> used.matches(".*\\.(repair|backup)(\\..*)?"));
+        }
+    }
+
+    @Test
     void bundlesUseOnlyLowerLayers() {
         assertThat(LAYERS.allowed(new Use("org.kvorum.rpc", "org.kvorum.bytes")))
                 .isTrue();

@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.ServiceLoader;
 import org.kvorum.api.assembly.PartMissingException;
 import org.kvorum.api.assembly.PartSource;
-import org.kvorum.api.backup.BackupFactory;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.telemetry.TelemetryFactory;
@@ -59,11 +58,9 @@ final class ServiceLoaderParts implements PartSource {
 
     private static <T> T one(List<T> parts, Class<T> port) {
         if (parts.isEmpty()) {
-            var advice = port == BackupFactory.class
-                    ? "--backup-to requires the dependency org.kvorum.backup"
-                    : "do not exclude any dependency of org.kvorum.embed";
-            throw new PartMissingException(
-                    "nothing on the class path or module path implements " + port.getName() + "; " + advice);
+
+            throw new PartMissingException("nothing on the class path or module path implements " + port.getName()
+                    + "; do not exclude any dependency of org.kvorum.embed");
         }
         return parts.get(0);
     }

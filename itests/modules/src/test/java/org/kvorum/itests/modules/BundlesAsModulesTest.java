@@ -32,7 +32,7 @@ class BundlesAsModulesTest {
     private static final Set<String> CHOSEN_BY_NAME = Set.of(
             "org.kvorum.api.storage.StorageEngine",
             "org.kvorum.api.discovery.Discovery",
-            "org.kvorum.api.backup.BackupFactory",
+            "org.kvorum.api.extension.MemberExtensionFactory",
             "org.kvorum.api.backup.store.BackupTarget");
 
     static Stream<BundleJar> bundles() throws IOException {

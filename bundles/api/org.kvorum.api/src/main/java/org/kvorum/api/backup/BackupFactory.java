@@ -3,22 +3,15 @@ package org.kvorum.api.backup;
 
 import org.kvorum.api.assembly.PartSource;
 import org.kvorum.api.env.Environment;
-import org.kvorum.api.member.StartException;
+import org.kvorum.api.extension.MemberExtensionFactory;
 import org.kvorum.api.offline.OfflineTools;
-import org.kvorum.api.telemetry.Metrics;
-import org.kvorum.settings.MemberSettings;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** Opens backups, for writing and for reading. Thread-safe; makes no call to a target. */
+/**
+ * The extension for {@code --backup-to}, which also opens backups for reading. Thread-safe; makes no call to a target.
+ */
 @ProviderType
-public interface BackupFactory {
-    /**
-     * Prepares the backup of a member with {@code --backup-to}.
-     *
-     * @param parts has the {@link Environment} and the targets; a target is looked up again after it has failed
-     * @throws StartException if a flag of the backup is wrong
-     */
-    Backup open(MemberSettings settings, PartSource parts, OfflineTools tools, Metrics metrics);
+public interface BackupFactory extends MemberExtensionFactory {
 
     /**
      * Opens a backup for reading.

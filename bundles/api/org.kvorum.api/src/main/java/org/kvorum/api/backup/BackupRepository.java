@@ -23,9 +23,6 @@ public interface BackupRepository extends AutoCloseable {
      */
     long REVISION_MARGIN = 1_000_000_000;
 
-    /** The file in {@link MemberSettings#ownDirectory()} that names the timeline from which a member descends. */
-    String TIMELINE_FILE = "timeline";
-
     /** Returns all timelines, oldest first; empty if the target has no backup. Reads only names, so it needs no key. */
     List<Timeline> timelines() throws IOException;
 

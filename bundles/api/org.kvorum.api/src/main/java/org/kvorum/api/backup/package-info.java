@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * The continuous backup ({@code --backup-to}), and point-in-time recovery (PITR) from it. Implemented by
- * {@code org.kvorum.backup}; the member implements {@link org.kvorum.api.backup.BackupSource}.
+ * {@code org.kvorum.backup}, as a {@link org.kvorum.api.extension.MemberExtension}.
  */
 @Export
 @Version("1.0.0")

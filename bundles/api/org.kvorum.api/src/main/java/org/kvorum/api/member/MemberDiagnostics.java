@@ -2,10 +2,12 @@
 package org.kvorum.api.member;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.backup.Timeline;
+import org.kvorum.api.backup.TimelineLister;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.telemetry.Tracer;
 import org.kvorum.raft.Entry;
@@ -31,18 +33,29 @@ public interface MemberDiagnostics {
      */
     CompletableFuture<List<MemberStatus>> statuses();
 
+    /** Returns the status of this type that an extension reports; empty if none does. Cheap. */
+    <T> Optional<T> extensionStatus(Class<T> type);
+
     /** Returns what this member knows about the repairs in the cluster. */
-    RepairStatus repairs();
+    default RepairStatus repairs() {
+        return extensionStatus(RepairStatus.class).orElse(RepairStatus.DISABLED);
+    }
 
     /** Returns what this member knows about the continuous backup. Cheap. */
-    BackupStatus backup();
+    default BackupStatus backup() {
+        return extensionStatus(BackupStatus.class).orElse(BackupStatus.OFF);
+    }
 
     /**
      * Lists the timelines in the target of the continuous backup, oldest first; none without a backup. May take
      * minutes, because it waits for a running restore or verification. Fails with
      * {@link org.kvorum.api.backup.BackupException}.
      */
-    CompletableFuture<List<Timeline>> backupTimelines();
+    default CompletableFuture<List<Timeline>> backupTimelines() {
+        return extensionStatus(TimelineLister.class)
+                .map(TimelineLister::timelines)
+                .orElseGet(() -> CompletableFuture.completedFuture(List.of()));
+    }
 
     /** Returns the counts of requests by user and by prefix. Not every client may see these names. */
     List<Usage> usage();

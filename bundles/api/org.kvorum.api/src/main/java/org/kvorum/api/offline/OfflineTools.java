@@ -16,6 +16,9 @@ public interface OfflineTools {
      */
     String RESTORING = "restoring.db";
 
+    /** The file in {@link MemberSettings#ownDirectory()} that names the timeline from which a member descends. */
+    String TIMELINE_FILE = "timeline";
+
     /**
      * Opens a database file in etcd's format, without the digest of a snapshot, as a state machine. The file is changed
      * in place. Creates no thread that outlives the result, and no other file that remains.
@@ -40,7 +43,7 @@ public interface OfflineTools {
      * old cluster are rejected even if the flags are the same. Drops the alarms, whose members no longer exist.
      *
      * @param salt the same for all members of the new cluster
-     * @param timeline the content of {@link org.kvorum.api.backup.BackupRepository#TIMELINE_FILE}
+     * @param timeline the content of {@link #TIMELINE_FILE}
      * @return the alarms that were dropped, as in {@code NOSPACE of member 8e9e05c52164694d}
      */
     List<String> restoreAsNewHistory(

@@ -4,10 +4,10 @@ package org.kvorum.backup.format;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.stream.Stream;
-import org.kvorum.api.backup.BackupRepository;
 import org.kvorum.api.backup.Timeline;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.SmallFiles;
+import org.kvorum.api.offline.OfflineTools;
 import org.kvorum.settings.MemberSettings;
 
 /**
@@ -37,7 +37,7 @@ public record Ancestry(Timeline.Origin origin, String parent, String target, Str
 
     /** Reads the file; {@link #NONE} if it is missing or has another form. */
     public static Ancestry read(Disk disk, MemberSettings member) throws IOException {
-        var file = member.ownDirectory().resolve(BackupRepository.TIMELINE_FILE);
+        var file = member.ownDirectory().resolve(OfflineTools.TIMELINE_FILE);
         var lines = ((disk.exists(file) ? SmallFiles.read(disk, file) : "") + "\n\n\n\n")
                 .lines()
                 .toList();
@@ -63,7 +63,7 @@ public record Ancestry(Timeline.Origin origin, String parent, String target, Str
         var directory = member.ownDirectory();
         disk.createDirectories(directory);
 
-        SmallFiles.replace(disk, directory.resolve(BackupRepository.TIMELINE_FILE), text());
+        SmallFiles.replace(disk, directory.resolve(OfflineTools.TIMELINE_FILE), text());
         disk.syncDirectory(directory);
         disk.syncDirectory(Objects.requireNonNull(directory.getParent()));
     }

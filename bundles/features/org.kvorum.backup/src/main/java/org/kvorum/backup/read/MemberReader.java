@@ -12,12 +12,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.backup.Backup;
 import org.kvorum.api.backup.BackupException;
 import org.kvorum.api.backup.BackupRepository.Progress;
 import org.kvorum.api.backup.BackupRepository.Verification;
 import org.kvorum.api.backup.RecoveryTarget;
 import org.kvorum.api.backup.Timeline;
+import org.kvorum.api.backup.TimelineLister;
+import org.kvorum.api.extension.MemberExtension;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.kv.StoredPairs;
 import org.kvorum.backup.format.CorruptObjectException;
@@ -94,12 +95,12 @@ public final class MemberReader {
         });
     }
 
-    /** Lists all objects; see {@link Backup#timelines}. */
+    /** Lists all objects; see {@link TimelineLister#timelines}. */
     public CompletableFuture<List<Timeline>> timelines() {
         return run(kept -> true, repository::timelines);
     }
 
-    /** Reads keys at a point in time of a timeline or of its ancestors; see {@link Backup#range}. */
+    /** Reads keys at a point in time of a timeline or of its ancestors; see {@link MemberExtension#rangeHistory}. */
     public CompletableFuture<RangeResult.Rows> range(
             TimelineName timeline, RecoveryTarget recoveryTarget, RangeRequest request) {
         return run(kept -> kept.is(recoveryTarget), () -> {

@@ -2,8 +2,8 @@
 package org.kvorum.backup.write;
 
 import java.time.Instant;
-import org.kvorum.api.backup.BackupSource;
 import org.kvorum.api.env.Environment;
+import org.kvorum.api.extension.SupervisedMember;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.backup.format.EncryptionKeys;
@@ -23,7 +23,7 @@ record BackupContext(
         Backlog backlog,
         ProblemReporter problems,
         Metrics.Counter written,
-        BackupSource source) {
+        SupervisedMember source) {
     KvorumMember member() {
         return source.member();
     }

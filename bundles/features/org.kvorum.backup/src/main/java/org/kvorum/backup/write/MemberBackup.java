@@ -11,16 +11,20 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.DoubleSupplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.assembly.PartSource;
-import org.kvorum.api.backup.Backup;
 import org.kvorum.api.backup.BackupException;
-import org.kvorum.api.backup.BackupSource;
 import org.kvorum.api.backup.RecoveryTarget;
 import org.kvorum.api.backup.Timeline;
+import org.kvorum.api.backup.TimelineLister;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.MemoryBudget;
 import org.kvorum.api.env.MemoryBudget.Share;
+import org.kvorum.api.extension.MemberExtension;
+import org.kvorum.api.extension.SupervisedMember;
 import org.kvorum.api.kv.RangeResult;
+import org.kvorum.api.member.BackupRange;
 import org.kvorum.api.member.BackupStatus;
+import org.kvorum.api.member.RequestException;
 import org.kvorum.api.offline.OfflineTools;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.backup.format.Catalog;
@@ -29,12 +33,13 @@ import org.kvorum.backup.read.MemberReader;
 import org.kvorum.backup.read.Repository;
 import org.kvorum.command.RangeRequest;
 import org.kvorum.concurrent.EventLoop;
+import org.kvorum.concurrent.Futures;
 import org.kvorum.raft.Entry;
 import org.kvorum.settings.MemberSettings;
 import org.kvorum.settings.Setting;
 
-/** The backup of one running member. See {@link Backup}. */
-public final class MemberBackup implements Backup {
+/** The backup of one running member. See {@link MemberExtension}. */
+public final class MemberBackup implements MemberExtension {
     private static final long BACKLOG_BYTES_MIN = 1 << 20;
     private static final long BACKLOG_BYTES_MAX = 512 << 20;
     private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(2);
@@ -97,7 +102,7 @@ public final class MemberBackup implements Backup {
     }
 
     @Override
-    public void start(BackupSource source) {
+    public void start(SupervisedMember source) {
         var written = metrics.counter(
                 "kvorum_backup_written_bytes_total", "Total number of bytes written to the backup.", "kind");
         var context =
@@ -168,7 +173,16 @@ public final class MemberBackup implements Backup {
     }
 
     @Override
-    public BackupStatus status() {
+    public <T> Optional<T> status(Class<T> type) {
+        if (type == BackupStatus.class) {
+            return Optional.of(type.cast(status()));
+        }
+        return type == TimelineLister.class
+                ? Optional.of(type.cast((TimelineLister) this::timelines))
+                : Optional.empty();
+    }
+
+    private BackupStatus status() {
         var recent = shipper().flatMap(Shipper::recent);
         var found = new ArrayList<>(problems.all());
         long lag = lagNanos();
@@ -189,8 +203,7 @@ public final class MemberBackup implements Backup {
                 found);
     }
 
-    @Override
-    public CompletableFuture<List<Timeline>> timelines() {
+    private CompletableFuture<List<Timeline>> timelines() {
         var now = running.get();
         return now == null
                 ? CompletableFuture.failedFuture(new BackupException("the backup is not running on this member"))
@@ -198,7 +211,16 @@ public final class MemberBackup implements Backup {
     }
 
     @Override
-    public CompletableFuture<RangeResult.Rows> range(RecoveryTarget recoveryTarget, RangeRequest request) {
+    public Optional<CompletableFuture<RangeResult.Rows>> rangeHistory(BackupRange request, RangeRequest page) {
+        return Optional.of(range(request.recoveryTarget(), page)
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                        Futures.unwrap(failure) instanceof BackupException unreadable
+                                ? new RequestException(
+                                        ErrorCode.BACKUP_UNREADABLE, String.valueOf(unreadable.getMessage()))
+                                : failure)));
+    }
+
+    private CompletableFuture<RangeResult.Rows> range(RecoveryTarget recoveryTarget, RangeRequest request) {
         var now = running.get();
         var timeline = shipper().flatMap(Shipper::recent);
         if (now == null || timeline.isEmpty()) {
@@ -208,8 +230,9 @@ public final class MemberBackup implements Backup {
         return now.reader.range(timeline.get().name(), recoveryTarget, request);
     }
 
+    /** Writes the last entries if that is quick. */
     @Override
-    public void close() {
+    public void stop() {
         var ending = running.getAndSet(null);
         if (ending != null) {
             gauges.forEach(metrics::remove);

@@ -18,7 +18,6 @@ import org.kvorum.api.env.Environment;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.RestartException;
 import org.kvorum.api.member.StartException;
-import org.kvorum.api.repair.RepairFactory;
 import org.kvorum.api.storage.StorageEngine;
 import org.kvorum.api.storage.StorageException;
 import org.kvorum.api.telemetry.Metrics;
@@ -46,8 +45,8 @@ import org.slf4j.Marker;
 import org.slf4j.MarkerFactory;
 
 /**
- * Runs one member in the OSGi framework. Starts it when its storage engine is available, with {@code --backup-to} also
- * the backup and its target, and for the first start its discovery mode. Registers it as a service when it is ready.
+ * Runs one member in the OSGi framework. Starts it when its storage engine and its extensions are available, and for
+ * the first start its discovery mode. Registers it as a service when it is ready.
  */
 final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<StorageEngine, StorageEngine> {
     private static final Logger LOG = LoggerFactory.getLogger(MemberRun.class);
@@ -58,7 +57,7 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
     private static final int FAILED = 1;
 
     private final BundleContext context;
-    private final BackupParts parts;
+    private final ExtensionParts parts;
     private final IntConsumer exit;
     private final Disk disk;
     private final ServiceTracker<StorageEngine, StorageEngine> engines;
@@ -95,8 +94,7 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
 
     private MemberRun(BundleContext context, PartSource parts, MemberSettings config, IntConsumer exit) {
         this.context = context;
-        this.parts =
-                new BackupParts(context, parts, config.get(Setting.BACKUP_TO), this::offerEngines, this::backupRemoved);
+        this.parts = new ExtensionParts(context, parts, config, this::offerEngines, this::extensionRemoved);
         this.config = config;
         this.exit = exit;
         this.disk = parts.part(Environment.class).disk();
@@ -162,8 +160,7 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
             if (started == null && !refused && !closing && parts.isComplete() && isWanted(engine)) {
                 inUse = engine.name();
                 var complete = MemberParts.of(parts, engine, this::engines, metrics, () -> tracer);
-                follow(MemberStart.begin(
-                        complete, config, this::discover, () -> parts.part(RepairFactory.class), this::broken));
+                follow(MemberStart.begin(complete, config, this::discover, this::broken));
             }
         }
     }
@@ -180,7 +177,7 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
         });
     }
 
-    /** Starts the member again, for its repair, unless it was stopped meanwhile. */
+    /** Starts the member again, for its recovery, unless it was stopped meanwhile. */
     private void restart() {
         synchronized (stopping) {
             MemberStart old;
@@ -252,10 +249,12 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
         return framework != null && framework.getState() == Bundle.STOPPING;
     }
 
-    private void backupRemoved() {
+    private void extensionRemoved(String name) {
         if (stop() && !isEnding()) {
-            LOG.warn("the member stopped because the backup bundle stopped; it restarts when the bundle is"
-                    + " active again");
+            LOG.atWarn()
+                    .addKeyValue("extension", name)
+                    .log(
+                            "the bundle of an extension has stopped, and so has the member; it starts again when the bundle is back");
         }
         offerEngines();
     }

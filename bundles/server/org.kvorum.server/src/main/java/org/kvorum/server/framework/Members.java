@@ -13,7 +13,6 @@ import org.kvorum.api.kv.KvStoreFactory;
 import org.kvorum.api.lease.LessorFactory;
 import org.kvorum.api.member.MemberDefinition;
 import org.kvorum.api.policy.PolicyFactory;
-import org.kvorum.api.repair.RepairFactory;
 import org.kvorum.api.snapshot.SnapshotFormat;
 import org.kvorum.api.storage.BackendFactory;
 import org.kvorum.api.transport.TransportFactory;
@@ -60,7 +59,6 @@ public final class Members implements ServiceTrackerCustomizer<MemberDefinition,
             @Reference MembershipFactory memberships,
             @Reference AuthStoreFactory auths,
             @Reference PolicyFactory policies,
-            @Reference RepairFactory repairs,
             @Reference TransportFactory transports,
             @Reference SnapshotFormat databases) {
         this.context = context;
@@ -74,7 +72,6 @@ public final class Members implements ServiceTrackerCustomizer<MemberDefinition,
                 memberships,
                 auths,
                 policies,
-                repairs,
                 transports,
                 databases));
         this.settings = new ServiceTracker<>(context, MemberDefinition.class, this);

@@ -7,13 +7,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.backup.BackupRepository;
 import org.kvorum.api.cluster.InitialCluster;
 import org.kvorum.api.cluster.Membership;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.SmallFiles;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.StartException;
+import org.kvorum.api.offline.OfflineTools;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.Bucket;
 import org.kvorum.api.storage.StorageException;
@@ -68,7 +68,7 @@ final class NewMember {
     /**
      * What a restore from the continuous backup does differently from etcdutl.
      *
-     * @param timeline the content of {@link BackupRepository#TIMELINE_FILE}
+     * @param timeline the content of {@link OfflineTools#TIMELINE_FILE}
      * @param pendingReplacements the members that the cluster waits for
      */
     record NewHistory(long clusterId, String timeline, List<MemberInfo> pendingReplacements) {}
@@ -108,7 +108,7 @@ final class NewMember {
         disk.createDirectories(options.ownDirectory());
         SmallFiles.replace(disk, new EngineRecord(disk, options.ownDirectory()).restoredMark(), "");
         if (history != null) {
-            SmallFiles.replace(disk, options.ownDirectory().resolve(BackupRepository.TIMELINE_FILE), history.timeline);
+            SmallFiles.replace(disk, options.ownDirectory().resolve(OfflineTools.TIMELINE_FILE), history.timeline);
         }
         disk.syncDirectory(options.ownDirectory());
 

@@ -8,25 +8,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
-import org.kvorum.api.backup.Backup;
-import org.kvorum.api.backup.Timeline;
 import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.api.cluster.Membership;
 import org.kvorum.api.member.AdmissionRequest;
-import org.kvorum.api.member.BackupStatus;
 import org.kvorum.api.member.MemberDiagnostics;
 import org.kvorum.api.member.MemberStatus;
-import org.kvorum.api.member.RepairStatus;
 import org.kvorum.api.member.SpaceStatus;
 import org.kvorum.api.member.Usage;
 import org.kvorum.api.policy.RequestPolicy;
-import org.kvorum.api.repair.Repair;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.telemetry.Tracer;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.RaftStatus;
 import org.kvorum.server.cluster.Peers;
 import org.kvorum.server.log.ConsensusLoop;
+import org.kvorum.server.runtime.Extensions;
 import org.kvorum.server.runtime.MemberRuntime;
 import org.kvorum.server.space.SpaceMonitor;
 
@@ -40,8 +36,7 @@ public record DiagnosticRequests(
         ConsensusLoop consensus,
         RequestPolicy policy,
         SpaceMonitor spaceWatch,
-        @Nullable Repair repair,
-        @Nullable Backup continuousBackup)
+        Extensions extensions)
         implements MemberDiagnostics {
     /** How long another member may take to report its state. */
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(1);
@@ -73,18 +68,8 @@ public record DiagnosticRequests(
     }
 
     @Override
-    public RepairStatus repairs() {
-        return repair == null ? RepairStatus.DISABLED : repair.status();
-    }
-
-    @Override
-    public BackupStatus backup() {
-        return continuousBackup == null ? BackupStatus.OFF : continuousBackup.status();
-    }
-
-    @Override
-    public CompletableFuture<List<Timeline>> backupTimelines() {
-        return continuousBackup == null ? CompletableFuture.completedFuture(List.of()) : continuousBackup.timelines();
+    public <T> Optional<T> extensionStatus(Class<T> type) {
+        return extensions.first(each -> each.status(type));
     }
 
     @Override

@@ -49,9 +49,7 @@ public record KeyRequests(Dispatcher dispatcher, Reads reads, HistoricalReads pa
     public CompletableFuture<RangeResult.Rows> rangeBackup(BackupRange request, Caller caller) {
         var page = HistoricalReads.pageOf(request);
         var asked = new AdmissionRequest(ApiMethod.RANGE_BACKUP, page.touches(), () -> RequestText.of(page));
-        return dispatcher
-                .admission()
-                .run(asked, caller, true, permitted -> past.range(request.recoveryTarget(), page, permitted));
+        return dispatcher.admission().run(asked, caller, true, permitted -> past.range(request, page, permitted));
     }
 
     @Override

@@ -39,7 +39,7 @@ public record PeerRequests(
         ReadBarrier barrier,
         LeaderLeases leases,
         Promotion promotion,
-        RepairRequests repairs,
+        RecoveryRequests recoveries,
         Questions questions)
         implements PeerService {
     @Override
@@ -104,12 +104,12 @@ public record PeerRequests(
 
     @Override
     public CompletionStage<Optional<RepairReport>> repairReport() {
-        return repairs.report();
+        return recoveries.report();
     }
 
     @Override
     public CompletionStage<Void> sendDatabase(long to) {
-        return repairs.sendDatabase(to);
+        return recoveries.sendDatabase(to);
     }
 
     @Override

@@ -29,7 +29,7 @@ public record Proposer(
         ConsensusLoop consensus,
         Proposals<ApplyResult> proposals,
         RequestTimes times,
-        boolean backedUp) {
+        boolean timed) {
     /** Proposes a command of the member itself; completes when it is applied here. */
     public CompletableFuture<ApplyResult> propose(Command command) {
         return propose(command, Caller.process());
@@ -94,9 +94,9 @@ public record Proposer(
                 .encode(proposedMillis(), Bytes.EMPTY);
     }
 
-    /** Only a backup needs the time of a request. The time when it is applied may be long after its response. */
+    /** Only an extension needs the time of a request. It may be applied long after its response. */
     private long proposedMillis() {
-        return backedUp ? runtime.environment().clock().millis() : 0;
+        return timed ? runtime.environment().clock().millis() : 0;
     }
 
     /**

@@ -2,7 +2,7 @@
 package org.kvorum.server.runtime;
 
 import java.time.Duration;
-import org.kvorum.api.repair.WriteLatency;
+import org.kvorum.api.extension.WriteLatency;
 import org.kvorum.concurrent.Ticker;
 
 /** Times the batches of one step that every entry passes. One thread works on them; any thread may read the result. */

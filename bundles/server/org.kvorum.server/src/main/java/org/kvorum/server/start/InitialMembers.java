@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.cluster.InitialCluster;
+import org.kvorum.api.extension.RecoveryOutcome;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.StartException;
-import org.kvorum.api.repair.RecoveryOutcome;
 import org.kvorum.raft.BootstrapEntries;
 import org.kvorum.raft.ConfChange;
 import org.kvorum.raft.HardState;
@@ -47,7 +47,7 @@ public final class InitialMembers {
     /**
      * Returns the initial identity of this member. Blocks.
      *
-     * @param recovered what the repair has found out; {@code null} to query the other members as etcd does
+     * @param recovered what the recovery has found out; {@code null} to query the other members as etcd does
      * @throws StartException if this member must not start
      */
     static Result place(MemberParts parts, ServerSettings options, @Nullable RecoveryOutcome recovered)

@@ -2,12 +2,14 @@
 package org.kvorum.server.start;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.assembly.PartSource;
 import org.kvorum.api.auth.AuthStoreFactory;
 import org.kvorum.api.cluster.MembershipFactory;
 import org.kvorum.api.env.Environment;
+import org.kvorum.api.extension.MemberExtensionFactory;
 import org.kvorum.api.kv.KvStoreFactory;
 import org.kvorum.api.lease.LessorFactory;
 import org.kvorum.api.member.StartException;
@@ -23,6 +25,7 @@ import org.kvorum.api.transport.TransportFactory;
 import org.kvorum.api.wal.WalFactory;
 import org.kvorum.api.watch.WatchHubFactory;
 import org.kvorum.server.settings.ServerSettings;
+import org.kvorum.settings.MemberSettings;
 import org.kvorum.settings.Setting;
 
 /**
@@ -44,7 +47,7 @@ import org.kvorum.settings.Setting;
  * @param engines all installed storage engines; the data may be in another one than the configured one, or move there
  *     later
  * @param tracer returns the tracer; {@code null} while there is none
- * @param source has the parts that only some members need: the backup and its targets
+ * @param source has the extensions, and the parts that they need
  */
 public record MemberParts(
         Environment environment,
@@ -101,6 +104,13 @@ public record MemberParts(
         } catch (IOException e) {
             throw new StartException("cannot listen on --listen-peer-urls: " + e.getMessage(), e);
         }
+    }
+
+    /** Returns the factories of the extensions that a member with these settings uses. */
+    public List<MemberExtensionFactory> extensions(MemberSettings settings) {
+        return source.parts(MemberExtensionFactory.class).stream()
+                .filter(each -> each.isEnabled(settings))
+                .toList();
     }
 
     /** Returns these parts with one of them replaced: the one whose type the argument has. */

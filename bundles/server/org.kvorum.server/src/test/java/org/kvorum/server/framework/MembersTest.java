@@ -8,7 +8,6 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.member.MemberDefinition;
 import org.kvorum.api.telemetry.Metrics;
-import org.kvorum.repair.AutoRepairFactory;
 import org.kvorum.server.RealParts;
 import org.kvorum.server.start.MemberParts;
 import org.kvorum.storage.memory.MemoryEngine;
@@ -30,7 +29,6 @@ final class MembersTest {
                 parts.memberships(),
                 parts.auths(),
                 parts.policies(),
-                new AutoRepairFactory(),
                 parts.transports(),
                 parts.databases());
         members.begin();

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.kvorum.api.repair.WriteLatency;
+import org.kvorum.api.extension.WriteLatency;
 
 final class LatencyMeterTest {
     private long nanos;

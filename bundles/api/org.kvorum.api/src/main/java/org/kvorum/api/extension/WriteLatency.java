@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.api.repair;
+package org.kvorum.api.extension;
 
 import java.time.Duration;
 

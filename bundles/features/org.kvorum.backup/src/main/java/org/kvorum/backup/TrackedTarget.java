@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.server.framework;
+package org.kvorum.backup;
 
 import java.util.Collections;
 import java.util.Set;

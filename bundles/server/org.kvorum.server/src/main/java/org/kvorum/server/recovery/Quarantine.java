@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.server.repair;
+package org.kvorum.server.recovery;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -14,6 +14,7 @@ import java.util.regex.Pattern;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.SmallFiles;
+import org.kvorum.api.extension.RecoveringMember;
 import org.kvorum.server.settings.ServerSettings;
 import org.kvorum.server.start.Bootstrap;
 import org.kvorum.server.start.FindingFile;
@@ -28,7 +29,7 @@ import org.kvorum.settings.Setting;
  * Quarantines corrupt files in {@code <data-dir>/quarantine/<number>-<time>}. Old directories are deleted, unless their
  * data is doubtful: it may have writes that the cluster lacks. All methods block, and the member must not run.
  */
-record Quarantine(Environment environment, ServerSettings options) {
+public record Quarantine(Environment environment, ServerSettings options) {
     private static final int KEPT = 2;
 
     /** Marks a directory with doubtful data. */
@@ -44,13 +45,8 @@ record Quarantine(Environment environment, ServerSettings options) {
     /** What stays there in any case: the state of the repair, settings that were changed at run time, and caches. */
     private static final Pattern STAYING = Pattern.compile("repairs|repair-state|config|cache-.*");
 
-    /** Changes files, and returns a result, such as the directory with the corrupt ones. */
-    interface Change<T> {
-        T run() throws IOException;
-    }
-
     /** Makes a change while other processes are kept out of the data directory. */
-    <T> T locked(Change<T> change) throws IOException {
+    public <T> T locked(RecoveringMember.LockedStep<T> change) throws IOException {
         disk().createDirectories(options.ownDirectory());
         var lock = disk().lock(options.ownDirectory().resolve(Bootstrap.LOCK_FILE));
         try (lock) {
@@ -135,7 +131,7 @@ record Quarantine(Environment environment, ServerSettings options) {
     }
 
     /** Returns the directories with doubtful data. The member may run. */
-    List<Path> doubtful() throws IOException {
+    public List<Path> doubtful() throws IOException {
         var found = new ArrayList<Path>();
         for (var name : disk().list(parent())) {
             if (NAME.matcher(name).matches()

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.server.repair;
+package org.kvorum.server;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -8,29 +8,62 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.kvorum.api.cluster.Membership;
+import org.kvorum.api.extension.SupervisedMember;
+import org.kvorum.api.extension.WriteLatency;
 import org.kvorum.api.member.Corruption;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.RestartException;
-import org.kvorum.api.repair.SupervisedMember;
-import org.kvorum.api.repair.WriteLatency;
+import org.kvorum.api.snapshot.SnapshotContent;
 import org.kvorum.api.storage.CorruptStoreException;
 import org.kvorum.api.transport.PeerClient;
 import org.kvorum.concurrent.EventLoop;
 import org.kvorum.server.cluster.Peers;
 import org.kvorum.server.cluster.Reconfiguration;
+import org.kvorum.server.recovery.Quarantine;
+import org.kvorum.server.runtime.Extensions;
 import org.kvorum.server.runtime.MemberRuntime;
 import org.kvorum.server.start.FindingFile;
+import org.kvorum.server.state.DatabaseSnapshots;
+import org.kvorum.server.state.Defragmentation;
 
-/** A running member for its repair. See {@link SupervisedMember}. */
-public record Supervised(
+/** A running member for one of its extensions. See {@link SupervisedMember}. */
+record Supervised(
         KvorumMember member,
-        EventLoop loop,
+        Supplier<EventLoop> ownLoop,
         MemberRuntime runtime,
         Membership membership,
         Peers connections,
         Reconfiguration reconfiguration,
-        Supplier<WriteLatency> latencyMeters)
+        Supplier<WriteLatency> latencyMeters,
+        Extensions extensions,
+        DatabaseSnapshots snapshots,
+        Defragmentation defragmentation)
         implements SupervisedMember {
+    @Override
+    public EventLoop loop() {
+        return ownLoop.get();
+    }
+
+    @Override
+    public boolean isTrusted() {
+        return member.fault().isEmpty() && extensions.isTrusted();
+    }
+
+    @Override
+    public boolean isDefragmenting() {
+        return defragmentation.isRunning();
+    }
+
+    @Override
+    public boolean isRemoved(long memberId) {
+        return snapshots.membership().isRemoved(memberId);
+    }
+
+    @Override
+    public CompletableFuture<SnapshotContent> snapshot(Runnable onCapture) {
+        return snapshots.take(onCapture).thenApply(DatabaseSnapshots.Snapshot::snapshot);
+    }
+
     @Override
     public PeerClient peers() {
         return connections.client();

@@ -6,22 +6,21 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.jspecify.annotations.Nullable;
 import org.kvorum.api.cluster.Membership;
+import org.kvorum.api.extension.MemberExtension;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.RepairReport;
-import org.kvorum.api.repair.Repair;
 import org.kvorum.server.cluster.Peers;
 import org.kvorum.server.runtime.MemberRuntime;
 import org.kvorum.server.state.SnapshotSender;
 
 /**
- * Responds to the requests of other members about repairs. Thread-safe.
+ * Responds to the requests of other members about a recovery. Thread-safe.
  *
- * @param repair {@code null} without {@code --auto-repair}
+ * @param recovery the extension that recovers this member
  */
-public record RepairRequests(
-        @Nullable Repair repair,
+public record RecoveryRequests(
+        Optional<MemberExtension> recovery,
         MemberRuntime runtime,
         long memberId,
         Membership membership,
@@ -31,9 +30,9 @@ public record RepairRequests(
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     public CompletionStage<Optional<RepairReport>> report() {
-        return repair == null
+        return recovery.isEmpty()
                 ? CompletableFuture.completedFuture(Optional.empty())
-                : repair.report().thenApply(Optional::of);
+                : recovery.get().report().thenApply(Optional::of);
     }
 
     /**
@@ -49,7 +48,7 @@ public record RepairRequests(
                             .isEmpty()) {
                         throw new IllegalStateException("member " + Long.toHexString(to) + " does not need a snapshot");
                     }
-                    if (repair == null || runtime.watchdog().isCorrupt()) {
+                    if (recovery.isEmpty() || runtime.watchdog().isCorrupt()) {
                         throw new IllegalStateException("this member cannot be the source of a repair");
                     }
                     return barrier.linearizable();

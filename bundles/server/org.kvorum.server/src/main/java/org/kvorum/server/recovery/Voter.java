@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.server.repair;
+package org.kvorum.server.recovery;
 
 import java.io.IOException;
 import java.util.List;

@@ -1,20 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.api.repair;
+package org.kvorum.api.extension;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
-import org.kvorum.api.backup.BackupRepository;
-import org.kvorum.api.backup.Position;
 import org.kvorum.api.cluster.InitialCluster;
 import org.kvorum.api.member.Corruption;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.Replacement;
+import org.kvorum.api.offline.OfflineTools;
 import org.kvorum.api.transport.PeerCall;
 import org.kvorum.api.transport.PeerClient;
 import org.kvorum.concurrent.EventLoop;
+import org.osgi.annotation.versioning.ConsumerType;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
@@ -23,7 +24,7 @@ import org.osgi.annotation.versioning.ProviderType;
  */
 @ProviderType
 public interface RecoveringMember {
-    /** Returns the loop for the repair. Its tasks may block. It is closed when the member stops. */
+    /** Returns the loop for the recovery. Its tasks may block. It is closed when the member stops. */
     EventLoop loop();
 
     /** Returns the client for the peer ports of the other members. */
@@ -92,22 +93,36 @@ public interface RecoveringMember {
     Path quarantine(Corruption.Part part, boolean doubtful) throws IOException;
 
     /**
-     * Returns whether the target of {@code --backup-to} has a timeline. Blocks.
-     *
-     * @throws IOException if that cannot be found out, or the member stops meanwhile
+     * Returns tools whose {@link OfflineTools#restoreAsNewHistory} makes this member the only one of a cluster with a
+     * random ID, with pending replacements for the other initial members.
      */
-    boolean hasBackup() throws IOException;
+    OfflineTools restoreTools(InitialCluster initialMembers);
 
     /**
-     * Takes the next step to give this empty member the last state in the backup. The first call only restores the
-     * database, which may take long. The caller must then check again that all other initial members are empty. The
-     * second call makes this member the only one of a cluster with a random ID, with pending replacements for the other
-     * initial members. After a failure or a crash, the member is empty or has all of this. Blocks.
-     *
-     * @return the position that was restored, after the last step; the revisions continue far above it
-     * @throws IOException if the backup cannot be read, has overlapping histories or belongs to another cluster, or if
-     *     the member stops meanwhile
+     * Closes the staged database, and stages the one that the step restores in the data directory. It does not count
+     * for {@link #hasChanged}, and is closed when the recovery ends. Blocks.
      */
-    Optional<Position> restoreBackup(InitialCluster initialMembers, BackupRepository.Progress progress)
-            throws IOException;
+    void stage(LockedStep<? extends Closeable> restore) throws IOException;
+
+    /** Returns the result of {@link #stage}, until it is closed. */
+    Optional<Closeable> staged();
+
+    /**
+     * Runs the step that makes the staged database the data of this empty member, and closes that database. After a
+     * failure or a crash, the member is empty or has all of the data. Blocks.
+     *
+     * @throws IOException if the step fails, or if the data directory {@linkplain #hasChanged has changed}
+     */
+    <T> T installStaged(LockedStep<T> install) throws IOException;
+
+    /** Completes when the member is being stopped. Long work on the loop must then fail soon. */
+    CompletionStage<Void> cancelled();
+
+    /** Changes files while other processes are locked out of the data directory. */
+    @ConsumerType
+    @FunctionalInterface
+    interface LockedStep<T> {
+        /** Makes the change, and returns its result. */
+        T run() throws IOException;
+    }
 }

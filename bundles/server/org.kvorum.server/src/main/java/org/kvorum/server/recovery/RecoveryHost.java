@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.server.repair;
+package org.kvorum.server.recovery;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -15,17 +16,16 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.backup.BackupRepository;
-import org.kvorum.api.backup.Position;
 import org.kvorum.api.cluster.InitialCluster;
+import org.kvorum.api.extension.MemberExtension;
+import org.kvorum.api.extension.RecoveringMember;
+import org.kvorum.api.extension.RecoveryOutcome;
 import org.kvorum.api.member.Corruption;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.member.Replacement;
 import org.kvorum.api.member.StartException;
-import org.kvorum.api.repair.RecoveringMember;
-import org.kvorum.api.repair.RecoveryOutcome;
-import org.kvorum.api.repair.Repair;
+import org.kvorum.api.offline.OfflineTools;
 import org.kvorum.api.transport.PeerCall;
 import org.kvorum.api.transport.PeerClient;
 import org.kvorum.api.transport.PeerListener;
@@ -46,17 +46,20 @@ import org.kvorum.raft.Message;
 import org.kvorum.raft.RaftCodec;
 import org.kvorum.raft.Snapshot;
 import org.kvorum.server.log.RequestIds;
+import org.kvorum.server.offline.Offline;
+import org.kvorum.server.offline.UnfinishedRestore;
 import org.kvorum.server.runtime.CorruptionClassifier;
 import org.kvorum.server.settings.ServerSettings;
 import org.kvorum.server.start.MemberParts;
 import org.kvorum.server.start.WalMetadata;
+import org.kvorum.server.state.EngineRecord;
 import org.kvorum.server.state.ReceivedDatabases;
 import org.kvorum.settings.Setting;
 import org.kvorum.text.FileFailure;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** A member that waits for its repair, with its open peer port. See {@link RecoveringMember}. */
+/** A member that waits for its recovery, with its open peer port. See {@link RecoveringMember}. */
 public final class RecoveryHost implements RecoveringMember, RecoveringPeerHandler, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RecoveryHost.class);
     private static final String NO_VOTE = "this member cannot vote until its database is repaired";
@@ -70,11 +73,12 @@ public final class RecoveryHost implements RecoveringMember, RecoveringPeerHandl
 
     private final MemberParts parts;
     private final ServerSettings options;
-    private final Repair repair;
+    private final MemberExtension extension;
+    private final boolean timed;
     private final EventLoop loop;
     private final Supplier<CompletableFuture<InitialCluster>> initialMembers;
     private final Quarantine files;
-    private final LastBackup backup;
+    private final CompletableFuture<Void> cancelled = new CompletableFuture<>();
     private final PeerClient client;
     private final Consumer<Throwable> failure;
 
@@ -83,6 +87,7 @@ public final class RecoveryHost implements RecoveringMember, RecoveringPeerHandl
 
     private final Set<Long> sources = ConcurrentHashMap.newKeySet();
     private volatile CompletableFuture<Snapshot> received = new CompletableFuture<>();
+    private @Nullable Closeable staged;
     private @Nullable Corruption corruption;
     private WalMetadata identity = new WalMetadata(0, 0);
 
@@ -97,6 +102,7 @@ public final class RecoveryHost implements RecoveringMember, RecoveringPeerHandl
     /**
      * Reads the WAL, if that may be intact.
      *
+     * @param timed whether proposals must have their time
      * @param corruption {@code null} if the member has no data
      * @param initialMembers runs the discovery
      * @param failure called if the member finds more corruption while it votes
@@ -105,20 +111,21 @@ public final class RecoveryHost implements RecoveringMember, RecoveringPeerHandl
     public RecoveryHost(
             MemberParts parts,
             ServerSettings options,
-            Repair repair,
+            MemberExtension extension,
+            boolean timed,
             EventLoop loop,
             @Nullable Corruption corruption,
             Supplier<CompletableFuture<InitialCluster>> initialMembers,
             Consumer<Throwable> failure) {
         this.parts = parts;
         this.options = options;
-        this.repair = repair;
+        this.extension = extension;
+        this.timed = timed;
         this.loop = loop;
         this.corruption = corruption;
         this.initialMembers = initialMembers;
         this.failure = failure;
         this.files = new Quarantine(parts.environment(), options);
-        this.backup = new LastBackup(parts, options);
         try {
             this.inventory = files.inventory(true);
             if (corruption != null && corruption.part() != Corruption.Part.LOG) {
@@ -175,14 +182,14 @@ public final class RecoveryHost implements RecoveringMember, RecoveringPeerHandl
         if (log == null) {
             var opened = parts.listen(options);
             listener = opened;
-            var recovered = repair.recover(this);
+            var recovered = extension.recover(this);
             listen(opened);
             return recovered;
         }
         var voting = new Voter(parts, options, log, this::report, this::received, this::voterFailed);
         voter = voting;
         voting.start();
-        return repair.recover(this);
+        return extension.recover(this);
     }
 
     /** Returns the open WAL; {@code null} if there is no other member to vote with, or the members are unknown. */
@@ -288,7 +295,7 @@ public final class RecoveryHost implements RecoveringMember, RecoveringPeerHandl
     public boolean hasChanged() throws IOException {
         // The volume may have been mounted before this object was created.
         return (corruption == null && hasLog())
-                || backup.findsAnotherRestore()
+                || (staged == null && new UnfinishedRestore(parts, options).exists())
                 || !files.inventory(voter == null).equals(inventory);
     }
 
@@ -305,7 +312,7 @@ public final class RecoveryHost implements RecoveringMember, RecoveringPeerHandl
 
     @Override
     public CompletionStage<RepairReport> report() {
-        return repair.report();
+        return extension.report();
     }
 
     @Override
@@ -375,9 +382,7 @@ public final class RecoveryHost implements RecoveringMember, RecoveringPeerHandl
         var attributes = new ClusterMemberAttrSet(id, options.name(), options.get(Setting.ADVERTISE_CLIENT_URLS));
         long requestId = new RequestIds(id, parts.environment().clock()).next();
         // In a backup, an entry without a time could make the writes after it count as later than they were.
-        long millis = options.get(Setting.BACKUP_TO).isEmpty()
-                ? 0
-                : parts.environment().clock().millis();
+        long millis = timed ? parts.environment().clock().millis() : 0;
         var data = new Envelope(requestId, "", 0, attributes).encode(millis, Bytes.EMPTY);
         return propose(through, clusterId, Entry.normal(0, 0, data));
     }
@@ -467,7 +472,7 @@ public final class RecoveryHost implements RecoveringMember, RecoveringPeerHandl
     }
 
     /** Changes the files, unless something else has changed them. After a failure, {@link #hasChanged} may hold. */
-    private Path change(Quarantine.Change<Path> change) throws IOException {
+    private Path change(LockedStep<Path> change) throws IOException {
         requireUnchanged();
         stopVoting();
         var directory = files.locked(change);
@@ -482,19 +487,63 @@ public final class RecoveryHost implements RecoveringMember, RecoveringPeerHandl
     }
 
     @Override
-    public boolean hasBackup() throws IOException {
-        return backup.exists();
+    public OfflineTools restoreTools(InitialCluster members) {
+        return new Offline(parts, members);
     }
 
     @Override
-    public Optional<Position> restoreBackup(InitialCluster initialMembers, BackupRepository.Progress progress)
-            throws IOException {
-        return backup.restore(initialMembers, progress, this::requireUnchanged);
+    public void stage(LockedStep<? extends Closeable> restore) throws IOException {
+        discardStaged();
+        staged = files.locked(restore);
+    }
+
+    @Override
+    public Optional<Closeable> staged() {
+        return Optional.ofNullable(staged);
+    }
+
+    @Override
+    public <T> T installStaged(LockedStep<T> install) throws IOException {
+        requireUnchanged();
+        files.locked(this::quarantineEmptyStore);
+        try {
+            return files.locked(install);
+        } catch (IOException e) {
+            new UnfinishedRestore(parts, options).discard();
+            throw e;
+        } finally {
+            discardStaged();
+        }
+    }
+
+    private void discardStaged() throws IOException {
+        var old = staged;
+        staged = null;
+        if (old != null) {
+            old.close();
+        }
+    }
+
+    /** The start that found no data has created an empty store, and deleted it again. A crash may bring that back. */
+    private boolean quarantineEmptyStore() throws IOException {
+        var disk = parts.environment().disk();
+        disk.syncDirectory(options.ownDirectory());
+        boolean found = !hasLog()
+                && new EngineRecord(disk, options.ownDirectory()).engineOfData().isPresent();
+        if (found) {
+            files.moveAll(false);
+        }
+        return found;
+    }
+
+    @Override
+    public CompletionStage<Void> cancelled() {
+        return cancelled.minimalCompletionStage();
     }
 
     /** Ends long work on the loop, so that the loop can be closed. Any thread. */
     public void cancel() {
-        backup.cancel();
+        cancelled.complete(null);
     }
 
     @Override
@@ -502,7 +551,7 @@ public final class RecoveryHost implements RecoveringMember, RecoveringPeerHandl
         closePort();
         client.close();
         try {
-            backup.discardPending();
+            discardStaged();
         } catch (IOException e) {
             LOG.atWarn().setCause(e).log("failed to delete a restored database that is not needed");
         }

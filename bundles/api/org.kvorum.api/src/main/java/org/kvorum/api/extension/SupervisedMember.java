@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.api.repair;
+package org.kvorum.api.extension;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -10,19 +10,24 @@ import org.kvorum.api.cluster.Membership;
 import org.kvorum.api.member.Corruption;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.RestartException;
+import org.kvorum.api.snapshot.SnapshotContent;
 import org.kvorum.api.transport.PeerClient;
 import org.kvorum.concurrent.EventLoop;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
- * A running member, with the internal operations that its repair needs. Thread-safe; nothing blocks unless it says so.
+ * A running member, with the operations that a {@link MemberExtension} needs and clients do not have. Thread-safe;
+ * nothing blocks unless it says so.
  */
 @ProviderType
 public interface SupervisedMember {
     /** Returns the member. */
     KvorumMember member();
 
-    /** Returns the loop for the repair. Its tasks may block. It is closed with the member. */
+    /**
+     * Returns the extension's own loop. The first call creates it, and must be made in {@link MemberExtension#start}.
+     * Its tasks may block. It is closed first when the member stops.
+     */
     EventLoop loop();
 
     /** Returns the client for the peer ports of the other members. */
@@ -54,4 +59,20 @@ public interface SupervisedMember {
 
     /** Stops the member with a {@link RestartException}. */
     void restart(Corruption corruption);
+
+    /** Returns whether the member's data may be copied: it has no fault, and every extension trusts it. */
+    boolean isTrusted();
+
+    /** Returns whether a defragmentation runs. It waits for each open {@link #snapshot}. */
+    boolean isDefragmenting();
+
+    /** Returns whether a member with this ID was removed from the cluster. */
+    boolean isRemoved(long memberId);
+
+    /**
+     * Returns a snapshot of the database; the caller must close it.
+     *
+     * @param onCapture runs on the apply loop, when the state is exactly that of the snapshot
+     */
+    CompletableFuture<SnapshotContent> snapshot(Runnable onCapture);
 }
