@@ -6,8 +6,8 @@ import java.time.Instant;
 import org.kvorum.concurrent.Backoff;
 
 /**
- * The repairs of one member that have followed each other closely. From the fourth on, each waits twice as long as the
- * one before, so that a bad disk causes an alert and not a loop.
+ * The repairs of one member in quick succession. From the fourth on, each waits twice as long as the one before, so
+ * that a bad disk causes an alert and not a loop.
  *
  * @param last the time of the last one
  */
@@ -20,7 +20,7 @@ record RepairBackoff(int repairs, Instant last) {
     private static final int AT_ONCE = 3;
     private static final Backoff BACKOFF = new Backoff(Duration.ofSeconds(15), Duration.ofHours(1));
 
-    /** Returns the streak with one more repair. */
+    /** Returns the state with one more repair. */
     RepairBackoff plus(Instant now) {
         return new RepairBackoff(isOver(now) ? 1 : repairs + 1, now);
     }
@@ -34,7 +34,7 @@ record RepairBackoff(int repairs, Instant last) {
         return repairs < AT_ONCE ? Duration.ZERO : BACKOFF.delay(repairs - AT_ONCE);
     }
 
-    /** Returns whether the next repair must wait. {@code waited} ends the pause also if the clock was set back. */
+    /** Returns whether the next repair must wait. {@code waited} ends the backoff also if the clock was set back. */
     boolean holdsBack(Instant now, Duration waited) {
         return !isOver(now) && now.isBefore(last.plus(pause())) && waited.compareTo(pause()) < 0;
     }

@@ -500,7 +500,7 @@ final class BackendMembership implements Membership {
 
     /** Reads what Kvorum stores with the members and the removed ids beyond etcd's fields. */
     private void loadMarks(Backend source) {
-        var vacant = new ArrayList<MemberInfo>();
+        var pending = new ArrayList<MemberInfo>();
         var forced = new HashSet<Long>();
         var marks = new HashMap<Long, Replacement>();
         for (var bucket : List.of(Bucket.MEMBERS, Bucket.MEMBERS_REMOVED)) {
@@ -514,13 +514,13 @@ final class BackendMembership implements Membership {
                         Optional.ofNullable(json.replacement())
                                 .ifPresent(mark -> marks.put(json.member().id(), mark));
                         if (bucket.equals(Bucket.MEMBERS_REMOVED)) {
-                            vacant.add(json.member());
+                            pending.add(json.member());
                         }
                     }
                 }
             }
         }
-        pendingReplacements = List.copyOf(vacant);
+        pendingReplacements = List.copyOf(pending);
         forcedOut = Set.copyOf(forced);
         replacements.putAll(marks);
         replacements.keySet().retainAll(marks.keySet());

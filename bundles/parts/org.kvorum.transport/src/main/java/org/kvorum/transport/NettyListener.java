@@ -31,7 +31,7 @@ import org.slf4j.LoggerFactory;
 final class NettyListener implements PeerListener {
     private static final Logger LOG = LoggerFactory.getLogger(NettyListener.class);
 
-    /** Members stay connected for months, so without this, nobody would look at the certificate. */
+    /** Members stay connected for months, so without this, the certificate would never be checked. */
     private static final Duration CERTIFICATE_INTERVAL = Duration.ofHours(12);
 
     private final Environment environment;
@@ -46,7 +46,7 @@ final class NettyListener implements PeerListener {
     /** Receives faults of the loops; replaced by the member. */
     private volatile Consumer<Throwable> failure = broken -> LOG.error("the peer port has failed", broken);
 
-    /** Listens at all URLs, or at none. */
+    /** Listens on all URLs, or on none. */
     NettyListener(List<MemberUrl> urls, Environment environment, PeerSecurity security, Metrics metrics)
             throws IOException {
         this.environment = environment;
@@ -75,7 +75,7 @@ final class NettyListener implements PeerListener {
         checkCertificate();
     }
 
-    /** Writes a warning if the certificate ends soon. */
+    /** Writes a warning if the certificate expires soon. */
     private void checkCertificate() {
         var unused = security.remainingSeconds();
         names.schedule(CERTIFICATE_INTERVAL, this::checkCertificate);

@@ -157,7 +157,7 @@ public final class Gofail implements FailPoints {
         } finally {
             exchange.close();
         }
-        // after the response, because the process may end at once
+        // after the response, because the process may exit immediately
         change.run();
     }
 

@@ -15,9 +15,9 @@ import org.kvorum.command.AlarmRequest;
  * The members of the cluster with their states, and what follows for the quorum.
  *
  * @param members in the order of their names; empty if no endpoint has returned the member list
- * @param strangers the observations of servers that are not members
+ * @param nonMembers the observations of servers that are not members
  */
-record ClusterMembers(List<MemberState> members, List<Observation> strangers) {
+record ClusterMembers(List<MemberState> members, List<Observation> nonMembers) {
     static ClusterMembers of(ClusterObservations facts) {
         var statusSource = statusSource(facts.observations());
         if (statusSource.isEmpty()) {

@@ -79,12 +79,12 @@ record Conditions(ClusterObservations facts, List<Observation> observations) {
         if (ClusterMembers.alarmed(observations, AlarmRequest.CORRUPT).contains(id)) {
             return Optional.of(new Reason(Condition.CORRUPT, "the CORRUPT alarm is active for it"));
         }
-        return differsFromMajority(id)
+        return differsFromQuorum(id)
                 ? Optional.of(new Reason(Condition.CORRUPT, "its hash differs from the majority"))
                 : Optional.empty();
     }
 
-    private boolean differsFromMajority(long id) {
+    private boolean differsFromQuorum(long id) {
         var hashes = new HashComparison(facts.hashes());
         int size = observations.stream()
                 .mapToInt(seen -> seen.members().size())

@@ -31,7 +31,7 @@ final class MembershipChecks {
     static List<Finding> of(ClusterMembers roster) {
         var checks = new MembershipChecks(roster);
         if (!roster.members().isEmpty()) {
-            checks.strangers();
+            checks.nonMembers();
             if (checks.areVotersKnown()) {
                 checks.size();
             }
@@ -42,11 +42,11 @@ final class MembershipChecks {
         return checks.findings;
     }
 
-    private void strangers() {
+    private void nonMembers() {
         var clusters = roster.observations().stream()
                 .map(seen -> seen.status().clusterId())
                 .toList();
-        for (var nonMember : roster.strangers()) {
+        for (var nonMember : roster.nonMembers()) {
             long cluster = nonMember.status().clusterId();
             findings.add(
                     cluster != 0 && !clusters.contains(cluster)

@@ -28,11 +28,11 @@ import org.kvorum.proto.etcdserverpb.HashKVResponse;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * Collects the facts about a cluster. It visits the given endpoints, then the other members that these name, and after
- * a pause again all that have answered. The visits of each round run at the same time.
+ * Collects the facts about a cluster. It probes the given endpoints, then the other members that these name, and after
+ * an interval again all that have responded. The probes of each round run at the same time.
  */
 public final class Doctor implements AutoCloseable {
-    /** The time in which a member must apply what is committed, and over which its syncs are measured. */
+    /** The time in which a member must apply what is committed, and over which its WAL fsyncs are measured. */
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
     private final List<String> endpoints;
@@ -40,7 +40,7 @@ public final class Doctor implements AutoCloseable {
     private final Members members;
 
     /**
-     * The way to the members. Thread-safe; its methods may block. A failure is an {@link IOException} that says why.
+     * The access to the members. Thread-safe; its methods may block. A failure is an {@link IOException} that says why.
      */
     @ConsumerType
     public interface Members {
@@ -66,11 +66,11 @@ public final class Doctor implements AutoCloseable {
         }
     }
 
-    /** The failure of a call that has no way to its member. */
+    /** The failure of a call that cannot reach its member. */
     public static final class NotAskedException extends IOException {
         private static final long serialVersionUID = 1;
 
-        /** Creates an exception that says why there is no way. */
+        /** Creates an exception that says why the member is unreachable. */
         public NotAskedException(String reason) {
             super(reason);
         }
@@ -102,7 +102,7 @@ public final class Doctor implements AutoCloseable {
      * Queries all members. Blocks for more than a second.
      *
      * @param withHashes whether to request the hashes of the voters, for which each reads all of its data
-     * @throws AdminException if it is stopped, or if a member that responds refuses its hash
+     * @throws AdminException if it is stopped, or if a member that responds rejects its hash
      */
     public ClusterObservations examine(boolean withHashes) {
         var visits = new LinkedHashMap<String, EndpointProbe>();
@@ -144,7 +144,7 @@ public final class Doctor implements AutoCloseable {
         }
     }
 
-    /** Returns the client URLs of the members that have not answered yet. */
+    /** Returns the client URLs of the members that have not responded yet. */
     private static List<String> unvisited(Map<String, EndpointProbe> visits) {
         var seen = observations(visits);
         return seen.stream()
@@ -162,7 +162,7 @@ public final class Doctor implements AutoCloseable {
     }
 
     /**
-     * Requests the hashes at the latest revision that all voters have. Learners refuse that, members with a fault are
+     * Requests the hashes at the latest revision that all voters have. Learners reject that, members with a fault are
      * reported anyway, and members of another cluster have unrelated revisions.
      */
     private Map<Long, KvHash.Value> hashes(ClusterObservations facts) {

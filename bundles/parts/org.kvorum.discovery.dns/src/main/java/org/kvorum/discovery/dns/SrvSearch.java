@@ -15,14 +15,14 @@ import org.slf4j.LoggerFactory;
 /** Retries the DNS queries with an increasing backoff until all records resolve. */
 final class SrvSearch {
     private static final Logger LOG = LoggerFactory.getLogger(SrvSearch.class);
-    private static final Duration FIRST_PAUSE = Duration.ofSeconds(1);
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(30);
+    private static final Duration BACKOFF_MIN = Duration.ofSeconds(1);
+    private static final Duration BACKOFF_MAX = Duration.ofSeconds(30);
 
     private final DiscoveryRequest request;
     private final NameServer names;
     private final CompletableFuture<DiscoveredCluster> result = new CompletableFuture<>();
     /** Owned by the loop. */
-    private Duration pause = FIRST_PAUSE;
+    private Duration pause = BACKOFF_MIN;
 
     SrvSearch(DiscoveryRequest request, NameServer names) {
         this.request = request;
@@ -56,7 +56,7 @@ final class SrvSearch {
                     .log("failed to resolve during SRV discovery; retrying");
             request.loop().schedule(pause, this::ask);
             var twice = pause.plus(pause);
-            pause = twice.compareTo(LONGEST_PAUSE) < 0 ? twice : LONGEST_PAUSE;
+            pause = twice.compareTo(BACKOFF_MAX) < 0 ? twice : BACKOFF_MAX;
         } catch (DiscoveryException e) {
             result.completeExceptionally(e);
         }

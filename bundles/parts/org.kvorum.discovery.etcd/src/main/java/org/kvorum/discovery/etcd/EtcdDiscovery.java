@@ -32,7 +32,7 @@ public final class EtcdDiscovery implements Discovery {
         return discover(request, BACKOFF_UNIT);
     }
 
-    CompletableFuture<DiscoveredCluster> discover(DiscoveryRequest request, Duration pauseUnit) {
+    CompletableFuture<DiscoveredCluster> discover(DiscoveryRequest request, Duration backoffUnit) {
         try {
             var keys = new RegistryKeys(request.settings().get(Setting.DISCOVERY_TOKEN));
             if (request.settings().get(Setting.INITIAL_CLUSTER_STATE).equals("existing")) {
@@ -42,7 +42,7 @@ public final class EtcdDiscovery implements Discovery {
             }
             long id = request.memberId(keys.token());
             var client = RegistryClient.of(request.settings());
-            var search = new RegistrySearch(request, client.services(), keys, id, pauseUnit).begin();
+            var search = new RegistrySearch(request, client.services(), keys, id, backoffUnit).begin();
             var unused = search.whenComplete((cluster, failure) -> client.close());
             return search;
         } catch (DiscoveryException e) {

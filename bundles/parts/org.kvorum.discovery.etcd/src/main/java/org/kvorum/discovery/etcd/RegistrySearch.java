@@ -41,7 +41,7 @@ final class RegistrySearch {
     private final KvorumClient client;
     private final RegistryKeys keys;
     private final String ownKey;
-    private final Duration pauseUnit;
+    private final Duration backoffUnit;
     private final CompletableFuture<DiscoveredCluster> result = new CompletableFuture<>();
     private int failures;
 
@@ -49,15 +49,15 @@ final class RegistrySearch {
      * Creates a search.
      *
      * @param memberId the id of the member, which is part of its key
-     * @param pauseUnit the unit of the backoff between attempts, which grows by powers of two
+     * @param backoffUnit the unit of the backoff between attempts, which grows by powers of two
      */
     RegistrySearch(
-            DiscoveryRequest request, KvorumClient client, RegistryKeys keys, long memberId, Duration pauseUnit) {
+            DiscoveryRequest request, KvorumClient client, RegistryKeys keys, long memberId, Duration backoffUnit) {
         this.request = request;
         this.client = client;
         this.keys = keys;
         this.ownKey = keys.member(memberId);
-        this.pauseUnit = pauseUnit;
+        this.backoffUnit = backoffUnit;
     }
 
     CompletableFuture<DiscoveredCluster> begin() {
@@ -161,7 +161,7 @@ final class RegistrySearch {
                     new DiscoveryException("failed to join discovery cluster (" + failure.getMessage() + ")"));
             return;
         }
-        var pause = new Backoff(pauseUnit, pauseUnit.multipliedBy(BACKOFF_FACTOR_MAX)).delay(++failures);
+        var pause = new Backoff(backoffUnit, backoffUnit.multipliedBy(BACKOFF_FACTOR_MAX)).delay(++failures);
         LOG.atWarn()
                 .addKeyValue("error", Errors.of(failure).getMessage())
                 .addKeyValue("backoff", pause)

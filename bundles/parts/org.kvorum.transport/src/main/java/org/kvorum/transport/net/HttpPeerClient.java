@@ -60,7 +60,7 @@ public final class HttpPeerClient implements PeerClient {
     /**
      * Creates a client. Its {@link #close} runs the given task.
      *
-     * @param stamp adds the headers that tell who asks for a report
+     * @param stamp adds the headers that identify who requests a report
      */
     public HttpPeerClient(PeerLoop loop, HttpRequests requests, Consumer<HttpHeaders> stamp, Runnable close) {
         this.stamp = stamp;
@@ -206,7 +206,7 @@ public final class HttpPeerClient implements PeerClient {
         return tell(urls, timeout, () -> {
             var post = post("/raft", RaftCodec.encode(proposal));
             new PeerHeaders(sender).stamp(post.headers());
-            // The receiver must not take the sender for a peer.
+            // The receiver must not mistake the sender for a peer.
             post.headers().remove(PeerHeaders.PEER_URLS);
             return post;
         });
@@ -233,7 +233,7 @@ public final class HttpPeerClient implements PeerClient {
         });
     }
 
-    /** Sends a request whose answer has no content. */
+    /** Sends a request whose response has no content. */
     private CompletionStage<Void> tell(List<String> urls, Duration timeout, Supplier<FullHttpRequest> request) {
         return ask(urls, timeout, request, reply -> {
                     if (reply.status() != 204) {
@@ -250,7 +250,8 @@ public final class HttpPeerClient implements PeerClient {
     }
 
     /**
-     * Sends the request to one URL after the other until there is a valid answer. A valid refusal is a response, too.
+     * Sends the request to one URL after the other until there is a valid response. A valid rejection is a response,
+     * too.
      */
     private <T> CompletionStage<T> ask(
             List<String> urls, Duration timeout, Supplier<FullHttpRequest> request, Function<HttpReply, T> read) {

@@ -30,7 +30,7 @@ import org.kvorum.sockets.FailedWrites;
 import org.kvorum.sockets.UnexpectedErrors;
 import org.kvorum.text.MemberUrl;
 
-/** Sends requests with short answers, and reuses their connections. Loop only. */
+/** Sends requests with short responses, and reuses their connections. Loop only. */
 @SuppressWarnings("FutureReturnValueIgnored") // a failure closes the connection, and the close is handled
 public final class HttpRequests {
     private static final int ANSWER_BYTES_MAX = 64 << 20;

@@ -72,7 +72,7 @@ public final class PeerLoop implements AutoCloseable {
         return new SharedLoop(loop, failure);
     }
 
-    /** Runs a task on the loop, at once if this is called on the loop. Does nothing after the loop has ended. */
+    /** Runs a task on the loop, immediately if this is called on the loop. Does nothing after the loop has ended. */
     public void run(Runnable task) {
         // If the loop has ended, the transport is closed and the task no longer matters.
         run(task, () -> {});
@@ -96,7 +96,7 @@ public final class PeerLoop implements AutoCloseable {
     }
 
     /**
-     * Listens at a URL.
+     * Listens on a URL.
      *
      * @param acceptor receives each new connection first, and may close it
      * @param child initializes the pipeline of each connection

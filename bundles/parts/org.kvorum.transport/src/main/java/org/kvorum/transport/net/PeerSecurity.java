@@ -91,7 +91,7 @@ public final class PeerSecurity implements AutoCloseable {
                 settings.get(Setting.TLS_MAX_VERSION));
     }
 
-    /** Returns whether several processes may listen at the same ports. */
+    /** Returns whether several processes may listen on the same ports. */
     boolean sharesPorts() {
         return settings.get(Setting.SOCKET_REUSE_PORT);
     }

@@ -33,13 +33,13 @@ import org.kvorum.transport.net.ResumeMessage;
 
 /**
  * One request of a {@link SnapshotUpload}, with the message and the database. The file loop reads one piece at a time,
- * only when the connection has room. So a database of any size needs little memory.
+ * only when the connection has space. So a database of any size needs little memory.
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failure closes the connection, and the close is handled
 final class SnapshotRequest {
     private static final int ANSWER_BYTES_MAX = 64 << 10;
 
-    /** The receiver reads the whole database before it answers, at least this fast. */
+    /** The receiver reads the whole database before it responds, at least this fast. */
     private static final long CHECKED_BYTES_PER_SECOND = 64 << 20;
 
     private final TransportContext local;
@@ -61,7 +61,7 @@ final class SnapshotRequest {
     /**
      * The same for all requests of a transfer.
      *
-     * @param id tells the transfer from all others
+     * @param id distinguishes the transfer from all others
      * @param sizeBytes the size of the whole database
      */
     record Content(long id, Message.InstallSnapshot message, DatabaseReader database, long sizeBytes) {}
@@ -137,7 +137,7 @@ final class SnapshotRequest {
                 .writeBytes(bytes.backingArray(), bytes.backingOffset(), bytes.length()))));
     }
 
-    /** Reads the next piece if there is one, and if the connection has room for it. */
+    /** Reads the next piece if there is one, and if the connection has space for it. */
     private void next() {
         if (over || reading || complete || channel == null || !channel.isWritable()) {
             return;

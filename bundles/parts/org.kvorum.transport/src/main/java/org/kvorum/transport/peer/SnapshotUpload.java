@@ -22,8 +22,8 @@ import org.slf4j.LoggerFactory;
 import org.slf4j.spi.LoggingEventBuilder;
 
 /**
- * Sends a snapshot to a peer. If the connection breaks, the upload keeps the database, asks the peer how much it has,
- * and goes on from there; see {@link ResumeMessage}. Loop only.
+ * Sends a snapshot to a peer. If the connection breaks, the upload keeps the database, queries how much the peer has
+ * received, and continues from there; see {@link ResumeMessage}. Loop only.
  */
 final class SnapshotUpload implements SnapshotRequest.Outcome {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotUpload.class);
@@ -31,7 +31,7 @@ final class SnapshotUpload implements SnapshotRequest.Outcome {
     /** The database keeps a view open, and entries in the log. So no peer may prolong a transfer forever. */
     private static final int BREAKS_MAX = 50;
 
-    /** After a break, the peer must answer within this many read timeouts: a minute by default. */
+    /** After an interruption, the peer must respond within this many read timeouts: a minute by default. */
     private static final int TIMEOUT_TIMEOUTS = 12;
 
     private static final long PAUSE_MILLIS = 250;
@@ -122,7 +122,7 @@ final class SnapshotUpload implements SnapshotRequest.Outcome {
                 local.loop().executor().schedule(() -> ask(failure), PAUSE_MILLIS, TimeUnit.MILLISECONDS));
     }
 
-    /** Asks the peer how much it has. */
+    /** Queries how much the peer has received. */
     private void ask(String failure) {
         if (over) {
             return;

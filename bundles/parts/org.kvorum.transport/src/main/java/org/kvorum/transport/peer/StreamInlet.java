@@ -63,16 +63,16 @@ final class StreamInlet {
     private boolean closed;
     private boolean up;
     /**
-     * Whether the last attempt was successful, but its stream has ended since then. The next attempt starts at once, to
-     * find out whether the peer has stopped.
+     * Whether the last attempt was successful, but its stream has ended since then. The next attempt starts
+     * immediately, to find out whether the peer has stopped.
      */
     private boolean wasUp;
     /**
      * Whether data has arrived since the last immediate reconnect. If not, the next attempt waits like after a failure.
      */
     private boolean fruitful = true;
-    /** The last logged refusal. It is logged only once, because further attempts usually get the same one. */
-    private String toldRefusal = "";
+    /** The last logged rejection. It is logged only once, because further attempts usually get the same one. */
+    private String loggedRejection = "";
 
     StreamInlet(long peerId, StreamKind kind, TransportContext local, PeerUrls urls, Activity activity) {
         this.peerId = peerId;
@@ -249,7 +249,7 @@ final class StreamInlet {
                 decoder = kind.newDecoder(local.options().localId(), peerId);
                 up = true;
                 wasUp = false;
-                toldRefusal = "";
+                loggedRejection = "";
                 activity.succeeded();
                 logged(LOG.atInfo(), "established TCP streaming connection with remote peer");
             }
@@ -264,13 +264,13 @@ final class StreamInlet {
                             .addKeyValue("stream", describe())
                             .log("peer reports that this member was removed from the cluster");
                     local.handler().removed();
-                } else if (status == 412 && !refusal.toString().equals(toldRefusal)) {
-                    toldRefusal = refusal.toString();
+                } else if (status == 412 && !refusal.toString().equals(loggedRejection)) {
+                    loggedRejection = refusal.toString();
                     var event = LOG.atWarn()
                             .addKeyValue("remote-peer-cluster-id", clusterId)
                             .addKeyValue(
                                     "local-member-cluster-id", local.headers().clusterId());
-                    logged(event, "request sent was ignored by remote peer due to " + toldRefusal.strip());
+                    logged(event, "request sent was ignored by remote peer due to " + loggedRejection.strip());
                 } else {
                     LOG.atDebug()
                             .addKeyValue("stream", describe())

@@ -12,7 +12,7 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.text.Json;
 import org.kvorum.transport.net.PeerHeaders;
 
-/** Creates responses with the texts of Go's HTTP server, because peers compare them. */
+/** Creates responses with the strings of Go's HTTP server, because peers compare them. */
 final class HttpResponses {
     private HttpResponses() {}
 

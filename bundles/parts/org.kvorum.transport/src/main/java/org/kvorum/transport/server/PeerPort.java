@@ -62,7 +62,7 @@ public final class PeerPort implements AutoCloseable {
         this.connections = new DefaultChannelGroup(loop.executor());
     }
 
-    /** Listens at all URLs, or at none. Refuses requests until {@link #serve}. */
+    /** Listens on all URLs, or on none. Rejects requests until {@link #serve}. */
     public void listen(List<MemberUrl> urls) throws IOException {
         secure = urls.stream().allMatch(MemberUrl::secure);
         for (var url : urls) {
@@ -90,14 +90,14 @@ public final class PeerPort implements AutoCloseable {
         }
     }
 
-    /** Answers requests from now on. */
+    /** Responds to requests from now on. */
     public void serve(TransportContext local, Directory directory, PeerService service) {
         var endpoints = new RaftEndpoints(local, directory);
         raft = endpoints;
         router = new PeerRouter(endpoints, new QuestionEndpoints(local, service))::open;
     }
 
-    /** Answers for a member that waits for its repair, from now on. */
+    /** Responds for a member that waits for its repair, from now on. */
     public void idle(RecoveringPeerHandler handler) {
         var endpoints = new RecoveringEndpoints(loop, handler);
         idle = endpoints;

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 public final class CorruptionChecks {
     private static final Logger LOG = LoggerFactory.getLogger(CorruptionChecks.class);
 
-    /** The time for one answer. A peer reads all of its records for it. */
+    /** The time for one response. A peer reads all of its records for it. */
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private final LocalMember own;
@@ -72,7 +72,7 @@ public final class CorruptionChecks {
     /**
      * The response of a peer.
      *
-     * @param hash {@code null} if it did not answer
+     * @param hash {@code null} if it did not respond
      */
     private record Answer(long id, @Nullable KvHash hash) {
         /** Returns the hash, {@code null} if the peer has none for the revision. */
@@ -219,9 +219,7 @@ public final class CorruptionChecks {
                         : compareCompactions(newestFirst, index + 1));
     }
 
-    /**
-     * Returns whether the comparison had a result. The majority is right; the members with other hashes are corrupt.
-     */
+    /** Returns whether the comparison had a result. The quorum is right; the members with other hashes are corrupt. */
     private boolean judgeCompaction(KvHash.Value local, List<Answer> answers) {
         var hashes = comparison(local, answers);
         var comparable = hashes.comparableWith(own.id());
@@ -272,7 +270,7 @@ public final class CorruptionChecks {
         return new HashComparison(hashes);
     }
 
-    /** Asks all other members for their hash at the revision. */
+    /** Requests the hash of all other members at the revision. */
     private CompletableFuture<List<Answer>> ask(long revision) {
         var answers = new ArrayList<CompletableFuture<Answer>>();
         for (var member : membership.members()) {

@@ -17,7 +17,9 @@ import org.kvorum.cli.flags.Kind;
 
 /** {@code completion}: a script for shells. */
 record CompletionCommand(Program commands) implements CommandHandler {
-    /** The arguments are the program, the pattern of all commands, and their cases. Without a match, files follow. */
+    /**
+     * The arguments are the executable, the pattern of all commands, and their cases. Without a match, files follow.
+     */
     private static final String SCRIPT = """
             _complete_%1$s() {
                 local named='' commands='' flags='' valued='' found='' i

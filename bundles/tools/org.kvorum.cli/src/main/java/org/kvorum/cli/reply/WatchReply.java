@@ -32,7 +32,7 @@ public record WatchReply(WatchResponse response) implements Reply {
         }
     }
 
-    /** A struct of etcd's client, whose JSON fields have the names of Go. */
+    /** A struct of etcd's client, whose JSON fields have Go's names. */
     @Override
     public Object json(boolean hex) {
         Map<String, Object> json = new LinkedHashMap<>();

@@ -42,7 +42,7 @@ public final class GoJson {
         for (var field : message.getDescriptorForType().getFields()) {
             var oneof = field.getRealContainingOneof();
             if (oneof != null) {
-                // In Go, a oneof is a struct of its own.
+                // In Go, a oneof is its own struct.
                 var chosen = message.getOneofFieldDescriptor(oneof);
                 object.put(
                         Character.toUpperCase(oneof.getName().charAt(0))

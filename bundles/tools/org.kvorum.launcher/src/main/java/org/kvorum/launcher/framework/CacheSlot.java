@@ -103,7 +103,7 @@ final class CacheSlot implements AutoCloseable {
     }
 
     /** Returns an empty directory for temporary files. Deletes those of an earlier process. */
-    Path emptyScratch() throws IOException {
+    Path emptyTempDirectory() throws IOException {
         var scratch = directory.resolve("tmp").toAbsolutePath();
         if (Files.exists(scratch)) {
             delete(scratch);

@@ -44,7 +44,7 @@ public final class OsgiContainer {
 
     private static final int THREADS_LEFT_MIN = 3;
 
-    /** A full collection of a larger heap would delay the start by more than it saves. */
+    /** A full garbage collection of a larger heap would delay the start by more than it saves. */
     private static final long FULL_COLLECTION_BYTES_MAX = 48 << 20;
 
     private final Distribution distribution;
@@ -144,7 +144,7 @@ public final class OsgiContainer {
             // Such a start neither takes nor leaves a state: other starts must not find the bundles of the backup.
             slot.invalidate();
         }
-        var scratch = slot.emptyScratch();
+        var scratch = slot.emptyTempDirectory();
         ensureTemporaryDirectory(scratch);
         if (!isolated) {
             listener.beforeSharedClasses();
@@ -209,7 +209,7 @@ public final class OsgiContainer {
         return !config.get(Setting.BACKUP_TO).isEmpty();
     }
 
-    /** Ends the process if the member would wait for ever: a wrong scheme is more likely than a late plugin. */
+    /** Exits the process if the member would wait forever: a wrong scheme is more likely than a late plugin. */
     private void requireBackupTarget(BundleContext context) {
         var scheme = Url.parse(config.get(Setting.BACKUP_TO)).scheme();
         var installed = backupSchemes(context);

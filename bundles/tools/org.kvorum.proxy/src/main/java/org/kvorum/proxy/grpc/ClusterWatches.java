@@ -35,7 +35,7 @@ import org.kvorum.proto.etcdserverpb.WatchResponse;
  * connection. If it is lost, each watch resumes on another one. Thread-safe.
  */
 final class ClusterWatches {
-    private static final Duration RETRY_PAUSE = Duration.ofMillis(200);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
     /** A client that requires a leader waits this long for a connection. */
     private static final int ATTEMPTS_MAX = 25;
@@ -109,7 +109,7 @@ final class ClusterWatches {
                                     && (reason.text().equals(ErrorCode.NO_LEADER.text()) || failures >= ATTEMPTS_MAX);
                     };
             if (!over) {
-                scheduler.schedule(RETRY_PAUSE, reopen);
+                scheduler.schedule(RETRY_DELAY, reopen);
             }
             return !over;
         }

@@ -48,7 +48,7 @@ import org.slf4j.LoggerFactory;
 final class Leasing implements UpstreamCalls, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Leasing.class);
     private static final Duration TTL = Duration.ofSeconds(60);
-    private static final Duration RETRY_PAUSE = Duration.ofMillis(500);
+    private static final Duration RETRY_DELAY = Duration.ofMillis(500);
 
     private final UpstreamCalls upstream;
     private final Leases leases;
@@ -203,7 +203,7 @@ final class Leasing implements UpstreamCalls, AutoCloseable {
     }
 
     private void later(Runnable task) {
-        scheduler.schedule(RETRY_PAUSE, () -> {
+        scheduler.schedule(RETRY_DELAY, () -> {
             if (!isClosed()) {
                 task.run();
             }
@@ -402,7 +402,7 @@ final class Leasing implements UpstreamCalls, AutoCloseable {
                             .map(this::revoke)
                             .toArray(CompletableFuture<?>[]::new);
                     var retry = CompletableFuture.allOf(released);
-                    var timeout = scheduler.schedule(RETRY_PAUSE, () -> retry.complete(null));
+                    var timeout = scheduler.schedule(RETRY_DELAY, () -> retry.complete(null));
                     var unusedRetry = retry.thenRun(() -> {
                         timeout.cancel();
                         attempt(write);

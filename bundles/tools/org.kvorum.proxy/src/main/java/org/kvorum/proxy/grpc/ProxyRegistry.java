@@ -26,13 +26,13 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The proxies that clients may use: with a prefix, all that are registered below it in the cluster, otherwise only this
- * one. They take the place of members in answers to clients. A registration is a key with a lease, in the format of
+ * one. They take the place of members in responses to clients. A registration is a key with a lease, in the format of
  * etcd's endpoint resolver.
  */
 final class ProxyRegistry implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ProxyRegistry.class);
 
-    private static final Duration RETRY_PAUSE = Duration.ofSeconds(1);
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
     private final UpstreamCalls cluster;
     private final Client client;
@@ -48,7 +48,7 @@ final class ProxyRegistry implements AutoCloseable {
     ProxyRegistry(UpstreamCalls cluster, Client client, Scheduler scheduler, Settings settings) {
         this.cluster = cluster;
         this.client = client;
-        this.later = task -> scheduler.schedule(RETRY_PAUSE, task);
+        this.later = task -> scheduler.schedule(RETRY_DELAY, task);
         this.registers = !settings.prefix().isEmpty();
         this.prefix = settings.prefix().endsWith("/") ? settings.prefix() : settings.prefix() + "/";
         this.self = member(settings.name(), settings.url());
@@ -76,7 +76,7 @@ final class ProxyRegistry implements AutoCloseable {
         return value.toString();
     }
 
-    /** Repeats the first attempt. Afterwards, the registration renews itself. */
+    /** Retries the first attempt. Afterwards, the registration renews itself. */
     private void register(Put put, Duration ttl) {
         var unused = Registration.open(client, put, ttl, later).whenComplete((opened, failure) -> {
             if (failure == null && registration.complete(opened)) {
@@ -92,7 +92,7 @@ final class ProxyRegistry implements AutoCloseable {
         });
     }
 
-    /** Answers {@code MemberList}. */
+    /** Serves {@code MemberList}. */
     CompletableFuture<Bytes> members() {
         if (!registers) {
             return CompletableFuture.completedFuture(answer(List.of()));
@@ -111,7 +111,7 @@ final class ProxyRegistry implements AutoCloseable {
                 .build());
     }
 
-    /** Reads a registration; returns nothing if another program has written something else there. */
+    /** Reads a registration; returns nothing if another application has written something else there. */
     private static Stream<Member> registered(String value) {
         try {
             var registration = JsonParser.parseString(value).getAsJsonObject();

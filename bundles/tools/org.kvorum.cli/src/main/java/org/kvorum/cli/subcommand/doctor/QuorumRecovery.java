@@ -16,19 +16,19 @@ import org.kvorum.cli.command.Lines;
 import org.kvorum.cli.subcommand.maintenance.SnapshotDownload;
 import org.kvorum.cli.text.Paragraph;
 
-/** Leads a person through the recovery from a lost majority. It changes nothing on a member itself. */
+/** Guides an operator through the recovery from quorum loss. It changes nothing on a member itself. */
 record QuorumRecovery(Invocation call, Doctor doctor) {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     /**
-     * Asks for consent, saves a snapshot, prints the steps, and waits for their result.
+     * Asks for confirmation, saves a snapshot, prints the steps, and waits for their result.
      *
-     * @throws CommandFailure if the recovery is refused, declined or interrupted, or has another result
+     * @throws CommandFailure if the recovery is rejected, declined or interrupted, or has another result
      */
     void run(Diagnosis diagnosis) {
         var proposed = survivorOf(diagnosis);
         confirm(proposed, others(diagnosis, proposed));
-        // The person may have thought for long.
+        // The operator may have taken long to confirm.
         var current = Diagnosis.of(doctor.examine(false));
         var survivor = survivorOf(current);
         if (survivor.member().id() != proposed.member().id()) {
@@ -85,7 +85,7 @@ record QuorumRecovery(Invocation call, Doctor doctor) {
         }
     }
 
-    /** Returns whether there is a snapshot. Without one, the recovery continues: the person can copy the files. */
+    /** Returns whether there is a snapshot. Without one, the recovery continues: the operator can copy the files. */
     private boolean saveSnapshot(SurvivingMember survivor) {
         var seen = survivor.observation();
         if (!seen.refusal().isEmpty()
