@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.simulator;
 
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -30,10 +31,24 @@ final class Interception {
     /** Returns a part that calls the replacement. */
     static <T> T wrap(Class<T> port, T part, Instead instead) {
         return port.cast(
-                Proxy.newProxyInstance(port.getClassLoader(), new Class<?>[] {port}, (proxy, method, given) -> {
-                    var arguments = given == null ? new Object[0] : given;
-                    return instead.happens(method.getName(), arguments, (changed) -> invoke(method, part, changed));
-                }));
+                Proxy.newProxyInstance(port.getClassLoader(), new Class<?>[] {port}, new Handler(part, instead)));
+    }
+
+    /** Returns the object behind all wrappers. */
+    static Object unwrap(Object wrapped) {
+        return Proxy.isProxyClass(wrapped.getClass()) && Proxy.getInvocationHandler(wrapped) instanceof Handler handler
+                ? unwrap(handler.part())
+                : wrapped;
+    }
+
+    private record Handler(Object part, Instead instead) implements InvocationHandler {
+        @Override
+        public @Nullable Object invoke(Object proxy, Method method, @Nullable Object @Nullable [] given)
+                throws Throwable {
+            var arguments = given == null ? new Object[0] : given;
+            return instead.happens(
+                    method.getName(), arguments, (changed) -> Interception.invoke(method, part, changed));
+        }
     }
 
     private static @Nullable Object invoke(Method method, Object part, @Nullable Object... arguments) throws Throwable {

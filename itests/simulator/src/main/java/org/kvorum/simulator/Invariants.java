@@ -115,11 +115,11 @@ final class Invariants {
             // If no key exists, etcd's hash, and so ours, includes records that a compaction has not deleted yet.
             return;
         }
-        if (member.keys().store().hashKv(revision) instanceof KvHash.Value value) {
+        if (member.keys().hashKv(revision) instanceof KvHash.Value value) {
             var key = new Hashed(
                     value.hashRevision(),
                     value.compactRevision(),
-                    value.compactRevision() < member.keys().store().compactRevision());
+                    value.compactRevision() < member.keys().compactRevision());
             var other = hashes.putIfAbsent(key, value.hash());
             if (other != null && other != value.hash()) {
                 violated.accept(machine.name() + " has another hash at revision " + value.hashRevision()
@@ -131,6 +131,6 @@ final class Invariants {
     private static boolean isEmpty(KvorumMember member, long revision) {
         var all = KeyRange.prefix(Bytes.EMPTY);
         var request = new RangeRequest(all.key(), all.rangeEnd(), 0, revision, 0, 0, true, false, true, 0, 0, 0, 0);
-        return member.keys().store().range(request) instanceof RangeResult.Rows rows && rows.count() == 0;
+        return Machine.storeOf(member).range(request) instanceof RangeResult.Rows rows && rows.count() == 0;
     }
 }

@@ -47,7 +47,7 @@ final class LongReader {
     }
 
     void readBackup(KvorumMember member) {
-        long least = member.keys().store().revision();
+        long least = member.keys().revision();
         var unused = member.maintenance().snapshot(Caller.process()).thenAccept(snapshot -> world.loop()
                 .execute(() -> {
                     var content = ByteBuffer.allocate(Math.toIntExact(snapshot.sizeBytes()));

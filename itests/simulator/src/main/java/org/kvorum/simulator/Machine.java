@@ -19,6 +19,7 @@ import org.kvorum.api.auth.Caller;
 import org.kvorum.api.backup.BackupRepository;
 import org.kvorum.api.backup.Position;
 import org.kvorum.api.discovery.DiscoveredCluster;
+import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MemberFault;
 import org.kvorum.api.member.MemberInfo;
@@ -50,6 +51,7 @@ import org.kvorum.repair.AutoRepairFactory;
 import org.kvorum.server.MemberStart;
 import org.kvorum.server.RunningMember;
 import org.kvorum.server.offline.Offline;
+import org.kvorum.server.request.KeyRequests;
 import org.kvorum.server.start.MemberParts;
 import org.kvorum.server.start.PartList;
 import org.kvorum.settings.MemberSettings;
@@ -221,6 +223,11 @@ final class Machine {
     /** Returns whether the process of this incarnation still runs. */
     boolean runs(int which) {
         return started != null && incarnation == which;
+    }
+
+    /** Returns the store of a member, for checks that bypass the admission. */
+    static KvStore storeOf(KvorumMember member) {
+        return ((KeyRequests) Interception.unwrap(member.keys())).store();
     }
 
     /** Returns the member if it serves clients. */

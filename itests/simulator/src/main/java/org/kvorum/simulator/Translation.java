@@ -49,7 +49,7 @@ final class Translation {
         if (request instanceof Request.KeepAlive keepAlive) {
             return member.leases()
                     .renewLease(keepAlive.lease(), caller)
-                    .thenApply(ttl -> new Response.Renewed(member.keys().store().revision(), ttl));
+                    .thenApply(ttl -> new Response.Renewed(member.keys().revision(), ttl));
         }
         var command = command(request);
         return member.propose(command, caller).thenApply(result -> applied(request, result));

@@ -61,7 +61,7 @@ final class World {
     private final List<Watching> watchers = new ArrayList<>();
     private final Invariants invariants;
     private final Authorization authorization = new Authorization(this);
-    private final StatusSource statusSource = new StatusSource(this);
+    private final EventRecorder statusSource = new EventRecorder(this);
     private final Freshness freshness;
     private final Reshaping reshaping;
     private final Faults faults;
@@ -360,7 +360,7 @@ final class World {
         // After a crash, a member may not know that its last entries were committed. It discards them then.
         long least = 1;
         if (dice.chance(0.5) && survivor.resign().isDone()) {
-            least = survivor.member().orElseThrow().keys().store().revision();
+            least = survivor.member().orElseThrow().keys().revision();
             survivor.stop();
         }
         perish();
@@ -452,7 +452,7 @@ final class World {
     private void hashAll() {
         long revision = machines.stream()
                 .flatMap(machine -> machine.process().stream())
-                .mapToLong(member -> member.keys().store().revision())
+                .mapToLong(member -> member.keys().revision())
                 .min()
                 .orElse(0);
         machines.forEach(machine -> invariants.hash(machine, revision));
@@ -491,7 +491,7 @@ final class World {
     private long revision() {
         return machines.stream()
                 .flatMap(machine -> machine.member().stream())
-                .mapToLong(member -> member.keys().store().revision())
+                .mapToLong(member -> member.keys().revision())
                 .max()
                 .orElse(0);
     }
@@ -514,7 +514,7 @@ final class World {
 
     private static FinalState stateOf(Machine machine, KvorumMember member) {
         var all = KeyRange.prefix(Bytes.EMPTY);
-        var rows = (RangeResult.Rows) member.keys().store().range(RangeRequest.of(all.key(), all.rangeEnd()));
+        var rows = (RangeResult.Rows) Machine.storeOf(member).range(RangeRequest.of(all.key(), all.rangeEnd()));
         return new FinalState(machine.name(), rows.revision(), Translation.kvs(rows.kvs()));
     }
 

@@ -103,8 +103,8 @@ final class AdoptionSimTest {
                 put(1);
                 cluster.await(this::hasCaughtUp);
                 cluster.runFor(Duration.ofMillis(50));
-                assertThat(late.member().orElseThrow().keys().store().hashKv(0))
-                        .isEqualTo(cluster.leader().keys().store().hashKv(0));
+                assertThat(late.member().orElseThrow().keys().hashKv(0))
+                        .isEqualTo(cluster.leader().keys().hashKv(0));
                 late.crash();
                 cluster.kill(late);
             }
@@ -112,7 +112,7 @@ final class AdoptionSimTest {
 
         private boolean hasCaughtUp() {
             return cluster.members().stream()
-                                    .map(member -> member.keys().store().revision())
+                                    .map(member -> member.keys().revision())
                                     .distinct()
                                     .count()
                             == 1

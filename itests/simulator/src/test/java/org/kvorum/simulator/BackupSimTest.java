@@ -68,7 +68,7 @@ final class BackupSimTest {
     private long propose(Command command) {
         assertThat(cluster.succeeds(cluster.leader().propose(command, Caller.process())))
                 .isTrue();
-        return cluster.leader().keys().store().revision();
+        return cluster.leader().keys().revision();
     }
 
     /** Writes a key, and waits until it is in a chunk of its own. */
@@ -400,7 +400,7 @@ final class BackupSimTest {
         var member = forced.member().orElseThrow();
         assertThat(cluster.succeeds(ScriptedCluster.put(member, "b", 1))).isTrue();
         pass(2);
-        long revision = member.keys().store().revision();
+        long revision = member.keys().revision();
         assertThat(revisionOf(LATEST)).as("with a clock that is behind").isEqualTo(revision);
 
         var newest = timelines().get(1).id();

@@ -89,7 +89,7 @@ final class BackupWriterSimTest {
 
     private long put(KvorumMember member) {
         assertThat(cluster.succeeds(ScriptedCluster.put(member, "k", 1))).isTrue();
-        return member.keys().store().revision();
+        return member.keys().revision();
     }
 
     /** Writes to each member once a second; returns the last revision of the first one. */
@@ -98,7 +98,7 @@ final class BackupWriterSimTest {
             Stream.of(members).forEach(this::put);
             pass(1);
         }
-        return members[0].keys().store().revision();
+        return members[0].keys().revision();
     }
 
     private void pass(int seconds) {
@@ -366,7 +366,7 @@ final class BackupWriterSimTest {
         pass(90);
         assertThat(cluster.members().subList(0, 2)).allSatisfy(member -> {
             assertThat(member.clusterId()).isNotEqualTo(clusterId);
-            assertThat(member.keys().store().revision()).isLessThan(accident);
+            assertThat(member.keys().revision()).isLessThan(accident);
             assertThat(problems(member)).isEmpty();
         });
         assertThat(latest()).isLessThan(accident);
@@ -423,7 +423,7 @@ final class BackupWriterSimTest {
                 assertThat(cluster.succeeds(ScriptedCluster.put(cluster.leader(), "k" + i, 18_000)))
                         .as("writes continue")
                         .isTrue();
-                long revision = cluster.leader().keys().store().revision();
+                long revision = cluster.leader().keys().revision();
                 cluster.succeeds(cluster.leader().propose(new CompactionRequest(revision, true), Caller.process()));
                 cluster.runFor(Duration.ofMillis(200));
             }

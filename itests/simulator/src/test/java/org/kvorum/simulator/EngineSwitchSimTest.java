@@ -162,7 +162,7 @@ final class EngineSwitchSimTest {
         private void check() {
             var all = KeyRange.prefix(Bytes.EMPTY);
             var rows = (RangeResult.Rows)
-                    machine.member().orElseThrow().keys().store().range(RangeRequest.of(all.key(), all.rangeEnd()));
+                    Machine.storeOf(machine.member().orElseThrow()).range(RangeRequest.of(all.key(), all.rangeEnd()));
             var found = new TreeSet<String>();
             rows.kvs().forEach(kv -> found.add(KeyValue.decode(kv).key().toStringUtf8()));
             assertThat(found).containsAll(acknowledged);

@@ -729,7 +729,7 @@ enum Mutant implements Sabotage {
                 long term = member.term();
                 if (caughtUp.get() == term && arguments[0] instanceof RangeRequest request) {
                     return CompletableFuture.completedFuture(
-                            member.keys().store().range(request));
+                            Machine.storeOf(member).range(request));
                 }
                 var unused = member.linearizableRead().thenRun(() -> caughtUp.set(term));
                 return call.with(arguments);

@@ -272,7 +272,7 @@ final class OperatorSimTest {
         stop(m1);
         List.of(m2, m3).forEach(machine -> restart(machine, stop(machine)));
         write("later", 1);
-        assertThat(cluster.leader().keys().store().keys()).isEqualTo(6);
+        assertThat(cluster.leader().keys().count()).isEqualTo(6);
         assertNothingQuarantined();
     }
 

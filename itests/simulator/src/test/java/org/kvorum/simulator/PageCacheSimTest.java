@@ -38,12 +38,12 @@ final class PageCacheSimTest {
             assertThat(machine.start()).as("seed %d", seed).isEmpty();
             commit(cluster);
             cluster.await(() -> cluster.members().stream()
-                            .filter(member -> member.keys().store().revision()
-                                    == cluster.leader().keys().store().revision())
+                            .filter(member -> member.keys().revision()
+                                    == cluster.leader().keys().revision())
                             .count()
                     == 3);
-            assertThat(machine.member().orElseThrow().keys().store().hashKv(0))
-                    .isEqualTo(cluster.leader().keys().store().hashKv(0));
+            assertThat(machine.member().orElseThrow().keys().hashKv(0))
+                    .isEqualTo(cluster.leader().keys().hashKv(0));
         }
     }
 

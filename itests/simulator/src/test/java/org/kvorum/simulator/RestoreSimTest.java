@@ -129,7 +129,7 @@ final class RestoreSimTest {
 
         cluster.await(() -> cluster.members().size() == 3);
         assertThat(cluster.actions("restore-backup")).isZero();
-        assertThat(cluster.members()).allMatch(member -> member.keys().store().revision() <= lastRevision);
+        assertThat(cluster.members()).allMatch(member -> member.keys().revision() <= lastRevision);
         assertThat(first.files()).doesNotContainKey(Path.of("/data", OfflineTools.RESTORING));
     }
 
@@ -157,8 +157,7 @@ final class RestoreSimTest {
             } else if (hasFiles) {
                 machine.hasNewMember();
                 cluster.await(() -> machine.member().isPresent());
-                assertThat(machine.member().orElseThrow().keys().store().revision())
-                        .isEqualTo(lastRevision);
+                assertThat(machine.member().orElseThrow().keys().revision()).isEqualTo(lastRevision);
             }
             cluster.kill(machine);
         }
@@ -256,7 +255,7 @@ final class RestoreSimTest {
     }
 
     private void assertRestored(KvorumMember member, String... keys) {
-        var store = member.keys().store();
+        var store = Machine.storeOf(member);
         assertThat(store.revision()).isGreaterThanOrEqualTo(lastRevision + 1_000_000_000);
         assertThat(store.compactRevision()).isEqualTo(store.revision());
         var all = (RangeResult.Rows) store.range(RangeRequest.of(Bytes.utf8("a"), Bytes.utf8("z")));

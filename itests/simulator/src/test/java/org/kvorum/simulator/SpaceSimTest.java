@@ -67,7 +67,7 @@ final class SpaceSimTest {
         var member = fill(cluster);
         cluster.runFor(Duration.ofSeconds(20));
         assertThat(member.status().alarms()).isNotEmpty();
-        assertThat(member.keys().store().compactRevision()).isEqualTo(-1);
+        assertThat(member.keys().compactRevision()).isEqualTo(-1);
         assertThat(cluster.actions("clear-nospace")).isZero();
 
         // A defragmentation must last long enough to meet another one.

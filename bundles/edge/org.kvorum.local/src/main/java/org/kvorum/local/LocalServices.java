@@ -28,7 +28,7 @@ public final class LocalServices extends AbstractClient {
                 new Watches(
                         new HubSource(member, Caller::process),
                         scheduler,
-                        () -> member.keys().store().revision() + 1),
+                        () -> member.keys().revision() + 1),
                 new LocalLeases(member, scheduler),
                 scheduler);
         this.scheduler = scheduler;

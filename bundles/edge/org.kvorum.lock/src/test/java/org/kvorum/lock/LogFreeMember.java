@@ -7,10 +7,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.client.ErrorCode;
+import org.kvorum.api.kv.KeyIndex;
+import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.kv.KvOptions;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.kv.RangeResult;
@@ -151,9 +154,38 @@ final class LogFreeMember implements KvorumMember, MemberKeys {
         return memberId();
     }
 
-    @Override
-    public KvStore store() {
+    KvStore store() {
         return store;
+    }
+
+    @Override
+    public <T> CompletableFuture<T> browse(AdmissionRequest request, Caller caller, Function<KeyIndex, T> job) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public long revision() {
+        return store.revision();
+    }
+
+    @Override
+    public long compactRevision() {
+        return store.compactRevision();
+    }
+
+    @Override
+    public long count() {
+        return store.keys();
+    }
+
+    @Override
+    public int hash() {
+        return store.hash();
+    }
+
+    @Override
+    public KvHash hashKv(long revision) {
+        return store.hashKv(revision);
     }
 
     @Override

@@ -161,7 +161,7 @@ final class HashCheck implements MaintenanceTask {
                         asked,
                         revision,
                         (each, at) -> each.id() == now.ownId()
-                                ? member.offload(() -> member.keys().store().hashKv(at))
+                                ? member.offload(() -> member.keys().hashKv(at))
                                 : supervised.peers().hashKv(each.peerUrls(), member.clusterId(), at, timeout))
                 .thenAccept(hashes -> supervised.loop().execute(() -> compared(hashes, revision, now)));
     }
@@ -232,7 +232,7 @@ final class HashCheck implements MaintenanceTask {
         var all = KeyRange.prefix(Bytes.EMPTY);
         var count = new RangeRequest(
                 all.key(), all.rangeEnd(), 0, hash.hashRevision(), 0, 0, true, false, true, 0, 0, 0, 0);
-        return member.keys().store().range(count) instanceof RangeResult.Rows rows && 0 < rows.count();
+        return supervised.store().range(count) instanceof RangeResult.Rows rows && 0 < rows.count();
     }
 
     private Duration pause(Duration took, int members) {

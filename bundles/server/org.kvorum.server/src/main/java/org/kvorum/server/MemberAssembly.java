@@ -272,7 +272,8 @@ final class MemberAssembly {
                         reads,
                         past,
                         machine.store(),
-                        dispatcher.admission().guard(state.hub)),
+                        dispatcher.admission().guard(state.hub),
+                        runtime),
                 new LeaseRequests(dispatcher, leases, machine.lessor(), state.permissions),
                 new ClusterRequests(
                         dispatcher, data.membership(), cluster.reconfiguration, cluster.promotion, questions),
@@ -384,6 +385,7 @@ final class MemberAssembly {
             each.extension()
                     .start(new Supervised(
                             member,
+                            state.machine.store(),
                             loopOf(each.factory().name()),
                             runtime,
                             data.membership(),

@@ -71,17 +71,15 @@ final class MemberMetrics {
                 NO_LABELS,
                 () -> backend.diskBytes());
         metrics.gauge("etcd_debugging_mvcc_keys_total", "Total number of keys.", NO_LABELS, () -> member.keys()
-                .store()
-                .keys());
+                .count());
         metrics.gauge(
                 "etcd_debugging_mvcc_current_revision", "The current revision of store.", NO_LABELS, () -> member.keys()
-                        .store()
                         .revision());
         metrics.gauge(
                 "etcd_debugging_mvcc_compact_revision",
                 "The revision of the last compaction in store.",
                 NO_LABELS,
-                () -> member.keys().store().compactRevision());
+                () -> member.keys().compactRevision());
         metrics.gauge(
                 "etcd_debugging_mvcc_watch_stream_total",
                 "Total number of watch streams.",

@@ -92,7 +92,7 @@ public final class RunningMember implements KvorumMember, AutoCloseable {
                 .addKeyValue("cluster-id", Long.toHexString(clusterId()))
                 .addKeyValue("storage-engine", parts.data.files().engine().name())
                 .addKeyValue("applied-index", parts.raft.applied.get())
-                .addKeyValue("revision", keys().store().revision())
+                .addKeyValue("revision", keys().revision())
                 .log("starting raft member");
         int requestBytesMax =
                 options.requestBytesMax(parts.runtime.environment().memory());
@@ -113,7 +113,7 @@ public final class RunningMember implements KvorumMember, AutoCloseable {
 
     private AutoCompactor newCompactor(MemberSettings settings) {
         var made = new AutoCompactor(
-                parts.runtime.loops().background(), this::isLeader, keys().store()::revision, revision -> parts.proposer
+                parts.runtime.loops().background(), this::isLeader, keys()::revision, revision -> parts.proposer
                         .propose(new CompactionRequest(revision, false))
                         .thenApply(done -> true));
         made.start(settings.get(Setting.AUTO_COMPACTION_MODE), settings.get(Setting.AUTO_COMPACTION_RETENTION));

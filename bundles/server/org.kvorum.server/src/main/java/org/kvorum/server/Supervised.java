@@ -10,6 +10,7 @@ import java.util.function.Supplier;
 import org.kvorum.api.cluster.Membership;
 import org.kvorum.api.extension.SupervisedMember;
 import org.kvorum.api.extension.WriteLatency;
+import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.member.Corruption;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.RestartException;
@@ -29,6 +30,7 @@ import org.kvorum.server.state.Defragmentation;
 /** A running member for one of its extensions. See {@link SupervisedMember}. */
 record Supervised(
         KvorumMember member,
+        KvStore store,
         Supplier<EventLoop> ownLoop,
         MemberRuntime runtime,
         Membership membership,

@@ -42,7 +42,7 @@ public final class Load implements AutoCloseable {
     public Load(KvorumMember member, String prefix) {
         this.member = member;
         this.prefix = prefix;
-        nextRevision = new AtomicLong(member.keys().store().revision() + 1);
+        nextRevision = new AtomicLong(member.keys().revision() + 1);
         watch = member.keys().watches().open(new WatchSink() {
             @Override
             public boolean isReady() {
@@ -98,7 +98,7 @@ public final class Load implements AutoCloseable {
     public long finish() throws InterruptedException {
         close();
         assertThat(room.tryAcquire(AT_ONCE, TIMEOUT_SECONDS, TimeUnit.SECONDS)).isTrue();
-        LocalCluster.await(() -> nextRevision.get() == member.keys().store().revision() + 1);
+        LocalCluster.await(() -> nextRevision.get() == member.keys().revision() + 1);
         watch.close();
         assertThat(failure.get()).isNull();
         return acknowledged.get();

@@ -117,7 +117,7 @@ class MemberTest {
                 for (int i = 0; i < 10; i++) {
                     put(running.member(), "run" + run + "/" + i, "v");
                 }
-                assertThat(running.member().keys().store().revision()).isEqualTo(1 + (run + 1) * 10L);
+                assertThat(running.member().keys().revision()).isEqualTo(1 + (run + 1) * 10L);
             }
         }
     }
@@ -178,7 +178,7 @@ class MemberTest {
             assertThat(granted.id()).isPositive();
             get(propose(member, new PutRequest(Bytes.utf8("b"), KEY, granted.id(), false, false, false)));
             get(propose(member, new PutRequest(Bytes.utf8("a"), KEY, granted.id(), false, false, false)));
-            long before = member.keys().store().revision();
+            long before = member.keys().revision();
             var revoked = (ApplyResult.LeaseRevoked) get(propose(member, new LeaseRevokeRequest(granted.id())));
             assertThat(revoked.revision()).isEqualTo(before + 1);
             assertThat(keys(member)).isEmpty();
@@ -222,7 +222,7 @@ class MemberTest {
             assertThat(member.maintenance().alarms(0)).hasSize(1);
             assertRefused(ErrorCode.NO_SPACE, propose(member, putRequest("small", "does not fit either")));
 
-            get(propose(member, new CompactionRequest(member.keys().store().revision(), true)));
+            get(propose(member, new CompactionRequest(member.keys().revision(), true)));
             get(member.maintenance().defragment(Caller.process()));
             var alarm = member.maintenance().alarms(0).get(0);
             get(propose(member, new AlarmRequest(2, alarm.memberId(), alarm.alarm())));
@@ -258,7 +258,7 @@ class MemberTest {
         }
         try (var running = start("bbolt")) {
             assertThat(keys(running.member())).hasSize(40);
-            assertThat(running.member().keys().store().revision()).isEqualTo(41);
+            assertThat(running.member().keys().revision()).isEqualTo(41);
         }
     }
 
@@ -272,7 +272,7 @@ class MemberTest {
             get(member.leases().renewLease(7, Caller.process()));
             var compacted = (ApplyResult.Compacted) get(propose(member, new CompactionRequest(2, true)));
             get(compacted.removed());
-            assertThat(member.keys().store().hashKv(0)).isInstanceOf(KvHash.Value.class);
+            assertThat(member.keys().hashKv(0)).isInstanceOf(KvHash.Value.class);
             get(member.maintenance().defragment(Caller.process()));
             var page = metrics.page(null).body().toStringUtf8();
             assertThat(page.lines())

@@ -86,8 +86,7 @@ class ScrubTest {
                     for (int i = 0; i < 10; i++) {
                         put(member, "key" + i, "x".repeat(2000));
                     }
-                    get(member.propose(
-                            new CompactionRequest(member.keys().store().revision(), true), Caller.process()));
+                    get(member.propose(new CompactionRequest(member.keys().revision(), true), Caller.process()));
                     get(member.maintenance().defragment(Caller.process()));
                     assertThat(member.fault()).isEmpty();
                 }
@@ -117,8 +116,8 @@ class ScrubTest {
 
             LocalCluster.awaitKeys(learner, 51);
             assertThat(corrupt.get()).isGreaterThan(1);
-            assertThat(learner.keys().store().hashKv(0))
-                    .isEqualTo(cluster.leader().keys().store().hashKv(0));
+            assertThat(learner.keys().hashKv(0))
+                    .isEqualTo(cluster.leader().keys().hashKv(0));
         }
     }
 

@@ -157,14 +157,14 @@ class SnapshotTransferTest {
     private static void awaitSame(LocalCluster cluster) throws Exception {
         var leader = cluster.leader();
         long revision = cluster.members().stream()
-                .mapToLong(member -> member.keys().store().revision())
+                .mapToLong(member -> member.keys().revision())
                 .max()
                 .orElseThrow();
-        await(() -> leader.keys().store().revision() == revision);
+        await(() -> leader.keys().revision() == revision);
         for (var member : cluster.members()) {
-            await(() -> member.keys().store().revision() == revision);
-            assertThat(((KvHash.Value) member.keys().store().hashKv(0)).hash())
-                    .isEqualTo(((KvHash.Value) leader.keys().store().hashKv(0)).hash());
+            await(() -> member.keys().revision() == revision);
+            assertThat(((KvHash.Value) member.keys().hashKv(0)).hash())
+                    .isEqualTo(((KvHash.Value) leader.keys().hashKv(0)).hash());
         }
     }
 }

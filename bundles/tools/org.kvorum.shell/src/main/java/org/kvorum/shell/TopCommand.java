@@ -81,7 +81,7 @@ final class TopCommand {
         text.append(String.format(
                 Locale.ROOT,
                 "keys %d  db %d MiB (%d in use)  watchers %d  cpu %.0f %%  requests/s %.0f%n",
-                member.keys().store().keys(),
+                member.keys().count(),
                 status.dbSizeBytes() / MIB,
                 status.dbSizeInUseBytes() / MIB,
                 member.keys().watches().counts().watchers(),

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.kvorum.api.cluster.Membership;
+import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.member.Corruption;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.RestartException;
@@ -23,6 +24,9 @@ import org.osgi.annotation.versioning.ProviderType;
 public interface SupervisedMember {
     /** Returns the member. */
     KvorumMember member();
+
+    /** Returns the store, for reads that bypass the admission. Never use it on behalf of a client. */
+    KvStore store();
 
     /**
      * Returns the extension's own loop. The first call creates it, and must be made in {@link MemberExtension#start}.

@@ -2,8 +2,11 @@
 package org.kvorum.api.member;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.client.ErrorCode;
+import org.kvorum.api.kv.KeyIndex;
+import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.kv.WriteResult;
@@ -37,8 +40,26 @@ public interface MemberKeys {
     /** Returns when the revisions were written, up to the last one that was acknowledged before the call. */
     CompletableFuture<RevisionTimes> revisionTimes(Caller caller);
 
-    /** Returns the store, for reads without checks of permissions. */
-    KvStore store();
+    /**
+     * Admits a request that reads keys, and then runs its job outside of the event loops. The job sees the local state,
+     * like a serializable read, and only the ranges that the request names.
+     */
+    <T> CompletableFuture<T> browse(AdmissionRequest request, Caller caller, Function<KeyIndex, T> job);
+
+    /** Returns the latest revision that readers see. Cheap. */
+    long revision();
+
+    /** See {@link KvStore#compactRevision}. Cheap. */
+    long compactRevision();
+
+    /** Returns the number of keys; see {@link KvStore#keys}. Cheap. */
+    long count();
+
+    /** See {@link KvStore#hash}. Reads the whole database, and blocks. */
+    int hash();
+
+    /** See {@link KvStore#hashKv}. Reads all keys, and blocks. */
+    KvHash hashKv(long revision);
 
     /** Returns the watch API. */
     WatchHub watches();

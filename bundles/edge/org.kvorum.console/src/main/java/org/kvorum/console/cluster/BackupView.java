@@ -128,7 +128,7 @@ public final class BackupView {
     }
 
     private JsonObject history(RevisionTimes times) {
-        var store = member.keys().store();
+        var store = member.keys();
         long first = Math.max(1, store.compactRevision());
         var history = new JsonObject();
         history.addProperty("firstRevision", first);

@@ -127,8 +127,8 @@ public final class ClusterView implements AutoCloseable {
         state.addProperty("version", KvorumMember.ETCD_VERSION);
         state.addProperty("clusterVersion", own.clusterVersion());
         state.addProperty("revision", own.revision());
-        state.addProperty("compacted", Math.max(0, member.keys().store().compactRevision()));
-        state.addProperty("keys", member.keys().store().keys());
+        state.addProperty("compacted", Math.max(0, member.keys().compactRevision()));
+        state.addProperty("keys", member.keys().count());
         state.addProperty("leases", member.leases().lessor().size());
         var members = new JsonArray();
         member.cluster().members().stream()

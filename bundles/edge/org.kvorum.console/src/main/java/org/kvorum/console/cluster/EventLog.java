@@ -73,7 +73,7 @@ public final class EventLog {
                 : new ClusterState(
                         status.leader(),
                         status.term(),
-                        member.keys().store().compactRevision(),
+                        member.keys().compactRevision(),
                         status.alarms(),
                         member.cluster().members());
     }

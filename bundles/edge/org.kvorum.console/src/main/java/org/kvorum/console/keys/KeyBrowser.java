@@ -6,7 +6,7 @@ import com.google.gson.JsonObject;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.kv.KvStore;
+import org.kvorum.api.kv.KeyIndex;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.bytes.Bytes;
@@ -30,27 +30,27 @@ public record KeyBrowser(KvorumMember member) {
         var prefix = query.bytes("prefix");
         var after = query.bytes("after");
         var level = VisibleKeys.of(member, query, prefix);
-        return level.read(member, query, () -> page(level, prefix.length(), after));
+        return level.read(member, query, store -> page(store, level, prefix.length(), after));
     }
 
-    private JsonObject page(VisibleKeys level, int prefixLength, Bytes after) {
-        var store = member.keys().store();
+    private JsonObject page(KeyIndex store, VisibleKeys level, int prefixLength, Bytes after) {
+
         var entries = new JsonArray();
         var key = level.from(after).first(store);
         while (key.isPresent() && entries.size() < ENTRIES_MAX) {
-            var group = group(level, key.get(), prefixLength);
+            var group = group(store, level, key.get(), prefixLength);
             if (group == null) {
                 leaf(store, key.get()).ifPresent(entries::add);
                 key = level.from(key.get().concat(NUL)).first(store);
             } else {
                 var below = level.below(group);
-                var branch = sums(below);
+                var branch = sums(store, below);
                 branch.addProperty("prefix", Base64Text.encode(group));
                 entries.add(branch);
                 key = level.from(below.asked().rangeEnd()).first(store);
             }
         }
-        var page = sums(level);
+        var page = sums(store, level);
         page.add("entries", entries);
         key.ifPresent(next -> page.addProperty("next", Base64Text.encode(next)));
         return page;
@@ -60,11 +60,11 @@ public record KeyBrowser(KvorumMember member) {
      * Returns the part of the key up to the next separator; {@code null} if the key is an entry of this level. A
      * separator at the beginning belongs to the first name. So does one at the end, unless more keys begin alike.
      */
-    private @Nullable Bytes group(VisibleKeys level, Bytes key, int from) {
+    private @Nullable Bytes group(KeyIndex store, VisibleKeys level, Bytes key, int from) {
         for (int i = from + 1; i < key.length(); i++) {
             if (key.at(i) == SEPARATOR) {
-                boolean alone = i == key.length() - 1
-                        && level.below(key).usage(member.keys().store()).keys() <= 1;
+                boolean alone =
+                        i == key.length() - 1 && level.below(key).usage(store).keys() <= 1;
                 return alone ? null : key.slice(0, i + 1);
             }
         }
@@ -72,7 +72,7 @@ public record KeyBrowser(KvorumMember member) {
     }
 
     /** Returns the entry of a key; empty if it was deleted meanwhile. */
-    static Optional<JsonObject> leaf(KvStore store, Bytes key) {
+    static Optional<JsonObject> leaf(KeyIndex store, Bytes key) {
         var request = new RangeRequest(key, Bytes.EMPTY, 0, 0, 0, 0, true, true, false, 0, 0, 0, 0);
         if (!(store.range(request) instanceof RangeResult.Rows rows)
                 || rows.kvs().isEmpty()) {
@@ -88,8 +88,8 @@ public record KeyBrowser(KvorumMember member) {
         return Optional.of(entry);
     }
 
-    private JsonObject sums(VisibleKeys keys) {
-        var usage = keys.usage(member.keys().store());
+    private JsonObject sums(KeyIndex store, VisibleKeys keys) {
+        var usage = keys.usage(store);
         var sums = new JsonObject();
         sums.addProperty("keys", usage.keys());
         sums.addProperty("bytes", usage.bytes());

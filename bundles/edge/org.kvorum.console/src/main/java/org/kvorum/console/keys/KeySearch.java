@@ -49,8 +49,7 @@ public final class KeySearch implements Predicate<Bytes> {
         }
         var keys = VisibleKeys.of(member, query, query.bytes("prefix"));
         var rest = keys.from(query.bytes("after"));
-        return keys.read(member, query, () -> {
-            var store = member.keys().store();
+        return keys.read(member, query, store -> {
             var search = new KeySearch(text);
             rest.visit(store, search);
             var entries = new JsonArray();

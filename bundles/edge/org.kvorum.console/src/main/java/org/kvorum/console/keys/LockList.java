@@ -11,6 +11,7 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
+import org.kvorum.api.kv.KeyIndex;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.lease.Lessor;
 import org.kvorum.api.member.KvorumMember;
@@ -39,7 +40,7 @@ public record LockList(KvorumMember member) {
     /** Returns the first locks, by name. */
     public CompletableFuture<JsonObject> list(Query query) {
         var visible = VisibleKeys.of(member, query, Bytes.EMPTY);
-        return visible.read(member, query, () -> first(find(visible), visible.partly()))
+        return visible.read(member, query, store -> first(store, find(visible), visible.partly()))
                 .thenCompose(LeaseTimes::answer);
     }
 
@@ -66,7 +67,7 @@ public record LockList(KvorumMember member) {
         return locks;
     }
 
-    private LeaseTimes first(SortedMap<Bytes, List<Bytes>> locks, boolean partly) {
+    private LeaseTimes first(KeyIndex store, SortedMap<Bytes, List<Bytes>> locks, boolean partly) {
         var answer = new JsonObject();
         var times = new LeaseTimes(member, answer);
         var list = new JsonArray();
@@ -74,7 +75,7 @@ public record LockList(KvorumMember member) {
         for (int count = 0, keys = 0; rest.hasNext() && count < LOCKS_MAX && keys < KEYS_MAX; count++) {
             var lock = rest.next();
             var queue = lock.getValue().stream()
-                    .flatMap(this::client)
+                    .flatMap(key -> client(store, key))
                     .sorted(Comparator.comparingLong(Client::revision))
                     .toList();
             keys += queue.size();
@@ -91,8 +92,8 @@ public record LockList(KvorumMember member) {
     }
 
     /** Returns the client of a key; none if it has left meanwhile. */
-    private Stream<Client> client(Bytes key) {
-        if (!(member.keys().store().range(RangeRequest.of(key, Bytes.EMPTY)) instanceof RangeResult.Rows rows)) {
+    private Stream<Client> client(KeyIndex store, Bytes key) {
+        if (!(store.range(RangeRequest.of(key, Bytes.EMPTY)) instanceof RangeResult.Rows rows)) {
             return Stream.empty();
         }
         return rows.kvs().stream()

@@ -6,12 +6,12 @@ import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import org.kvorum.api.kv.KeyIndex;
 import org.kvorum.api.kv.KeyUsage;
-import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.member.AdmissionRequest;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.bytes.Bytes;
@@ -34,15 +34,18 @@ record VisibleKeys(KeyRange asked, List<KeyRange> ranges) {
     }
 
     /** Admits a query that reads these keys, and runs its job outside of the event loops. */
-    <T> CompletableFuture<T> read(KvorumMember member, Query query, Callable<T> job) {
-        return admit(member, query, () -> member.offload(job));
+    <T> CompletableFuture<T> read(KvorumMember member, Query query, Function<KeyIndex, T> job) {
+        return member.keys().browse(request(query), query.caller(), job);
     }
 
     /** Admits a query that reads these keys. */
     <T> CompletableFuture<T> admit(KvorumMember member, Query query, Supplier<CompletableFuture<T>> action) {
+        return member.admit(request(query), query.caller(), action);
+    }
+
+    private AdmissionRequest request(Query query) {
         var touches = ranges.stream().map(KeyAccess::read).toList();
-        return member.admit(
-                new AdmissionRequest(query.method(), touches, () -> RequestText.of(asked)), query.caller(), action);
+        return new AdmissionRequest(query.method(), touches, () -> RequestText.of(asked));
     }
 
     /** Returns whether the caller may not read the whole range. */
@@ -80,7 +83,7 @@ record VisibleKeys(KeyRange asked, List<KeyRange> ranges) {
     }
 
     /** Visits the existing keys in their order, while the visitor returns {@code true}. Reads only the index. */
-    void visit(KvStore store, Predicate<Bytes> visitor) {
+    void visit(KeyIndex store, Predicate<Bytes> visitor) {
         for (var range : ranges) {
             if (!store.visitKeys(range, visitor)) {
                 return;
@@ -89,7 +92,7 @@ record VisibleKeys(KeyRange asked, List<KeyRange> ranges) {
     }
 
     /** Returns the first existing key. */
-    Optional<Bytes> first(KvStore store) {
+    Optional<Bytes> first(KeyIndex store) {
         var first = new ArrayList<Bytes>();
         visit(store, key -> {
             first.add(key);
@@ -99,7 +102,7 @@ record VisibleKeys(KeyRange asked, List<KeyRange> ranges) {
     }
 
     /** Returns the number and the size of the existing keys. */
-    KeyUsage usage(KvStore store) {
+    KeyUsage usage(KeyIndex store) {
         return ranges.stream()
                 .map(store::usage)
                 .reduce(

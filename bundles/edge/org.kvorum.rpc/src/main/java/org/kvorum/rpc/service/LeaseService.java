@@ -197,7 +197,7 @@ public final class LeaseService extends MemberRpcService {
             for (var next = takeNext(); next != null; next = takeNext()) {
                 long id = next;
                 // etcd fills the header first, so the revision may be older than the renewal
-                long revision = member.keys().store().revision();
+                long revision = member.keys().revision();
                 var renewal = member.leases().renewLease(id, context.caller());
                 boolean atOnce = renewal.isDone();
                 var unused = renewal.whenComplete(UnexpectedErrors.logged((ttl, failure) -> {

@@ -62,8 +62,7 @@ public final class MaintenanceService extends MemberRpcService {
             var nothing = member.admit(
                     AdmissionRequest.of(request),
                     caller,
-                    () -> CompletableFuture.completedFuture(
-                            member.keys().store().revision()));
+                    () -> CompletableFuture.completedFuture(member.keys().revision()));
             UnaryReplies.answer(nothing, reply, headers::only);
         } else {
             UnaryReplies.answer(member.propose(request, caller), reply, result -> {
@@ -165,14 +164,14 @@ public final class MaintenanceService extends MemberRpcService {
 
     private void hash(RpcContext context, Bytes message, UnaryReply reply) {
         WireReader.check(message);
-        UnaryReplies.answer(member.offload(() -> member.keys().store().hash()), reply, hash -> begin(ALARM_BYTES)
+        UnaryReplies.answer(member.offload(() -> member.keys().hash()), reply, hash -> begin(ALARM_BYTES)
                 .varint(HashResponse.HASH_FIELD_NUMBER, Integer.toUnsignedLong(hash))
                 .toBytes());
     }
 
     private void hashKv(RpcContext context, Bytes message, UnaryReply reply) {
         long revision = WireReader.findNumber(HashKVRequest.REVISION_FIELD_NUMBER, message);
-        UnaryReplies.answer(member.offload(() -> member.keys().store().hashKv(revision)), reply, this::hashKv);
+        UnaryReplies.answer(member.offload(() -> member.keys().hashKv(revision)), reply, this::hashKv);
     }
 
     private Bytes hashKv(KvHash hash) {

@@ -24,6 +24,6 @@ abstract class MemberRpcService implements RpcService {
 
     /** Begins a response at the current revision, with space for {@code bodyBytes} after its header. */
     final WireWriter begin(int bodyBytes) {
-        return headers.begin(member.keys().store().revision(), bodyBytes);
+        return headers.begin(member.keys().revision(), bodyBytes);
     }
 }

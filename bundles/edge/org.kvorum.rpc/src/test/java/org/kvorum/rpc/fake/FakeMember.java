@@ -23,10 +23,10 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.AuthStore;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.client.ErrorCode;
+import org.kvorum.api.kv.KeyIndex;
 import org.kvorum.api.kv.KeyUsage;
 import org.kvorum.api.kv.KvEvent;
 import org.kvorum.api.kv.KvHash;
-import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.kv.TxnOpResult;
 import org.kvorum.api.kv.WriteResult;
@@ -281,17 +281,28 @@ public final class FakeMember
     }
 
     @Override
-    public KvStore store() {
-        return partly(KvStore.class, (method, arguments) -> switch (method) {
-            case "revision" -> revision();
-            case "range" -> read((RangeRequest) arguments[0]);
-            case "estimateKeys" ->
-                (long) inside(((RangeRequest) arguments[0]).range()).size();
-            case "usage" -> usage((KeyRange) arguments[0]);
-            case "hashKv" -> hash((long) arguments[0]);
-            case "hash" -> 0xfedcba98;
-            default -> throw new UnsupportedOperationException(method);
-        });
+    public <T> CompletableFuture<T> browse(AdmissionRequest request, Caller caller, Function<KeyIndex, T> job) {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public long compactRevision() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public long count() {
+        throw new UnsupportedOperationException();
+    }
+
+    @Override
+    public int hash() {
+        return 0xfedcba98;
+    }
+
+    @Override
+    public KvHash hashKv(long revision) {
+        return hash(revision);
     }
 
     @Override
@@ -413,7 +424,8 @@ public final class FakeMember
                 offloading);
     }
 
-    private synchronized long revision() {
+    @Override
+    public synchronized long revision() {
         return revision;
     }
 

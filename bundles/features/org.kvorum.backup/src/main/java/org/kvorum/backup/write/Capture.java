@@ -57,7 +57,7 @@ final class Capture implements SnapshotContent {
         firstFreeBytes = freeBytes(context);
         progressNanos = context.nanos();
         undisturbedNanos = progressNanos;
-        var store = context.member().keys().store();
+        var store = context.source().store();
         snapshot = context.source()
                 .snapshot(() -> state.complete(context.backlog()
                         .tip(context.member().status().appliedIndex())
@@ -132,7 +132,7 @@ final class Capture implements SnapshotContent {
     /** Returns the HashKV that the snapshot must have; empty if a compaction has changed it meanwhile. */
     synchronized OptionalInt hash() throws IOException {
         var known = requireState();
-        var store = context.member().keys().store();
+        var store = context.source().store();
         long revision = known.at().revision();
         if (!known.hasKeys() && known.compactRevision() > 0) {
             // Without keys, etcd's hash depends on how far the compaction has come.

@@ -2,8 +2,11 @@
 package org.kvorum.server.request;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.client.rpc.ApiMethod;
+import org.kvorum.api.kv.KeyIndex;
+import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.kv.WriteResult;
@@ -17,9 +20,16 @@ import org.kvorum.command.RangeRequest;
 import org.kvorum.command.RequestText;
 import org.kvorum.command.TxnRequest;
 import org.kvorum.server.apply.Transactions;
+import org.kvorum.server.runtime.MemberRuntime;
 
 /** The requests for keys. */
-public record KeyRequests(Dispatcher dispatcher, Reads reads, HistoricalReads past, KvStore store, WatchHub watches)
+public record KeyRequests(
+        Dispatcher dispatcher,
+        Reads reads,
+        HistoricalReads past,
+        KvStore store,
+        WatchHub watches,
+        MemberRuntime runtime)
         implements MemberKeys {
     @Override
     public CompletableFuture<RangeResult> range(RangeRequest request, Caller caller) {
@@ -55,5 +65,36 @@ public record KeyRequests(Dispatcher dispatcher, Reads reads, HistoricalReads pa
     @Override
     public CompletableFuture<RevisionTimes> revisionTimes(Caller caller) {
         return dispatcher.admit(ApiMethod.REVISION_TIMES, "", caller, past::times);
+    }
+
+    @Override
+    public <T> CompletableFuture<T> browse(AdmissionRequest request, Caller caller, Function<KeyIndex, T> job) {
+        return dispatcher.admit(
+                request, caller, () -> runtime.offload(() -> job.apply(new AdmittedKeys(store, request.touches()))));
+    }
+
+    @Override
+    public long revision() {
+        return store.revision();
+    }
+
+    @Override
+    public long compactRevision() {
+        return store.compactRevision();
+    }
+
+    @Override
+    public long count() {
+        return store.keys();
+    }
+
+    @Override
+    public int hash() {
+        return store.hash();
+    }
+
+    @Override
+    public KvHash hashKv(long revision) {
+        return store.hashKv(revision);
     }
 }

@@ -18,6 +18,7 @@ import org.kvorum.command.AuthCommand;
 import org.kvorum.env.system.SystemEnvironment;
 import org.kvorum.policy.FilePolicyFactory;
 import org.kvorum.server.auth.PermissionChecker;
+import org.kvorum.server.request.KeyRequests;
 
 final class AdmissionTest extends Guarded {
     /** A signed token has the auth revision of its login. */
@@ -67,7 +68,7 @@ final class AdmissionTest extends Guarded {
                 new PermissionChecker(member.users().auth(), member.leases().lessor());
         try (var policy = new FilePolicyFactory()
                 .open(
-                        member.keys().store(),
+                        ((KeyRequests) member.keys()).store(),
                         permissions.lessor(),
                         permissions.auth(),
                         cluster.config("m", "new"),

@@ -114,7 +114,7 @@ final class LimitsTest extends Guarded {
             error(answer);
         }
 
-        assertThat(member.keys().store().keys()).isBetween(1L, 5L);
+        assertThat(member.keys().count()).isBetween(1L, 5L);
         assertThat(member.leases().lessor().leases()).containsExactlyInAnyOrder(1L, 2L, 3L);
         assertThat(send("alice", new LeaseRevokeRequest(1))).isEmpty();
         assertThat(send("alice", new LeaseGrantRequest(600, 0))).isEmpty();

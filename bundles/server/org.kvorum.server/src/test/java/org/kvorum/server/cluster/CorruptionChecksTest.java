@@ -42,8 +42,7 @@ class CorruptionChecksTest {
     @CsvSource({"xodus, kvorum/xodus", "bbolt, snap"})
     void comparisonOfCompactionsFindsTheMember(String engine, String store) throws Exception {
         try (var cluster = clusterWithCorruption(engine, store, false)) {
-            var compaction =
-                    new CompactionRequest(cluster.leader().keys().store().revision(), true);
+            var compaction = new CompactionRequest(cluster.leader().keys().revision(), true);
             get(cluster.leader().propose(compaction, Caller.process()));
             awaitAlarm(cluster);
         }
@@ -58,7 +57,7 @@ class CorruptionChecksTest {
                     .isInstanceOf(StartException.class)
                     .hasMessageContaining("found data inconsistency with peers");
             cluster.stop("b");
-            assertThat(cluster.restart("b").keys().store().revision()).isEqualTo(11);
+            assertThat(cluster.restart("b").keys().revision()).isEqualTo(11);
         }
     }
 
@@ -73,8 +72,8 @@ class CorruptionChecksTest {
         for (int i = 0; i < 10; i++) {
             put(cluster.leader(), "key" + i, "value");
         }
-        LocalCluster.await(() -> cluster.members().stream()
-                .allMatch(member -> member.keys().store().revision() == 11));
+        LocalCluster.await(() ->
+                cluster.members().stream().allMatch(member -> member.keys().revision() == 11));
         assertThat(cluster.leader().maintenance().alarms(AlarmRequest.NONE)).isEmpty();
         cluster.stop("c");
         corruption(RealParts.engine(engine), directory.resolve("c/member").resolve(store));

@@ -177,8 +177,8 @@ class ReconfigurationTest {
         for (int i = 0; i < 10; i++) {
             put(member, "k", "v" + i);
         }
-        long revision = member.keys().store().revision();
-        await(() -> revision == member.keys().store().compactRevision());
+        long revision = member.keys().revision();
+        await(() -> revision == member.keys().compactRevision());
     }
 
     @Test

@@ -35,16 +35,18 @@ final class DeletionsTest {
             var deletions = new Deletions();
             var never = new CompletableFuture<String>();
 
-            assertThatThrownBy(() ->
-                            deletions.propose(delete("k0", "l"), member.keys().store(), memory, () -> never))
+            assertThatThrownBy(() -> deletions.propose(
+                            delete("k0", "l"), ((KeyRequests) member.keys()).store(), memory, () -> never))
                     .hasMessageStartingWith("etcdserver: the deletion needs too much memory: it has 100 keys");
-            var first = deletions.propose(delete("k0", "k4"), member.keys().store(), memory, () -> never);
-            assertThatThrownBy(() ->
-                            deletions.propose(delete("k4", "k8"), member.keys().store(), memory, () -> never))
+            var first =
+                    deletions.propose(delete("k0", "k4"), ((KeyRequests) member.keys()).store(), memory, () -> never);
+            assertThatThrownBy(() -> deletions.propose(
+                            delete("k4", "k8"), ((KeyRequests) member.keys()).store(), memory, () -> never))
                     .hasMessage(ErrorCode.TOO_MANY_REQUESTS.text());
             never.complete("done");
             assertThat(first).isCompleted();
-            assertThat(deletions.propose(delete("k4", "k8"), member.keys().store(), memory, () -> never))
+            assertThat(deletions.propose(
+                            delete("k4", "k8"), ((KeyRequests) member.keys()).store(), memory, () -> never))
                     .isCompleted();
         }
     }
@@ -58,7 +60,7 @@ final class DeletionsTest {
                     new PutRequest(Bytes.wrap(new byte[100_000]), Bytes.EMPTY, 1, false, false, false),
                     Caller.process()));
 
-            assertThat(member.keys().store().indexBytes()).isBetween(399_000L, 401_000L);
+            assertThat(((KeyRequests) member.keys()).store().indexBytes()).isBetween(399_000L, 401_000L);
             assertThat(member.leases().lessor().heapBytes()).isGreaterThan(KvStore.DELETION_BYTES);
         }
     }

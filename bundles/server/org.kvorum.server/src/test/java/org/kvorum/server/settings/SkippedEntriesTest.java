@@ -83,7 +83,7 @@ final class SkippedEntriesTest {
             }
             LocalCluster.put(cluster.leader(), "later", "1");
             LocalCluster.await(() -> cluster.members().stream()
-                            .map(each -> each.keys().store().hashKv(0))
+                            .map(each -> each.keys().hashKv(0))
                             .distinct()
                             .count()
                     == 1);

@@ -52,14 +52,14 @@ final class EngineSwitchTest {
             }
             assertThat(member.term()).isEqualTo(term);
             assertThat(keys(member)).isEqualTo(acknowledged);
-            assertThat(member.keys().store().revision()).isEqualTo(acknowledged + 1);
+            assertThat(member.keys().revision()).isEqualTo(acknowledged + 1);
             long sizeInUse = member.status().dbSizeInUseBytes();
 
             cluster.stop("m");
             var again = cluster.restart("m");
             assertOn(again, second);
             assertThat(keys(again)).isEqualTo(acknowledged);
-            assertThat(again.keys().store().revision()).isEqualTo(acknowledged + 1);
+            assertThat(again.keys().revision()).isEqualTo(acknowledged + 1);
             assertThat(again.status().dbSizeInUseBytes()).isCloseTo(sizeInUse, within(64 << 10));
             put(again, "one more", "v");
 
@@ -124,8 +124,7 @@ final class EngineSwitchTest {
         long keys = keys(leader);
         boolean noElection = true;
         for (var member : cluster.members()) {
-            LocalCluster.await(() ->
-                    member.keys().store().revision() == leader.keys().store().revision());
+            LocalCluster.await(() -> member.keys().revision() == leader.keys().revision());
             assertThat(keys(member)).isEqualTo(keys);
             noElection &= member.term() == term && member.leader() == leader.memberId();
         }

@@ -160,8 +160,7 @@ final class HistoryOfMemberTest extends HistoryContract {
         var keys = server.member().keys();
         var latest = new BackupRange(KeyRange.single(Bytes.utf8("k")), 1, new RecoveryTarget.Latest());
         while (!keys.rangeBackup(latest, Caller.process())
-                .handle((rows, failure) ->
-                        failure == null && rows.revision() == keys.store().revision())
+                .handle((rows, failure) -> failure == null && rows.revision() == keys.revision())
                 .get()) {
             Thread.sleep(20);
         }

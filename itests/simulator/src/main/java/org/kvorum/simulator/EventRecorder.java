@@ -14,7 +14,7 @@ import org.kvorum.checker.history.WatchMessage;
  * history as a watch of all keys. So the checker knows what each revision has changed, and need not guess which of the
  * requests of unknown outcome were executed.
  */
-final class StatusSource {
+final class EventRecorder {
     private static final int CLIENT = 900;
 
     private record Heard(long at, String machine, List<KvEvent> events) {}
@@ -22,15 +22,14 @@ final class StatusSource {
     private final World world;
     private final TreeMap<Long, Heard> revisions = new TreeMap<>();
 
-    StatusSource(World world) {
+    EventRecorder(World world) {
         this.world = world;
     }
 
     /** Listens to a member that has just started. */
     void attend(Machine machine) {
-        machine.process()
-                .ifPresent(member ->
-                        member.keys().store().addListener((revision, events) -> hear(machine, revision, events)));
+        machine.process().ifPresent(member -> Machine.storeOf(member)
+                .addListener((revision, events) -> hear(machine, revision, events)));
     }
 
     private void hear(Machine machine, long revision, List<KvEvent> events) {
