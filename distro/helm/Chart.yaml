@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 apiVersion: v2
 name: kvorum
-description: A cluster of Kvorum, a server for the v3 API of etcd, that repairs itself
+description: A self-repairing cluster of Kvorum, a key-value store with the etcd v3 API
 type: application
 version: 0.1.0-SNAPSHOT
 appVersion: 0.1.0-SNAPSHOT

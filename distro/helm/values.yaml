@@ -1,27 +1,27 @@
 # SPDX-License-Identifier: Apache-2.0
-# The settings of the chart. docs/start/helm.md explains how to install and change a cluster.
+# Chart settings. See docs/start/helm.md for how to install and scale a cluster.
 
-# The number of members. Three survive the loss of one, and five the loss of two. Change it with "helm upgrade", not
-# with "kubectl scale". A majority of the present members must remain: 5 -> 3 is possible, 3 -> 1 is not.
+# The number of members. Three members tolerate one failure, and five tolerate two. Change it with "helm upgrade", not
+# with "kubectl scale". A quorum of the current members must remain: 5 -> 3 is possible, 3 -> 1 is not.
 replicas: 3
 
 image:
   # Build the image, and push it to a registry that the nodes can reach: see docs/start/install.md.
   repository: kvorum
-  # The default is the version of the chart.
+  # Defaults to the chart version.
   tag: ""
   pullPolicy: IfNotPresent
   pullSecrets: []
 
-# More flags, such as --auto-compaction-retention=1h. Without that flag, clients must compact the history.
+# Additional flags, such as --auto-compaction-retention=1h. Without that flag, clients must compact the history.
 extraArgs: []
-# More options for Java, such as -Xmx2g.
+# Additional JVM options, such as -Xmx2g.
 javaOptions: ""
 extraEnv: []
 extraVolumes: []
 extraVolumeMounts: []
 
-# Half of the memory limit is for the heap. 1 GiB is enough for two million short keys.
+# The heap is half of the memory limit. 1 GiB is enough for two million short keys.
 resources:
   requests:
     cpu: 250m
@@ -29,71 +29,70 @@ resources:
   limits:
     memory: 1Gi
 
-# Kubernetes does not allow a later change of the size or the class in a StatefulSet.
+# Kubernetes does not allow you to change the size or the storage class of a StatefulSet later.
 storage:
-  # Room for the quota of 2 GiB, a copy during a defragmentation, the log, and files that a repair sets aside.
+  # Must fit the 2 GiB quota, a copy during defragmentation, the WAL, and files that a repair quarantines.
   size: 10Gi
-  # The default is the default class of the cluster.
+  # Defaults to the cluster's default storage class.
   className: ""
-  # What happens to the volume of a member that is scaled away, and to all volumes at "helm uninstall": Retain or
-  # Delete.
+  # The volume retention policy when scaling down and on "helm uninstall": Retain or Delete.
   whenScaled: Retain
   whenDeleted: Retain
 
 # A port uses TLS if it has a secretName or an issuerRef.
 #   secretName: a secret with tls.crt, tls.key and ca.crt, for all members
-#   issuerRef: an issuer of cert-manager, such as {kind: Issuer, name: my-ca}, which then creates that secret
+#   issuerRef: a cert-manager issuer, such as {kind: Issuer, name: my-ca}, which then creates that secret
 tls:
   client:
     secretName: ""
     issuerRef: {}
-    # Whether clients need a certificate of the authority in ca.crt.
+    # Whether clients need a certificate from the certificate authority (CA) in ca.crt.
     requireCertificate: true
-    # More names for the certificate of cert-manager.
+    # Additional DNS names for the certificate that cert-manager issues.
     extraDnsNames: []
-  # Decide this before the installation, because it is a part of the members' URLs.
+  # Set this before you install. It cannot change later, because the scheme is part of the peer URLs.
   peer:
     secretName: ""
     issuerRef: {}
 
-# The continuous backup: see docs/operate/backup.md. An empty value leaves the default of its flag.
+# The continuous backup: see docs/operate/backup.md. An empty value uses the flag's default.
 backup:
-  # Such as s3://bucket/prefix, or file:///backup with a shared volume in extraVolumes. One place for each cluster.
+  # For example s3://bucket/prefix, or file:///backup with a shared volume in extraVolumes. Use one target per cluster.
   target: ""
-  # Public keys of age (age1...), to which the backup is encrypted.
+  # The age public keys (age1...) that the backup is encrypted to.
   recipients: []
   # A secret whose key "identity" has the private key of one recipient. Members need it to read an encrypted backup:
   # for verifyInterval, for restoreIfEmpty, and to undo changes from before the last compaction.
   identitySecretName: ""
-  # A secret with AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and other such variables. For a web identity, use
+  # A secret with AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and related variables. For a web identity, use
   # serviceAccount instead.
   credentialsSecretName: ""
-  # The time between two trial restores by a member, such as 24h. The volumes then need room for one more database.
+  # The interval between restore tests, such as 24h. The volumes then need free space for one more database.
   verifyInterval: ""
   retention:
-    # How far back every moment can be restored, such as 72h.
+    # The recovery window for point-in-time recovery, such as 72h.
     log: ""
-    # How long older images are kept, such as 2160h.
+    # How long older snapshots are kept, such as 2160h.
     age: ""
-    # How many of the newest images are kept, whatever their age.
+    # The number of most recent snapshots that are kept regardless of age.
     count: null
-  # If all volumes are empty, restore the cluster from the target instead of bootstrap a new one.
+  # If all volumes are empty, restore the cluster from the target instead of bootstrapping a new one.
   restoreIfEmpty: false
 
-# Only the credentials of a cloud need an account. The pods get no token for the API server.
+# A service account is needed only for cloud credentials. The pods get no API server token.
 serviceAccount:
-  # Whether the chart creates the account.
+  # Whether the chart creates the service account.
   create: false
-  # The default is the name of the StatefulSet if the chart creates it, and otherwise the default of the namespace.
+  # Defaults to the StatefulSet's name if create is true, and otherwise to the namespace's default service account.
   name: ""
-  # Such as {eks.amazonaws.com/role-arn: "arn:aws:iam::123456789012:role/backup"}.
+  # For example {eks.amazonaws.com/role-arn: "arn:aws:iam::123456789012:role/backup"}.
   annotations: {}
 
 service:
   type: ClusterIP
   annotations: {}
 
-# required: each member needs a node of its own. preferred: members share a node if they must.
+# required: each member needs its own node. preferred: members share a node if necessary.
 antiAffinity: required
 nodeAffinity: {}
 nodeSelector: {}
@@ -114,11 +113,11 @@ podSecurityContext:
     type: RuntimeDefault
 
 monitoring:
-  # A PodMonitor for the Prometheus operator.
+  # A PodMonitor for the Prometheus Operator.
   podMonitor: false
   # A PrometheusRule with the alerts. They cover all clusters that Prometheus scrapes, so one release is enough.
   alerts: false
-  # A ConfigMap with the dashboard, labelled for the sidecar of Grafana.
+  # A ConfigMap with the dashboard, labelled for Grafana's sidecar.
   dashboard: false
   # Labels by which Prometheus selects these objects, such as {release: prometheus}.
   labels: {}

@@ -6,7 +6,7 @@
 {{- $members = append $members (printf "%s-%d=%s://%s-%d.%s:2380" $name . $scheme $name . (include "kvorum.domain" $)) }}
 {{- end }}
 
-{{- /* Refuse the changes that would cost the quorum. Without a connection to Kubernetes, lookup finds nothing. */}}
+{{- /* Reject changes that would cause a loss of quorum. Without a connection to Kubernetes, lookup finds nothing. */}}
 {{- with lookup "v1" "ConfigMap" .Release.Namespace (printf "%s-members" $name) }}
 {{- $present := splitList "," .data.members }}
 {{- $majority := add1 (div (len $present) 2) }}
@@ -17,7 +17,7 @@
 {{- fail (printf "the URLs of the members cannot change, as from %s to %s: keep tls.peer and clusterDomain as they were" (first $present) (first $members)) }}
 {{- end }}
 {{- end }}
-# The members that the cluster should have. They are not in the template of the pods, so a change restarts no member.
+# The desired members. They are not in the pod template, so a change restarts no member.
 apiVersion: v1
 kind: ConfigMap
 metadata:

@@ -1,5 +1,5 @@
 {{- /* SPDX-License-Identifier: Apache-2.0 */ -}}
-# For clients. It leads only to members that are ready.
+# The client service. It routes only to ready members.
 apiVersion: v1
 kind: Service
 metadata:

@@ -97,7 +97,7 @@ spec:
             - --peer-key-file=/etc/kvorum/peer/tls.key
             - --peer-trusted-ca-file=/etc/kvorum/peer/ca.crt
             - --peer-client-cert-auth
-            # The authority may also issue the certificates of clients. They must not pass as members.
+            # The same CA may also issue client certificates. They must not be accepted as peer certificates.
             - --peer-cert-allowed-hostname={{ $name }}-0.{{ $domain }}
             {{- end }}
             {{- with include "kvorum.backupArgs" .Values.backup }}
@@ -138,7 +138,7 @@ spec:
             timeoutSeconds: 5
             failureThreshold: 2
           # A member that waits for others or is being repaired has only its peer port open, and must not be killed.
-          # That port is closed while a member loads its data, at the start and after a repair: allow ten minutes.
+          # That port is closed while a member loads its data, at startup and after a repair: allow ten minutes.
           livenessProbe:
             tcpSocket: {port: peer}
             periodSeconds: 60
