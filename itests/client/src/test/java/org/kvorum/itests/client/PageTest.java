@@ -44,16 +44,16 @@ final class PageTest {
         var endpoints = server.url();
         var changes = new LinkedBlockingQueue<List<String>>();
         try (Client client = KvorumClient.connect(endpoints)) {
-            // Each instance announces itself. If it dies, its address is gone after ten seconds.
+            // Each instance registers itself. If it crashes, its address expires after ten seconds.
             var ttl = Duration.ofSeconds(10);
             var me = ServiceDiscovery.register(client, "shop", "10.0.0.7:8080", ttl)
                     .join();
 
-            // Each caller follows the live instances, and hears of every change.
+            // Each caller watches the live instances, and is notified of every change.
             var shop = ServiceDiscovery.open(client, "shop", changes::add).join();
             List<String> addresses = shop.addresses();
 
-            // An instance that stops in good order is gone at once.
+            // On a graceful shutdown, the address is removed immediately.
             me.close();
             assertThat(addresses).containsExactly("10.0.0.7:8080").isEqualTo(changes.take());
             assertThat(changes.take()).isEmpty();

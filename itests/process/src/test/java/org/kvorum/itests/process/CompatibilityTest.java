@@ -172,7 +172,7 @@ class CompatibilityTest {
 
     @Test
     void everyEndpointHasThisState() throws Exception {
-        for (var path : Stream.of("same answer", "equivalent")
+        for (var path : Stream.of("same response", "equivalent")
                 .flatMap(state -> row("HTTP endpoints", state).stream())
                 .filter(name -> name.startsWith("/"))
                 .toList()) {
@@ -196,7 +196,7 @@ class CompatibilityTest {
                 .map(found -> found.group(1))
                 .filter(name -> Stream.of(COMMON_PREFIXES).anyMatch(name::startsWith))
                 .collect(Collectors.toCollection(TreeSet::new));
-        var later = row("Metrics", "same meaning, and there after the first event");
+        var later = row("Metrics", "same meaning, exported after the first event");
         var always = row("Metrics", "same meaning");
         always.removeAll(later);
         always.addAll(row("Metrics", "equivalent"));
@@ -220,7 +220,7 @@ class CompatibilityTest {
         assertThat(expressions).hasSizeGreaterThan(20);
         assertThat(send(post("/v3/kv/range", "{\"key\":\"YQ==\"}")).statusCode())
                 .isEqualTo(200);
-        var later = row("Metrics", "same meaning, and there after the first event");
+        var later = row("Metrics", "same meaning, exported after the first event");
         var page = send(get("/metrics")).body();
         for (var expression : expressions) {
             for (var name : METRIC.matcher(expression)
