@@ -53,7 +53,7 @@ public final class ServerTls implements AutoCloseable {
      * writes a line to the log.
      *
      * @param plainToo whether to accept connections without TLS as well
-     * @param isDefect tells whether a failure is a bug of the code, which is logged with its stack trace
+     * @param isDefect returns whether a failure is a bug of the code, which is logged with its stack trace
      */
     public ChannelHandler newHandler(boolean plainToo, Predicate<Throwable> isDefect) {
         return new FirstBytes(this, plainToo, isDefect);

@@ -13,8 +13,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Takes the steps of {@code --restore-if-empty}, with growing pauses after failures. Loop of the recovery; the steps
- * block.
+ * Takes the steps of {@code --restore-if-empty}, with exponential backoff after failures. Loop of the recovery; the
+ * steps block.
  */
 final class AutoRestore {
     private static final Logger LOG = LoggerFactory.getLogger(AutoRestore.class);
@@ -50,7 +50,7 @@ final class AutoRestore {
         return context.nanos() - seenNanos < SIGHT_LASTS.toNanos() ? seen : RecoveryInput.Backup.UNKNOWN;
     }
 
-    /** Looks into the target; returns the reason to wait, if that has failed. */
+    /** Checks the target; returns the reason to wait, if that has failed. */
     Optional<String> find() {
         return attempt("failed to check whether there is a backup to restore", () -> {
             seen = lastBackup.exists() ? RecoveryInput.Backup.FOUND : RecoveryInput.Backup.NONE;

@@ -34,19 +34,19 @@ import org.slf4j.LoggerFactory;
 final class HashCheck implements MaintenanceTask {
     private static final Logger LOG = LoggerFactory.getLogger(HashCheck.class);
 
-    /** The time for one answer. A member reads all of its records for it. */
+    /** The time for one response. A member reads all of its records for it. */
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     private static final long BYTES_PER_SECOND_MIN = 5 << 20;
 
-    /** A voter that is down gets this time to come back and decide a dispute, before the alarm stops all writes. */
+    /** A voter that is down gets this time to come back and resolve a mismatch, before the alarm stops all writes. */
     private static final Duration DISPUTE_MAX = Duration.ofSeconds(30);
 
-    /** The pause is this many times as long as the comparison, for each member that compares. */
-    private static final int PAUSE_FACTOR = 100;
+    /** The interval is this many times as long as the comparison, for each member that compares. */
+    private static final int INTERVAL_FACTOR = 100;
 
-    private static final Duration PAUSE_MIN = Duration.ofSeconds(20);
-    private static final Duration PAUSE_MAX = Duration.ofHours(6);
+    private static final Duration INTERVAL_MIN = Duration.ofSeconds(20);
+    private static final Duration INTERVAL_MAX = Duration.ofHours(6);
 
     private static final Duration RETRY = Duration.ofSeconds(1);
 
@@ -54,13 +54,13 @@ final class HashCheck implements MaintenanceTask {
     enum Verdict {
         /** Too few hashes can be compared. */
         UNKNOWN,
-        /** All hashes that can be compared are equal, and they are of a majority. */
+        /** All hashes that can be compared are equal, and they are of a quorum. */
         AGREED,
         OTHERS_DIFFER,
         THIS_DIFFERS,
-        /** A voter differs from this member, and those that could decide between them have not answered. */
+        /** A voter differs from this member, and those that could decide between them have not responded. */
         DISPUTED,
-        /** All voters have answered, and no majority of them agrees. */
+        /** All voters have responded, and no quorum of them agrees. */
         SPLIT
     }
 
@@ -83,7 +83,7 @@ final class HashCheck implements MaintenanceTask {
         this.dueNanos = context.nanos();
     }
 
-    /** Judges the hashes of the voters, and of a member that may be a learner. Pure. */
+    /** Compares the hashes of the voters, and of a member that may be a learner. Pure. */
     static Verdict judge(HashComparison hashes, long ownId, Set<Long> voters) {
         var group = hashes.among(voters).largestGroup();
         var comparable = hashes.comparableWith(ownId);
@@ -103,7 +103,7 @@ final class HashCheck implements MaintenanceTask {
         return same.containsAll(comparable) ? Verdict.AGREED : Verdict.OTHERS_DIFFER;
     }
 
-    /** Returns whether a majority is at the same entry as this member, but at another revision. Pure. */
+    /** Returns whether a quorum is at the same entry as this member, but at another revision. Pure. */
     static boolean isApart(ClusterSample now) {
         var own = Objects.requireNonNull(now.reports().get(now.ownId())).data();
         return own.exact()
@@ -166,7 +166,7 @@ final class HashCheck implements MaintenanceTask {
                 .thenAccept(hashes -> supervised.loop().execute(() -> compared(hashes, revision, now)));
     }
 
-    /** Returns the newest revision that a majority has. In a dispute, a member that is behind may know the response. */
+    /** Returns the newest revision that a quorum has. After a mismatch, a member that is behind may resolve it. */
     private long revisionOf(List<MemberInfo> asked, ClusterSample now) {
         var revisions = asked.stream()
                 .flatMap(each -> Stream.ofNullable(now.reports().get(each.id())))
@@ -240,11 +240,11 @@ final class HashCheck implements MaintenanceTask {
         if (0 < configured.toNanos()) {
             return configured;
         }
-        var pause = Duration.ofNanos(took.toNanos() * PAUSE_FACTOR * members);
-        return Collections.min(List.of(Collections.max(List.of(pause, PAUSE_MIN)), PAUSE_MAX));
+        var pause = Duration.ofNanos(took.toNanos() * INTERVAL_FACTOR * members);
+        return Collections.min(List.of(Collections.max(List.of(pause, INTERVAL_MIN)), INTERVAL_MAX));
     }
 
-    /** A member without the flag gets etcd's alarm, if the operator has asked for etcd's checks. */
+    /** A member without the flag gets etcd's alarm, if the operator has enabled etcd's checks. */
     private void cannotRepairItself(MemberInfo other, String at) {
         var finding = at + ", the hash of " + other.name() + " differs from the majority";
         if (0 < context.settings().get(Setting.CORRUPT_CHECK_TIME).toNanos()
@@ -263,7 +263,7 @@ final class HashCheck implements MaintenanceTask {
         }
     }
 
-    /** Ends the alarm about this member; and when all voters agree, those about no member that exists. */
+    /** Clears this member's alarm; when all voters agree, also clears the alarms of members that no longer exist. */
     private void disarm(Set<Long> agreeing, ClusterSample then) {
         if (!(trust instanceof HashCheckState.Trusted)) {
             return;

@@ -26,7 +26,7 @@ final class PeerHashes {
     private boolean comparing;
     private @Nullable Result last;
 
-    /** Grows when it has not been enough, because members of etcd do not report the size of their data. */
+    /** Grows when it has not been enough, because etcd members do not report the size of their data. */
     private Duration timeout = Duration.ofSeconds(20);
 
     private record Result(Set<Long> agreeing, long untilNanos) {}
@@ -51,19 +51,23 @@ final class PeerHashes {
     }
 
     /** Begins a comparison unless one is running. Does not wait for it, because a member may never respond. */
-    void compare(RecoveryStep.Majority majority) {
+    void compare(RecoveryStep.HealthyQuorum healthyQuorum) {
         if (comparing) {
             return;
         }
         comparing = true;
         long begunNanos = context.nanos();
         // After a failure, the revision may be one that a member has compacted.
-        var unused = ask(majority.healthy(), last == null ? majority.revision() : 0, (other, revision) -> member.peers()
-                        .hashKv(other.peerUrls(), majority.clusterId(), revision, timeout))
+        var unused = ask(
+                        healthyQuorum.healthy(),
+                        last == null ? healthyQuorum.revision() : 0,
+                        (other, revision) ->
+                                member.peers().hashKv(other.peerUrls(), healthyQuorum.clusterId(), revision, timeout))
                 .thenAcceptAsync(
                         hashes -> {
                             var group = hashes.largestGroup();
-                            boolean all = group.size() == majority.healthy().size();
+                            boolean all =
+                                    group.size() == healthyQuorum.healthy().size();
                             comparing = false;
                             if (timeout.toNanos() <= context.nanos() - begunNanos) {
                                 timeout = timeout.plus(timeout);
@@ -75,7 +79,7 @@ final class PeerHashes {
     }
 
     /**
-     * Asks all members at once. Never fails.
+     * Queries all members in parallel. Never fails.
      *
      * @param revision one that all have; 0 to find one, which takes a second pass if the members are being written to
      */

@@ -205,7 +205,7 @@ final class RecoveryDriver {
             tell(State.REPAIRING, "starting the repair");
         } else if (step instanceof RecoveryStep.Compare compare) {
             tell(State.REPAIRING, "comparing the hashes of the other members");
-            hashes.compare(compare.majority());
+            hashes.compare(compare.healthyQuorum());
         } else if (step instanceof RecoveryStep.Start start) {
             recovered.complete(start.how());
         } else if (attempts.isDue(step, context.nanos())) {
@@ -256,32 +256,34 @@ final class RecoveryDriver {
                     "quarantined the data of this member in " + member.quarantine(Corruption.Part.LOG, doubtful));
         }
         if (step instanceof RecoveryStep.Leave leave) {
-            long clusterId = leave.majority().clusterId();
+            long clusterId = leave.healthyQuorum().clusterId();
             context.state().update(state -> state.replacing(clusterId, leave.mark()));
             journal.accept(
                     "remove-old-id",
                     "removing member " + Long.toHexString(leave.old().id()) + ", which has lost its Raft state");
             return member.proposePendingReplacement(
-                    through(leave.majority()), clusterId, leave.old().id());
+                    through(leave.healthyQuorum()), clusterId, leave.old().id());
         }
         if (step instanceof RecoveryStep.Add add) {
-            long clusterId = add.majority().clusterId();
+            long clusterId = add.healthyQuorum().clusterId();
             context.state().update(state -> state.replacing(clusterId, add.mark()));
             journal.accept("add-learner", "adding a learner at " + String.join(",", add.urls()));
             // If an earlier attempt succeeds after all, this one is rejected for its URLs.
             var learner =
                     new MemberInfo(context.environment().random().nextLong() | 1, "", add.urls(), List.of(), true);
-            return member.proposeLearner(through(add.majority()), clusterId, learner, add.mark());
+            return member.proposeLearner(through(add.healthyQuorum()), clusterId, learner, add.mark());
         }
         var announce = (RecoveryStep.Announce) step;
-        long clusterId = announce.majority().clusterId();
+        long clusterId = announce.healthyQuorum().clusterId();
         context.state().update(state -> state.joining(clusterId));
-        return member.proposeStart(through(announce.majority()), clusterId, announce.id());
+        return member.proposeStart(through(announce.healthyQuorum()), clusterId, announce.id());
     }
 
     /** Each attempt goes through another member. */
-    private MemberInfo through(RecoveryStep.Majority majority) {
-        return majority.healthy().get(attempts.count() % majority.healthy().size());
+    private MemberInfo through(RecoveryStep.HealthyQuorum healthyQuorum) {
+        return healthyQuorum
+                .healthy()
+                .get(attempts.count() % healthyQuorum.healthy().size());
     }
 
     private CompletionStage<?> rebuilt(String source, Path quarantine) {

@@ -41,7 +41,7 @@ final class RecoveryPolicy {
     /** The member of the list that has this address. */
     private final @Nullable MemberInfo own;
 
-    private final RecoveryStep.Majority majority;
+    private final RecoveryStep.HealthyQuorum healthyQuorum;
 
     private RecoveryPolicy(RecoveryInput facts, PeerObservation statusSource) {
         this.facts = facts;
@@ -62,7 +62,7 @@ final class RecoveryPolicy {
                 .mapToLong(report -> report.data().revision())
                 .min()
                 .orElse(0);
-        this.majority = new RecoveryStep.Majority(clusterId, healthy, voters() / 2 + 1, revision);
+        this.healthyQuorum = new RecoveryStep.HealthyQuorum(clusterId, healthy, voters() / 2 + 1, revision);
     }
 
     static RecoveryStep decide(RecoveryInput facts) {
@@ -143,7 +143,7 @@ final class RecoveryPolicy {
         }
         return withoutQuorum()
                 .or(() -> notCalled(listed))
-                .orElseGet(() -> new RecoveryStep.Announce(majority, listed.id()));
+                .orElseGet(() -> new RecoveryStep.Announce(healthyQuorum, listed.id()));
     }
 
     private boolean isRemoved() {
@@ -152,7 +152,7 @@ final class RecoveryPolicy {
     }
 
     private RecoveryStep leave(MemberInfo old) {
-        return new RecoveryStep.Leave(majority, old, successorOf(old));
+        return new RecoveryStep.Leave(healthyQuorum, old, successorOf(old));
     }
 
     private Replacement successorOf(MemberInfo old) {
@@ -203,7 +203,9 @@ final class RecoveryPolicy {
                 .map(RecoveryPolicy::blocked)
                 .or(() -> obstacle(null, RepairBackoff.NONE, true))
                 .orElseGet(() -> new RecoveryStep.Add(
-                        majority, urls.stream().sorted().toList(), mark.orElse(new Replacement(true, 0, facts.now()))));
+                        healthyQuorum,
+                        urls.stream().sorted().toList(),
+                        mark.orElse(new Replacement(true, 0, facts.now()))));
     }
 
     /**
@@ -227,18 +229,18 @@ final class RecoveryPolicy {
     }
 
     private Optional<RecoveryStep> withoutQuorum() {
-        if (majority.quorum() <= majority.healthy().size()) {
+        if (healthyQuorum.quorum() <= healthyQuorum.healthy().size()) {
             return Optional.empty();
         }
         var missing =
-                otherVoters().stream().filter(member -> !majority.healthy().contains(member));
-        return waiting("a repair requires a quorum of " + majority.quorum()
+                otherVoters().stream().filter(member -> !healthyQuorum.healthy().contains(member));
+        return waiting("a repair requires a quorum of " + healthyQuorum.quorum()
                 + " healthy voters besides this member, but the cluster has "
-                + majority.healthy().size() + "; unhealthy or without a leader: " + names(missing));
+                + healthyQuorum.healthy().size() + "; unhealthy or without a leader: " + names(missing));
     }
 
     private Optional<RecoveryStep> notCalled(MemberInfo listed) {
-        return majority.quorum() <= callers(listed, majority.healthy())
+        return healthyQuorum.quorum() <= callers(listed, healthyQuorum.healthy())
                 ? Optional.empty()
                 : waiting("peers are not connecting to this process as member " + Long.toHexString(listed.id())
                         + "; if this persists, the member is running elsewhere, or peers cannot reach this process at "
@@ -262,7 +264,7 @@ final class RecoveryPolicy {
 
     /** A transfer that cannot succeed would load its sender, and fill the disk that the WAL needs. */
     private Optional<RecoveryStep> withoutSpace() {
-        long needed = majority.healthy().stream()
+        long needed = healthyQuorum.healthy().stream()
                 .flatMap(member -> reportOf(member).stream())
                 .mapToLong(report -> report.data().sizeBytes())
                 .max()
@@ -322,22 +324,22 @@ final class RecoveryPolicy {
 
     /** A new member gets a copy of the data. A copy of wrong data would outvote the right one. */
     private Optional<RecoveryStep> withoutAgreement() {
-        if (facts.progress().agreeing() != null && agreeing().count() < majority.quorum()) {
+        if (facts.progress().agreeing() != null && agreeing().count() < healthyQuorum.quorum()) {
             return waiting("hash mismatch: no majority of the members has the same hash: "
-                    + names(majority.healthy().stream()));
+                    + names(healthyQuorum.healthy().stream()));
         }
         if (!wantsTurn()) {
             return Optional.of(new RecoveryStep.Claim());
         }
-        return agreeing().count() < majority.quorum()
-                ? Optional.of(new RecoveryStep.Compare(majority))
+        return agreeing().count() < healthyQuorum.quorum()
+                ? Optional.of(new RecoveryStep.Compare(healthyQuorum))
                 : Optional.empty();
     }
 
     /** Returns the members that this one has found to agree, or else those that have found it themselves. */
     private Stream<MemberInfo> agreeing() {
         var ids = facts.progress().agreeing();
-        return majority.healthy().stream()
+        return healthyQuorum.healthy().stream()
                 .filter(member -> ids == null
                         ? reportOf(member).filter(RepairReport::confirmed).isPresent()
                         : ids.contains(member.id()));

@@ -29,7 +29,7 @@ sealed interface RecoveryStep {
     record Claim() implements RecoveryStep {}
 
     /** Begins the repair, and compares the hashes of the healthy members. */
-    record Compare(Majority majority) implements RecoveryStep {}
+    record Compare(HealthyQuorum healthyQuorum) implements RecoveryStep {}
 
     /** A step that changes files or members. */
     sealed interface Change extends RecoveryStep {}
@@ -44,13 +44,13 @@ sealed interface RecoveryStep {
     record Replay() implements Change {}
 
     /** Quarantines all its data, and proposes to remove its old id. */
-    record Leave(Majority majority, MemberInfo old, Replacement mark) implements Change {}
+    record Leave(HealthyQuorum healthyQuorum, MemberInfo old, Replacement mark) implements Change {}
 
     /** Quarantines all its data, and proposes to add a learner at these URLs. */
-    record Add(Majority majority, List<String> urls, Replacement mark) implements Change {}
+    record Add(HealthyQuorum healthyQuorum, List<String> urls, Replacement mark) implements Change {}
 
     /** Quarantines all its data, and proposes to record that it has started under an id. */
-    record Announce(Majority majority, long id) implements Change {}
+    record Announce(HealthyQuorum healthyQuorum, long id) implements Change {}
 
     /** Ends the recovery. */
     record Start(RecoveryOutcome how) implements RecoveryStep {}
@@ -61,5 +61,5 @@ sealed interface RecoveryStep {
      * @param quorum how many voters are a quorum of all
      * @param revision one that all of them have; 0 if that is unknown
      */
-    record Majority(long clusterId, List<MemberInfo> healthy, int quorum, long revision) {}
+    record HealthyQuorum(long clusterId, List<MemberInfo> healthy, int quorum, long revision) {}
 }

@@ -15,7 +15,7 @@ import org.kvorum.api.member.Replacement;
 /** The transitions of the state machines, and their durable state. */
 final class StateMachinesTest {
     private static final RecoveryStep WAIT = new RecoveryStep.Wait(RepairReport.State.EMPTY, "");
-    private static final RecoveryStep.Majority MAJORITY = new RecoveryStep.Majority(1, List.of(), 2, 0);
+    private static final RecoveryStep.HealthyQuorum MAJORITY = new RecoveryStep.HealthyQuorum(1, List.of(), 2, 0);
     private static final Replacement MARK = new Replacement(true, 2, Instant.ofEpochSecond(5));
 
     @Test

@@ -7,7 +7,7 @@ import org.kvorum.settings.MemberSettings;
 import org.kvorum.settings.Setting;
 
 /**
- * An extension without which a member must not start, because a flag asks for it.
+ * An extension without which a member must not start, because a flag requires it.
  *
  * @param name the {@link MemberExtensionFactory#name}
  * @param flag the flag, without dashes in front

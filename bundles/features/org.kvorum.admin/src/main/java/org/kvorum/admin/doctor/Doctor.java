@@ -55,7 +55,7 @@ public final class Doctor implements AutoCloseable {
             return false;
         }
 
-        /** Waits for a time. Returns true at once if the examination is stopped, or the thread is interrupted. */
+        /** Waits for a time. Returns true immediately if the check is stopped, or the thread is interrupted. */
         default boolean awaitStop(Duration time) {
             try {
                 return new CountDownLatch(1).await(time.toNanos(), TimeUnit.NANOSECONDS);
@@ -79,7 +79,7 @@ public final class Doctor implements AutoCloseable {
     /**
      * Creates a doctor. The caller closes it.
      *
-     * @param endpoints where each examination begins
+     * @param endpoints where each check begins
      * @param timeout of each request
      * @param clock must not jump
      */

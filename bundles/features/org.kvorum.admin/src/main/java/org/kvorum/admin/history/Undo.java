@@ -31,7 +31,7 @@ public final class Undo {
      * @param revision the earlier revision
      * @param currentRevision the revision with which it is compared
      * @param steps sorted by key; the stream reads both revisions, page by page
-     * @param fromBackup tells whether the backup was needed for the steps that have been read
+     * @param fromBackup returns whether the backup was needed for the steps that have been read
      */
     public record Plan(long revision, long currentRevision, Stream<UndoStep> steps, BooleanSupplier fromBackup) {}
 

@@ -110,7 +110,7 @@ public final class ResumingWatch implements AutoCloseable {
         return this;
     }
 
-    /** Asks the server for a message with the revision up to which all changes were reported. */
+    /** Requests a message with the revision up to which all changes were reported. */
     public void requestProgress() {
         request(stream ->
                 stream.next(new WireWriter(2).bytesPresent(3, Bytes.EMPTY).toBytes()));
