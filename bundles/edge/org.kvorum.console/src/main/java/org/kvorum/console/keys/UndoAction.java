@@ -145,6 +145,7 @@ public final class UndoAction implements AutoCloseable {
         });
     }
 
+    @SuppressWarnings("CollectionUndefinedEquality") // the set compares by identity
     private synchronized void ended(CompletableFuture<?> step) {
         steps.remove(step);
     }

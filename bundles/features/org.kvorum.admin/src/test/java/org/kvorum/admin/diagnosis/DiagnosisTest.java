@@ -434,7 +434,7 @@ final class DiagnosisTest {
                         "not the longest log",
                         twoOfFive().with(4, m -> m.lastIndex = 130).with(5, m -> m.committed = 101),
                         "m5",
-                        "only m1, m2, m3"),
+                        "only the data of m1, m2, m3"),
                 row(
                         "entries are discarded",
                         three().down(1, 2).leaderless().with(3, m -> m.lastIndex = 107),

@@ -20,6 +20,7 @@ record CompletionCommand(Program commands) implements CommandHandler {
     /**
      * The arguments are the executable, the pattern of all commands, and their cases. Without a match, files follow.
      */
+    @SuppressWarnings("InlineFormatString") // too long for its call
     private static final String SCRIPT = """
             _complete_%1$s() {
                 local named='' commands='' flags='' valued='' found='' i
