@@ -148,7 +148,7 @@ final class ScriptedCluster {
     /** Counts the automatic actions of a kind in the histories of the running members. */
     long actions(String action) {
         return members().stream()
-                .flatMap(member -> member.diagnostics().repairs().history().stream())
+                .flatMap(member -> member.diagnostics().eventLog().events().stream())
                 .filter(event -> event.action().equals(action))
                 .count();
     }

@@ -20,7 +20,7 @@ import org.kvorum.concurrent.Cancellable;
 import org.kvorum.concurrent.EventLoop;
 import org.kvorum.console.cluster.BackupView;
 import org.kvorum.console.cluster.ClusterView;
-import org.kvorum.console.cluster.EventLog;
+import org.kvorum.console.cluster.EventRecorder;
 import org.kvorum.console.cluster.HealthMonitor;
 import org.kvorum.console.cluster.StatusSource;
 import org.kvorum.console.keys.KeyBrowser;
@@ -72,7 +72,8 @@ final class Console implements WebPages, AutoCloseable {
         this.cluster = new ClusterView(member, loop, environment.ticker());
         this.history = new History(services::metrics, member.diagnostics()::usage, loop, environment.clock());
         this.undo = new UndoAction(member, environment, services, loop);
-        var statusSource = new StatusSource(services, new EventLog(member, loop, environment), environment, loop);
+        EventRecorder.start(member, loop, environment);
+        var statusSource = new StatusSource(services, environment, loop);
         this.health = new HealthMonitor(member, environment, statusSource);
         this.backups = new BackupView(member, statusSource, environment.ticker());
         this.sessions = new ConsoleSessions(member, services);

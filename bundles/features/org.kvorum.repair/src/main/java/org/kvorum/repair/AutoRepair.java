@@ -13,6 +13,7 @@ import org.kvorum.api.extension.MemberExtension;
 import org.kvorum.api.extension.RecoveringMember;
 import org.kvorum.api.extension.RecoveryOutcome;
 import org.kvorum.api.extension.SupervisedMember;
+import org.kvorum.api.member.EventLog;
 import org.kvorum.api.member.MaintenanceStatus;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.RepairReport;
@@ -43,7 +44,7 @@ final class AutoRepair implements MemberExtension {
     public CompletableFuture<RecoveryOutcome> recover(RecoveringMember member) {
         var before = supervisor;
         var known = before == null ? List.<MemberInfo>of() : before.members();
-        reload();
+        reload(member.eventLog());
         var recovery = new RecoveryDriver(
                 context, member, membersFile, flags, known, new LastBackup(context.settings(), parts, tools, member));
         supervisor = null;
@@ -51,14 +52,14 @@ final class AutoRepair implements MemberExtension {
         return recovery.start();
     }
 
-    private void reload() {
-        context.journal().reload();
+    private void reload(EventLog eventLog) {
+        context.journal().open(eventLog);
         context.state().reload();
     }
 
     @Override
     public void start(SupervisedMember member) {
-        reload();
+        reload(member.member().diagnostics().eventLog());
         context.state()
                 .note(state -> state.running(
                         member.member().clusterId(), member.member().memberId()));
@@ -98,10 +99,7 @@ final class AutoRepair implements MemberExtension {
     private RepairStatus status() {
         var now = supervisor;
         return new RepairStatus(
-                true,
-                now == null ? Map.of() : now.reports(),
-                context.journal().history(),
-                now == null ? List.of() : now.quarantined());
+                true, now == null ? Map.of() : now.reports(), now == null ? List.of() : now.quarantined());
     }
 
     @Override

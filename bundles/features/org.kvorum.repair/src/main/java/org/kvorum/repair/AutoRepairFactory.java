@@ -35,7 +35,7 @@ public final class AutoRepairFactory implements MemberExtensionFactory {
     @Override
     public MemberExtension open(MemberSettings settings, PartSource parts, OfflineTools tools, Metrics metrics) {
         var environment = parts.part(Environment.class);
-        var journal = new Journal(settings, environment, metrics);
+        var journal = new Journal(environment.clock(), metrics);
         var state = new RepairStateFile(environment.disk(), settings);
         return new AutoRepair(new RepairContext(settings, environment, metrics, journal, state), parts, tools);
     }

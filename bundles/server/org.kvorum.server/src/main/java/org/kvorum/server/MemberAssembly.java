@@ -47,6 +47,7 @@ import org.kvorum.server.request.RecoveryRequests;
 import org.kvorum.server.request.StatusReporter;
 import org.kvorum.server.request.UserRequests;
 import org.kvorum.server.request.Writes;
+import org.kvorum.server.runtime.EventFile;
 import org.kvorum.server.runtime.Extensions;
 import org.kvorum.server.runtime.FairExecutor;
 import org.kvorum.server.runtime.Lifecycle;
@@ -297,6 +298,8 @@ final class MemberAssembly {
                         raft.consensus,
                         state.policy,
                         state.space,
+                        new EventFile(
+                                runtime.environment().disk(), reporter.options().ownDirectory()),
                         extensions));
     }
 

@@ -66,7 +66,7 @@ final class SelfRepairTest {
         try {
             return server.member().joined().isDone()
                     && server.clientEndpoint() != null
-                    && server.member().diagnostics().repairs().history().stream()
+                    && server.member().diagnostics().eventLog().events().stream()
                             .anyMatch(event -> event.action().equals("rebuild-store"));
         } catch (IllegalStateException restarting) {
             return false;

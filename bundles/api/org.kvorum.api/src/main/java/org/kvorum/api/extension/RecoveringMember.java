@@ -9,6 +9,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.kvorum.api.cluster.InitialCluster;
 import org.kvorum.api.member.Corruption;
+import org.kvorum.api.member.EventLog;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.Replacement;
 import org.kvorum.api.offline.OfflineTools;
@@ -29,6 +30,9 @@ public interface RecoveringMember {
 
     /** Returns the client for the peer ports of the other members. */
     PeerClient peers();
+
+    /** Returns the event log. The running member continues it. */
+    EventLog eventLog();
 
     /** Returns the corruption; empty if the member has no data. */
     Optional<Corruption> corruption();

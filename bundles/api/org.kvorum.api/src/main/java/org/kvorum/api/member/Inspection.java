@@ -20,6 +20,7 @@ import org.kvorum.bytes.Bytes;
  * @param repairs what it knows about repairs; the {@linkplain RepairReport.Cluster#token tokens} are not encoded
  * @param space its free space; without prefixes unless the caller may see all keys
  * @param backup what it knows about the backup
+ * @param events its {@linkplain EventLog event log}, oldest first
  * @param learnersMax its {@code --max-learners}
  * @param status the state of Raft and of the store; empty without a usable store. The alarms are not encoded
  * @param report its current report; only for peers, and only with {@code --auto-repair}
@@ -33,12 +34,14 @@ public record Inspection(
         RepairStatus repairs,
         SpaceStatus space,
         BackupStatus backup,
+        List<MemberEvent> events,
         long learnersMax,
         Optional<MemberStatus> status,
         Optional<RepairReport> report) {
-    /** Copies the list. */
+    /** Copies the lists. */
     public Inspection {
         members = List.copyOf(members);
+        events = List.copyOf(events);
     }
 
     /** Returns the part that a member serves on its peer port, which may be open to unauthenticated clients. */
@@ -52,6 +55,7 @@ public record Inspection(
                 RepairStatus.DISABLED,
                 SpaceStatus.UNKNOWN,
                 BackupStatus.OFF,
+                List.of(),
                 0,
                 status,
                 report);
@@ -61,7 +65,7 @@ public record Inspection(
     public Inspection withoutPrefixes() {
         var unnamed = new SpaceStatus(space.forecasts(), List.of());
         return new Inspection(
-                time, joined, fault, lastIndex, members, repairs, unnamed, backup, learnersMax, status, report);
+                time, joined, fault, lastIndex, members, repairs, unnamed, backup, events, learnersMax, status, report);
     }
 
     /** Returns the response in the wire format of protobuf. */

@@ -54,6 +54,13 @@ final class InspectionCodec {
                 .report()
                 .ifPresent(report -> out.message(
                         11, body -> write(body, report, report.cluster().token())));
+        for (var event : inspection.events()) {
+            out.message(12, body -> body.varint(1, event.time().toEpochMilli())
+                    .string(2, event.kind())
+                    .string(3, event.action())
+                    .string(4, event.text())
+                    .bool(5, event.warning()));
+        }
         return out.toBytes();
     }
 
@@ -85,12 +92,7 @@ final class InspectionCodec {
         new TreeMap<>(repairs.reports())
                 .forEach((id, report) ->
                         out.message(2, entry -> entry.varint(1, id).message(2, body -> write(body, report, 0))));
-        for (var event : repairs.history()) {
-            out.message(3, body -> body.varint(1, event.time().toEpochMilli())
-                    .string(2, event.action())
-                    .string(3, event.reason()));
-        }
-        repairs.quarantined().forEach(path -> out.string(4, path));
+        repairs.quarantined().forEach(path -> out.string(3, path));
     }
 
     private static void write(WireWriter out, RepairReport report, long token) {
@@ -160,6 +162,7 @@ final class InspectionCodec {
                 repairs(findMessageOrEmpty(6, in)),
                 space(findMessageOrEmpty(7, in)),
                 backup(findMessageOrEmpty(8, in)),
+                all(12, in).map(InspectionCodec::event).toList(),
                 findNumber(9, in),
                 Optional.ofNullable(findMessage(10, in)).map(InspectionCodec::status),
                 Optional.ofNullable(findMessage(11, in)).map(InspectionCodec::report));
@@ -171,6 +174,15 @@ final class InspectionCodec {
                 findText(2, in),
                 all(3, in).map(Bytes::toStringUtf8).toList(),
                 all(4, in).map(Bytes::toStringUtf8).toList(),
+                findNumber(5, in) != 0);
+    }
+
+    private static MemberEvent event(Bytes in) {
+        return new MemberEvent(
+                Instant.ofEpochMilli(findNumber(1, in)),
+                findText(2, in),
+                findText(3, in),
+                findText(4, in),
                 findNumber(5, in) != 0);
     }
 
@@ -193,14 +205,10 @@ final class InspectionCodec {
     }
 
     private static RepairStatus repairs(Bytes in) {
-        var history = all(3, in)
-                .map(event -> new RepairEvent(
-                        Instant.ofEpochMilli(findNumber(1, event)), findText(2, event), findText(3, event)));
         return new RepairStatus(
                 findNumber(1, in) != 0,
                 map(2, in, report -> state(report).isEmpty() ? null : report(report)),
-                history.toList(),
-                all(4, in).map(Bytes::toStringUtf8).toList());
+                all(3, in).map(Bytes::toStringUtf8).toList());
     }
 
     private static Optional<RepairReport.State> state(Bytes report) {

@@ -57,6 +57,9 @@ public interface MemberDiagnostics {
                 .orElseGet(() -> CompletableFuture.completedFuture(List.of()));
     }
 
+    /** Returns the event log. */
+    EventLog eventLog();
+
     /** Returns the counts of requests by user and by prefix. Not every client may see these names. */
     List<Usage> usage();
 

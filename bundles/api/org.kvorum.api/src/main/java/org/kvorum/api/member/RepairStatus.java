@@ -10,17 +10,15 @@ import java.util.Map;
  * @param enabled whether it has {@code --auto-repair}; otherwise it knows nothing
  * @param reports the last reports by the id in the member list, its own included. etcd members, members without the
  *     flag and members that do not respond have none
- * @param history its own last actions, oldest first
  * @param quarantined its directories with quarantined data that may have writes which the cluster lacks
  */
-public record RepairStatus(
-        boolean enabled, Map<Long, RepairReport> reports, List<RepairEvent> history, List<String> quarantined) {
+public record RepairStatus(boolean enabled, Map<Long, RepairReport> reports, List<String> quarantined) {
     /** The status of a member without {@code --auto-repair}. */
-    public static final RepairStatus DISABLED = new RepairStatus(false, Map.of(), List.of(), List.of());
+    public static final RepairStatus DISABLED = new RepairStatus(false, Map.of(), List.of());
 
     public RepairStatus {
         reports = Map.copyOf(reports);
-        history = List.copyOf(history);
+
         quarantined = List.copyOf(quarantined);
     }
 }

@@ -25,7 +25,6 @@ final class InspectionTest {
                 new RepairStatus(
                         true,
                         Map.of(-2L, RepairReport.idle(RepairReport.State.HELD_BACK, "for 15s", true)),
-                        List.of(new RepairEvent(Instant.ofEpochMilli(99), "defragment", "it pays")),
                         List.of("/d/quarantine/1")),
                 new SpaceStatus(
                         List.of(new SpaceStatus.Forecast(SpaceStatus.Limit.DISK, 5, SpaceStatus.Forecast.NEVER)),
@@ -38,6 +37,7 @@ final class InspectionTest {
                         Optional.of(Instant.ofEpochMilli(1_000)),
                         Optional.of(Instant.ofEpochMilli(500)),
                         List.of("one", "two")),
+                List.of(new MemberEvent(Instant.ofEpochMilli(99), MemberEvent.REPAIR, "defragment", "it pays", true)),
                 2,
                 Optional.empty(),
                 Optional.empty());
@@ -57,8 +57,7 @@ final class InspectionTest {
                         .message(2, entry -> entry.message(2, report -> report.varint(2, 99))))
                 .toBytes();
 
-        assertThat(Inspection.decode(response).repairs())
-                .isEqualTo(new RepairStatus(true, Map.of(), List.of(), List.of()));
+        assertThat(Inspection.decode(response).repairs()).isEqualTo(new RepairStatus(true, Map.of(), List.of()));
     }
 
     @Test

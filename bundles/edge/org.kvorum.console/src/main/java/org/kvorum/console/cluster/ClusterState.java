@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.kvorum.api.member.MemberEvent;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.command.AlarmRequest;
 import org.kvorum.console.request.MemberNames;
@@ -17,37 +18,37 @@ import org.kvorum.console.request.MemberNames;
  */
 record ClusterState(long leader, long term, long compacted, List<AlarmRequest> alarms, List<MemberInfo> members) {
     /** Returns what has happened since an earlier state, as events at a time. */
-    List<Event> since(ClusterState before, long time) {
-        var events = new ArrayList<Event>();
+    List<MemberEvent> since(ClusterState before, long time) {
+        var events = new ArrayList<MemberEvent>();
         var known = Stream.concat(members.stream(), before.members.stream()).toList();
         if (term > before.term) {
             events.add(election(time));
         }
         if (compacted > before.compacted) {
-            events.add(new Event(
-                    time, Event.COMPACTION, "The history was compacted up to revision " + compacted + ".", false));
+            events.add(Events.of(
+                    time, Events.COMPACTION, "The history was compacted up to revision " + compacted + ".", false));
         }
         alarms.stream()
                 .filter(alarm -> !before.alarms.contains(alarm))
-                .forEach(alarm -> events.add(new Event(time, Event.ALARM, name(alarm, known) + " was raised.", true)));
+                .forEach(alarm -> events.add(Events.of(time, Events.ALARM, name(alarm, known) + " was raised.", true)));
         before.alarms.stream()
                 .filter(alarm -> !alarms.contains(alarm))
-                .forEach(
-                        alarm -> events.add(new Event(time, Event.ALARM, name(alarm, known) + " was cleared.", false)));
+                .forEach(alarm ->
+                        events.add(Events.of(time, Events.ALARM, name(alarm, known) + " was cleared.", false)));
         Stream.concat(
                         members.stream().flatMap(member -> change(before.find(member.id()), member).stream()),
                         before.members.stream()
                                 .filter(member -> find(member.id()).isEmpty())
                                 .map(member -> "Member " + MemberNames.of(member) + " was removed."))
-                .forEach(text -> events.add(new Event(time, Event.MEMBER, text, false)));
+                .forEach(text -> events.add(Events.of(time, Events.MEMBER, text, false)));
         return events;
     }
 
     /** Returns the beginning of this term as an event. */
-    Event election(long time) {
-        return new Event(
+    MemberEvent election(long time) {
+        return Events.of(
                 time,
-                Event.LEADER,
+                Events.LEADER,
                 MemberNames.of(members, leader) + " was elected leader in term " + term + ".",
                 false);
     }

@@ -77,7 +77,7 @@ public final class HealthMonitor implements AutoCloseable {
 
     private HealthReport examine() {
         var statusSources = new StatusSources(member, member.cluster().members(), own);
-        var events = statusSources.events();
+
         var start = environment.clock().instant();
         long startNanos = environment.ticker().nanos();
         ClusterObservations facts;
@@ -88,8 +88,7 @@ public final class HealthMonitor implements AutoCloseable {
                 () -> start.plusNanos(environment.ticker().nanos() - startNanos))) {
             facts = doctor.examine(false);
         }
-        var report = new HealthReport(
-                facts, events.stream().map(CompletableFuture::join).toList());
+        var report = new HealthReport(facts, member.memberId());
         synchronized (this) {
             last = report;
             lastNanos = environment.ticker().nanos();

@@ -10,29 +10,26 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.Set;
 import java.util.function.Function;
-import java.util.stream.Stream;
 import org.kvorum.admin.diagnosis.ClusterObservations;
 import org.kvorum.admin.diagnosis.Diagnosis;
 import org.kvorum.admin.diagnosis.DiagnosisFields;
 import org.kvorum.admin.diagnosis.Observation;
 import org.kvorum.api.member.BackupStatus;
 import org.kvorum.api.member.Inspection;
+import org.kvorum.api.member.MemberEvent;
 import org.kvorum.api.member.SpaceStatus;
 import org.kvorum.console.request.ConsoleException;
 
 /**
  * The result of one health check.
  *
- * @param timelines the events that each member has seen
+ * @param ownId the member that has run it
  */
-record HealthReport(ClusterObservations facts, List<List<Event>> timelines) {
-    /** The automatic actions that are not a sign of trouble. */
-    private static final Set<String> ROUTINE = Set.of("defragment", "promote", "clear-nospace");
+record HealthReport(ClusterObservations facts, long ownId) {
 
     /** The inspection of a member with this name. */
-    private record Reported(String name, Inspection inspection) {}
+    private record Reported(long id, String name, Inspection inspection) {}
 
     /**
      * Returns the response for a page.
@@ -43,15 +40,18 @@ record HealthReport(ClusterObservations facts, List<List<Event>> timelines) {
         var diagnosis = Diagnosis.of(names ? facts : withoutPrefixes());
         var told = diagnosis.members().stream()
                 .flatMap(member -> member.observation().flatMap(Observation::inspection).stream()
-                        .map(inspection -> new Reported(member.name(), inspection)))
+                        .map(inspection -> new Reported(member.id(), member.name(), inspection)))
                 .toList();
         var json = new Gson().toJsonTree(new DiagnosisFields(diagnosis).json()).getAsJsonObject();
         json.remove("actions");
         json.remove("backup");
         backup(told).ifPresent(backup -> json.add("backup", backup));
         space(told).ifPresent(space -> json.add("space", space));
-        var repairs = told.stream().flatMap(HealthReport::repairs);
-        json.add("events", Event.json(Event.newest(Stream.concat(Event.merged(timelines).stream(), repairs))));
+        var logs = told.stream()
+                .sorted(Comparator.comparing(member -> member.id() != ownId))
+                .map(HealthReport::events)
+                .toList();
+        json.add("events", Events.json(Events.merged(logs)));
         return json;
     }
 
@@ -71,13 +71,18 @@ record HealthReport(ClusterObservations facts, List<List<Event>> timelines) {
         return new ClusterObservations(observations, facts.failures(), facts.earlierCommits(), facts.hashes());
     }
 
-    private static Stream<Event> repairs(Reported member) {
-        return member.inspection().repairs().history().stream()
-                .map(repair -> new Event(
-                        repair.time().toEpochMilli(),
-                        Event.REPAIR,
-                        member.name() + ": " + ConsoleException.sentence(repair.reason()),
-                        !ROUTINE.contains(repair.action())));
+    /** Returns the events of a member, with its name in those about its own repairs. */
+    private static List<MemberEvent> events(Reported member) {
+        return member.inspection().events().stream()
+                .map(event -> event.isRepair()
+                        ? new MemberEvent(
+                                event.time(),
+                                event.kind(),
+                                event.action(),
+                                member.name() + ": " + ConsoleException.sentence(event.text()),
+                                event.warning())
+                        : event)
+                .toList();
     }
 
     private static Optional<JsonObject> backup(List<Reported> told) {

@@ -25,25 +25,18 @@ import org.kvorum.console.request.ConsoleServices;
  * Reports this member's status to the cluster health check, on whichever member that runs. It only reads, and only this
  * fixed set of data. Thread-safe.
  */
-public record StatusSource(ConsoleServices services, EventLog timeline, Environment environment, EventLoop loop) {
+public record StatusSource(ConsoleServices services, Environment environment, EventLoop loop) {
     /** The topic of these queries between members. */
     public static final String TOPIC = "console.examination";
 
     /** The time for a response. */
     static final Duration TIMEOUT = Duration.ofSeconds(4);
 
-    /** The query for the events, in JSON. */
-    static final String EVENTS = "events";
-
     /** The query for the page of the metrics. */
     static final String METRICS = "/metrics";
 
-    /** Serves one of the constants, or the path of a method with its response . */
+    /** Serves {@link #METRICS}, or the path of a method with its encoded response. */
     public CompletionStage<Bytes> answer(String question) {
-        if (question.equals(EVENTS)) {
-            return CompletableFuture.completedFuture(
-                    Bytes.utf8(Event.json(timeline.events()).toString()));
-        }
         if (question.equals(METRICS)) {
             return CompletableFuture.supplyAsync(() -> Bytes.utf8(metrics()), loop);
         }

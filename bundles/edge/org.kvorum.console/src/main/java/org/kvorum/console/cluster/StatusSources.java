@@ -2,7 +2,6 @@
 package org.kvorum.console.cluster;
 
 import java.io.IOException;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -37,16 +36,6 @@ record StatusSources(KvorumMember member, List<MemberInfo> members, StatusSource
                                 .count()
                         == 1)
                 .orElse(Long.toHexString(info.id()));
-    }
-
-    /** Returns the events of each member, those of this one first. A member that does not respond has none. */
-    List<CompletableFuture<List<Event>>> events() {
-        return members.stream()
-                .sorted(Comparator.comparing(info -> info.id() != member.memberId()))
-                .map(info -> ask(endpoint(info), StatusSource.EVENTS)
-                        .handle((json, failure) ->
-                                failure == null ? Event.parse(json.toStringUtf8()) : List.<Event>of()))
-                .toList();
     }
 
     /** Returns what a member reports about itself. */

@@ -143,7 +143,7 @@ export default class Overview extends Part {
 
   eventLog({events, now}) {
     if (!events.length) {
-      return empty('clock', 'No events yet', 'Leaders, repairs, compactions and alarms since the last start.');
+      return empty('clock', 'No events yet', 'Leader changes, repairs, compactions and alarms appear here.');
     }
     const entry = event => html`<li class=${event.bad ? 'bad' : ''}>
       <span class="mark">${icon(EVENTS[event.kind] ?? 'info')}</span>

@@ -69,6 +69,7 @@ public final class InspectionService extends MemberRpcService {
                     member.diagnostics().repairs(),
                     member.diagnostics().space(),
                     member.diagnostics().backup(),
+                    member.diagnostics().eventLog().events(),
                     learnersMax,
                     Optional.of(member.status()),
                     Optional.empty());

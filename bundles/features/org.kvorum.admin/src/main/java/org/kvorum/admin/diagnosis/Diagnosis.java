@@ -5,7 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.kvorum.api.member.RepairEvent;
+import org.kvorum.api.member.MemberEvent;
 import org.kvorum.command.AlarmRequest;
 
 /**
@@ -44,7 +44,7 @@ public record Diagnosis(
      * @param member its name
      * @param event what, when and why
      */
-    public record Action(String member, RepairEvent event) {}
+    public record Action(String member, MemberEvent event) {}
 
     /** Diagnoses a cluster. */
     public static Diagnosis of(ClusterObservations facts) {
@@ -109,7 +109,8 @@ public record Diagnosis(
     private static List<Action> actions(ClusterMembers roster) {
         var all = roster.observations().stream()
                 .flatMap(seen -> seen.inspection().stream()
-                        .flatMap(inspection -> inspection.repairs().history().stream())
+                        .flatMap(inspection -> inspection.events().stream())
+                        .filter(MemberEvent::isRepair)
                         .map(event -> new Action(roster.name(seen.id()), event)))
                 .sorted(Comparator.comparing(action -> action.event().time()))
                 .toList();

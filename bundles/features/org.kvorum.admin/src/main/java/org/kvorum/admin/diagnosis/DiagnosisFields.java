@@ -78,7 +78,7 @@ public record DiagnosisFields(Diagnosis diagnosis) {
         json.put("time", action.event().time().toString());
         json.put("member", action.member());
         json.put("action", action.event().action());
-        json.put("reason", action.event().reason());
+        json.put("reason", action.event().text());
         return json;
     }
 

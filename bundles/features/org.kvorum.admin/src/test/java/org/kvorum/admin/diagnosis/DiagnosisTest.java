@@ -16,8 +16,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.kvorum.api.kv.PrefixSize;
+import org.kvorum.api.member.MemberEvent;
 import org.kvorum.api.member.MemberFault;
-import org.kvorum.api.member.RepairEvent;
 import org.kvorum.api.member.RepairReport.State;
 import org.kvorum.api.member.SpaceStatus;
 import org.kvorum.api.member.SpaceStatus.Forecast;
@@ -473,9 +473,10 @@ final class DiagnosisTest {
                 .endsWith("m1@11", "m2@12");
     }
 
-    private static List<RepairEvent> events(long... seconds) {
+    private static List<MemberEvent> events(long... seconds) {
         return LongStream.of(seconds)
-                .mapToObj(second -> new RepairEvent(Instant.ofEpochSecond(second), "defragment", "it pays"))
+                .mapToObj(second -> new MemberEvent(
+                        Instant.ofEpochSecond(second), MemberEvent.REPAIR, "defragment", "it pays", false))
                 .toList();
     }
 }

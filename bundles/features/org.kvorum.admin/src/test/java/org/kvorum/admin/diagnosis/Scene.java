@@ -18,10 +18,10 @@ import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.member.BackupStatus;
 import org.kvorum.api.member.Inspection;
 import org.kvorum.api.member.MaintenanceStatus;
+import org.kvorum.api.member.MemberEvent;
 import org.kvorum.api.member.MemberFault;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberStatus;
-import org.kvorum.api.member.RepairEvent;
 import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.member.RepairStatus;
 import org.kvorum.api.member.SpaceStatus;
@@ -59,7 +59,7 @@ final class Scene {
         Duration roundTrip = Duration.ofMillis(1);
         Duration certificate = Duration.ofDays(90);
         SpaceStatus space = SpaceStatus.UNKNOWN;
-        List<RepairEvent> history = List.of();
+        List<MemberEvent> history = List.of();
         List<String> quarantined = List.of();
         String target = "";
         boolean writing;
@@ -193,7 +193,7 @@ final class Scene {
                 actor.fault,
                 actor.lastIndex,
                 members,
-                new RepairStatus(actor.autoRepair, known, actor.history, actor.quarantined),
+                new RepairStatus(actor.autoRepair, known, actor.quarantined),
                 actor.space,
                 new BackupStatus(
                         actor.target,
@@ -203,6 +203,7 @@ final class Scene {
                         Optional.of(Instant.EPOCH.minus(actor.snapshotAge)),
                         actor.verificationAge.map(Instant.EPOCH::minus),
                         actor.backupProblems),
+                actor.history,
                 1,
                 Optional.empty(),
                 Optional.empty());

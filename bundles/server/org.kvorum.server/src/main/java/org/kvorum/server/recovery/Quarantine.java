@@ -43,7 +43,7 @@ public record Quarantine(Environment environment, ServerSettings options) {
     private static final Set<String> NOT_OF_THE_STORE = Set.of(Bootstrap.LOCK_FILE, "engine", TimesFile.NAME);
 
     /** What stays there in any case: the state of the repair, settings that were changed at run time, and caches. */
-    private static final Pattern STAYING = Pattern.compile("repairs|repair-state|config|cache-.*");
+    private static final Pattern STAYING = Pattern.compile("events|repair-state|config|cache-.*");
 
     /** Makes a change while other processes are kept out of the data directory. */
     public <T> T locked(RecoveringMember.LockedStep<T> change) throws IOException {

@@ -21,6 +21,7 @@ import org.kvorum.api.extension.MemberExtension;
 import org.kvorum.api.extension.RecoveringMember;
 import org.kvorum.api.extension.RecoveryOutcome;
 import org.kvorum.api.member.Corruption;
+import org.kvorum.api.member.EventLog;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.member.Replacement;
@@ -49,6 +50,7 @@ import org.kvorum.server.log.RequestIds;
 import org.kvorum.server.offline.Offline;
 import org.kvorum.server.offline.UnfinishedRestore;
 import org.kvorum.server.runtime.CorruptionClassifier;
+import org.kvorum.server.runtime.EventFile;
 import org.kvorum.server.settings.ServerSettings;
 import org.kvorum.server.start.MemberParts;
 import org.kvorum.server.start.WalMetadata;
@@ -73,6 +75,7 @@ public final class RecoveryHost implements RecoveringMember, RecoveringPeerHandl
 
     private final MemberParts parts;
     private final ServerSettings options;
+    private final EventLog eventLog;
     private final MemberExtension extension;
     private final boolean timed;
     private final EventLoop loop;
@@ -119,6 +122,7 @@ public final class RecoveryHost implements RecoveringMember, RecoveringPeerHandl
             Consumer<Throwable> failure) {
         this.parts = parts;
         this.options = options;
+        this.eventLog = new EventFile(parts.environment().disk(), options.ownDirectory());
         this.extension = extension;
         this.timed = timed;
         this.loop = loop;
@@ -340,6 +344,11 @@ public final class RecoveryHost implements RecoveringMember, RecoveringPeerHandl
     @Override
     public EventLoop loop() {
         return loop;
+    }
+
+    @Override
+    public EventLog eventLog() {
+        return eventLog;
     }
 
     @Override

@@ -11,6 +11,7 @@ import org.kvorum.api.auth.Caller;
 import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.api.cluster.Membership;
 import org.kvorum.api.member.AdmissionRequest;
+import org.kvorum.api.member.EventLog;
 import org.kvorum.api.member.MemberDiagnostics;
 import org.kvorum.api.member.MemberStatus;
 import org.kvorum.api.member.SpaceStatus;
@@ -36,6 +37,7 @@ public record DiagnosticRequests(
         ConsensusLoop consensus,
         RequestPolicy policy,
         SpaceMonitor spaceWatch,
+        EventLog eventLog,
         Extensions extensions)
         implements MemberDiagnostics {
     /** How long another member may take to report its state. */

@@ -36,7 +36,7 @@ public record DiagnosisReply(Diagnosis diagnosis) implements Reply {
             paragraph(
                     simple,
                     "  " + event.time().truncatedTo(ChronoUnit.SECONDS) + " ",
-                    action.member() + " " + event.action() + ": " + event.reason());
+                    action.member() + " " + event.action() + ": " + event.text());
         }
     }
 

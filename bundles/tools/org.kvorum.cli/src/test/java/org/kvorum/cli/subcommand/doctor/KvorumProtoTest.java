@@ -24,10 +24,10 @@ import org.kvorum.api.member.BackupRange;
 import org.kvorum.api.member.BackupStatus;
 import org.kvorum.api.member.Inspection;
 import org.kvorum.api.member.MaintenanceStatus;
+import org.kvorum.api.member.MemberEvent;
 import org.kvorum.api.member.MemberFault;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberStatus;
-import org.kvorum.api.member.RepairEvent;
 import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.member.RepairStatus;
 import org.kvorum.api.member.Replacement;
@@ -109,11 +109,7 @@ final class KvorumProtoTest {
                 Optional.of(new MemberFault(true, "r")),
                 17,
                 List.of(MEMBER),
-                new RepairStatus(
-                        true,
-                        Map.of(3L, report("blank", 0)),
-                        List.of(new RepairEvent(Instant.ofEpochMilli(99), "a", "r")),
-                        List.of("q")),
+                new RepairStatus(true, Map.of(3L, report("blank", 0)), List.of("q")),
                 new SpaceStatus(
                         List.of(new SpaceStatus.Forecast(SpaceStatus.Limit.DISK, 5, 6)),
                         List.of(new PrefixSize(Bytes.utf8("/a/"), 7, 3))),
@@ -125,14 +121,15 @@ final class KvorumProtoTest {
                         Optional.of(Instant.ofEpochMilli(16)),
                         Optional.of(Instant.ofEpochMilli(18)),
                         List.of("p")),
+                List.of(new MemberEvent(Instant.ofEpochMilli(99), "k", "a", "t", true)),
                 4,
                 Optional.empty(),
                 Optional.empty());
 
         assertSame(inspection, """
                 time_ms: 1 joined: true fault {corrupt: true reason: 'r'} last_index: 17 members %s max_learners: 4
-                repairs {enabled: true reports {key: 3 value {%s blank: true}} quarantined: 'q'
-                         history {time_ms: 99 action: 'a' reason: 'r'}}
+                repairs {enabled: true reports {key: 3 value {%s blank: true}} quarantined: 'q'}
+                events {time_ms: 99 kind: 'k' action: 'a' text: 't' warning: true}
                 space {forecasts {limit: DISK free_bytes: 5 seconds_until_full: 6}
                        prefixes {prefix: '/a/' size_bytes: 7 history_bytes: 3}}
                 backup {target: 't' timeline: 'l' writing: true lag_ms: 15 last_snapshot_ms: 16
@@ -156,7 +153,7 @@ final class KvorumProtoTest {
 
     @Test
     void clientsDoNotGetTheChecksumOfTheClusterToken() {
-        var repairs = new RepairStatus(true, Map.of(3L, report("blank", 7)), List.of(), List.of());
+        var repairs = new RepairStatus(true, Map.of(3L, report("blank", 7)), List.of());
         var inspection = new Inspection(
                 Instant.EPOCH,
                 true,
@@ -166,6 +163,7 @@ final class KvorumProtoTest {
                 repairs,
                 SpaceStatus.UNKNOWN,
                 BackupStatus.OFF,
+                List.of(),
                 0,
                 Optional.empty(),
                 Optional.empty());

@@ -4,18 +4,23 @@ package org.kvorum.console.cluster;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
-import java.util.stream.Stream;
+import java.util.concurrent.Executors;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Environment;
+import org.kvorum.api.member.EventLog;
 import org.kvorum.api.member.KvorumMember;
+import org.kvorum.api.member.MemberEvent;
 import org.kvorum.concurrent.EventLoop;
 import org.kvorum.console.request.MemberNames;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
- * The events that this member has seen while they happened. It polls its state once a second. After its start, and
- * after a time without a leader, it first catches up: it does not know when those changes were made.
+ * Adds changes of the cluster to the event log while they happen. It polls its state once a second. After its start,
+ * and after a time without a leader, it first catches up: it does not know when those changes were made.
  */
-public final class EventLog {
+public final class EventRecorder {
+    private static final Logger LOG = LoggerFactory.getLogger(EventRecorder.class);
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
     /** A change is an event only if the state before it is at most so old. */
@@ -24,7 +29,7 @@ public final class EventLog {
     private final KvorumMember member;
     private final EventLoop loop;
     private final Environment environment;
-    private volatile List<Event> events = List.of();
+    private final EventLog log;
 
     // the following state is used on the loop only
     /** The last state that was current; {@code null} until the member has caught up. */
@@ -38,16 +43,16 @@ public final class EventLog {
     private boolean leaderless;
     private boolean hasLooked;
 
-    public EventLog(KvorumMember member, EventLoop loop, Environment environment) {
+    private EventRecorder(KvorumMember member, EventLoop loop, Environment environment) {
         this.member = member;
         this.loop = loop;
+        this.log = member.diagnostics().eventLog();
         this.environment = environment;
-        loop.schedule(INTERVAL, this::poll);
     }
 
-    /** Returns the events, newest first. Thread-safe. */
-    List<Event> events() {
-        return events;
+    /** Records events until the loop is closed. */
+    public static void start(KvorumMember member, EventLoop loop, Environment environment) {
+        loop.schedule(INTERVAL, new EventRecorder(member, loop, environment)::poll);
     }
 
     private void poll() {
@@ -58,7 +63,10 @@ public final class EventLog {
         } else {
             note(state, time);
         }
-        hasLooked = true;
+        if (!hasLooked) {
+            hasLooked = true;
+            sync();
+        }
         var backup = member.diagnostics().backup();
         backup.lastSnapshot().ifPresent(made -> noteBackup(made, "A snapshot was saved to the backup."));
         backup.lastVerification().ifPresent(made -> noteBackup(made, "Backup verified: a test restore succeeded."));
@@ -82,7 +90,7 @@ public final class EventLog {
         if (!leaderless && ledTerm != 0 && member.election().isDone()) {
             leaderless = true;
             var name = MemberNames.of(member.cluster().members(), member.memberId());
-            add(List.of(new Event(time, Event.LEADER, name + " lost its leader, and has no new one.", true)));
+            add(List.of(Events.of(time, Events.LEADER, name + " lost its leader, and has no new one.", true)));
         }
     }
 
@@ -120,15 +128,25 @@ public final class EventLog {
     }
 
     private void noteBackup(Instant made, String text) {
-        var event = new Event(made.toEpochMilli(), Event.BACKUP, text, false);
-        if (!events.contains(event)) {
+        var event = Events.of(made.toEpochMilli(), Events.BACKUP, text, false);
+        if (!log.events().contains(event)) {
             add(List.of(event));
         }
     }
 
-    private void add(List<Event> added) {
+    private void add(List<MemberEvent> added) {
         if (!added.isEmpty()) {
-            events = Event.newest(Stream.concat(added.stream(), events.stream()));
+            added.forEach(log::add);
+            sync();
         }
+    }
+
+    /** The console must respond while the disk does not. */
+    private void sync() {
+        var unused = member.offload(Executors.callable(log::sync)).whenComplete((done, failure) -> {
+            if (failure != null) {
+                LOG.atDebug().addKeyValue("error", failure.toString()).log("the event log was not saved");
+            }
+        });
     }
 }

@@ -7,10 +7,11 @@ import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.kvorum.api.member.MemberEvent;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.command.AlarmRequest;
 
-final class EventTest {
+final class EventsTest {
     private static final MemberInfo A = member(1, "a", false);
     private static final MemberInfo LEARNER = member(2, "b", true);
     private static final AlarmRequest FULL = new AlarmRequest(0, 1, AlarmRequest.NOSPACE);
@@ -19,8 +20,8 @@ final class EventTest {
         return new MemberInfo(id, name, List.of("http://h" + id + ":2380"), List.of(), learner);
     }
 
-    private static Event compaction(long time, String text) {
-        return new Event(time, Event.COMPACTION, text, false);
+    private static MemberEvent compaction(long time, String text) {
+        return Events.of(time, Events.COMPACTION, text, false);
     }
 
     @Test
@@ -30,7 +31,7 @@ final class EventTest {
 
         assertThat(before.since(before, 7)).isEmpty();
         assertThat(now.since(before, 7))
-                .extracting(Event::text)
+                .extracting(MemberEvent::text)
                 .containsExactly(
                         "b was elected leader in term 3.",
                         "The history was compacted up to revision 50.",
@@ -39,7 +40,7 @@ final class EventTest {
                         "A learner was added at http://h4:2380.",
                         "Member c was removed.");
         assertThat(new ClusterState(2, 3, 50, List.of(), now.members()).since(now, 8))
-                .containsExactly(new Event(8, Event.ALARM, "Alarm NOSPACE of a was cleared.", false));
+                .containsExactly(Events.of(8, Events.ALARM, "Alarm NOSPACE of a was cleared.", false));
     }
 
     @Test
@@ -47,17 +48,17 @@ final class EventTest {
         var own = List.of(compaction(3_000, "x"), compaction(1_000, "x"));
         var other = List.of(compaction(60_000, "x"), compaction(3_400, "x"), compaction(2_000, "y"));
 
-        assertThat(Event.merged(List.of(own, Event.parse(Event.json(other).toString()))))
-                .extracting(Event::time)
+        assertThat(Events.merged(List.of(own, other)))
+                .extracting(event -> event.time().toEpochMilli())
                 .containsExactly(60_000L, 3_000L, 2_000L, 1_000L);
     }
 
     @Test
     void frequentEventsDoNotDisplaceRareOnes() {
-        var alarm = new Event(0, Event.ALARM, "old", true);
+        var alarm = Events.of(0, Events.ALARM, "old", true);
         var compactions = LongStream.rangeClosed(1, 500).mapToObj(time -> compaction(time, "x"));
 
-        assertThat(Event.newest(Stream.concat(Stream.of(alarm), compactions)))
+        assertThat(Events.newest(Stream.concat(Stream.of(alarm), compactions)))
                 .hasSizeLessThan(20)
                 .startsWith(compaction(500, "x"))
                 .endsWith(alarm);

@@ -1,0 +1,32 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.api.member;
+
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+
+/**
+ * An entry of the {@link EventLog}.
+ *
+ * @param time when it happened, in whole milliseconds
+ * @param kind one word in lower case: {@link #REPAIR}, or what the member has observed, such as {@code leader}
+ * @param action for a repair, its name in lower case with hyphens, which is also the label of the metric; else empty
+ * @param text one line for operators, of at most 1,000 characters
+ * @param warning whether it is a sign of trouble
+ */
+public record MemberEvent(Instant time, String kind, String action, String text, boolean warning) {
+    /** The kind of the actions that the member itself has taken because of {@code --auto-repair}. */
+    public static final String REPAIR = "repair";
+
+    private static final int TEXT_LENGTH_MAX = 1000;
+
+    /** Truncates the time and the text, and replaces line breaks with spaces. */
+    public MemberEvent {
+        time = time.truncatedTo(ChronoUnit.MILLIS);
+        text = text.substring(0, Math.min(text.length(), TEXT_LENGTH_MAX)).replaceAll("\\R", " ");
+    }
+
+    /** Returns whether it is of the kind {@link #REPAIR}. */
+    public boolean isRepair() {
+        return kind.equals(REPAIR);
+    }
+}
