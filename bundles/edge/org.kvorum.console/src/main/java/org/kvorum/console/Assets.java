@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.console;
 
-import com.google.gson.JsonObject;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -23,6 +22,7 @@ import org.kvorum.api.web.WebRequest;
 import org.kvorum.api.web.WebResponse;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.console.request.RequestGuard;
+import org.kvorum.text.Json;
 
 /**
  * The files of the pages, compressed and kept in memory after their first request. The libraries are files of their own
@@ -70,10 +70,10 @@ final class Assets {
     }
 
     private static String importMap(Properties libraries) {
-        var imports = new JsonObject();
+        var imports = new Json();
         for (var name : new TreeSet<>(libraries.stringPropertyNames())) {
             if (!name.startsWith("/")) {
-                imports.addProperty(name, Console.PATH + LIBRARIES + libraries.getProperty(name));
+                imports.put(name, Console.PATH + LIBRARIES + libraries.getProperty(name));
             }
         }
         return "{\"imports\":" + imports + "}";

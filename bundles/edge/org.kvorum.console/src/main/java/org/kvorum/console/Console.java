@@ -6,7 +6,6 @@ import static org.kvorum.api.client.rpc.MethodAccess.ROOT;
 import static org.kvorum.api.client.rpc.MethodAccess.USERS;
 import static org.kvorum.console.request.ConsoleRoute.atOnce;
 
-import com.google.gson.JsonElement;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -41,6 +40,7 @@ import org.kvorum.console.request.ConsoleSessions;
 import org.kvorum.console.request.Forwarding;
 import org.kvorum.console.request.Query;
 import org.kvorum.console.request.RequestGuard;
+import org.kvorum.text.Json;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -140,7 +140,7 @@ final class Console implements WebPages, AutoCloseable {
                 request, services.settings(), member.cluster().members());
     }
 
-    private JsonElement platform() {
+    private Json platform() {
         return PlatformView.of(
                 services.framework(), services.plugins(), member.maintenance().storage());
     }

@@ -1,9 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.console.cluster;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -23,6 +22,7 @@ import org.kvorum.console.keys.WriteTimes;
 import org.kvorum.console.request.ConsoleException;
 import org.kvorum.console.request.MemberNames;
 import org.kvorum.settings.Setting;
+import org.kvorum.text.Json;
 
 /** Shows the recovery window of an undo or a restore, in the member's history and in its backup. Thread-safe. */
 public final class BackupView {
@@ -56,7 +56,7 @@ public final class BackupView {
     }
 
     /** Returns the state of the backup, with its timelines. */
-    public CompletableFuture<JsonObject> show() {
+    public CompletableFuture<Json> show() {
         var listing = listing().copy();
         var late = new Listing(
                 List.of(), "The backup target has not been listed yet: it is slow, or a restore is reading it.", 0);
@@ -106,75 +106,74 @@ public final class BackupView {
         return ConsoleException.sentence(String.valueOf(Futures.unwrap(failure).getMessage()));
     }
 
-    private JsonObject answer(Listing listing, RevisionTimes times, Optional<Writer> writer) {
+    private Json answer(Listing listing, RevisionTimes times, Optional<Writer> writer) {
         var own = member.diagnostics().backup();
         var status = writer.map(Writer::status).orElse(own);
-        var answer = new JsonObject();
-        answer.addProperty("target", FlagSyntax.format(statusSource.services().settings(), Setting.BACKUP_TO));
-        writer.ifPresent(found -> answer.addProperty("writer", found.name()));
-        answer.addProperty("lagMillis", status.lag().toMillis());
-        status.lastSnapshot().ifPresent(time -> answer.addProperty("lastSnapshot", time.toEpochMilli()));
-        status.lastVerification().ifPresent(time -> answer.addProperty("lastVerification", time.toEpochMilli()));
+        var answer = new Json()
+                .put("target", FlagSyntax.format(statusSource.services().settings(), Setting.BACKUP_TO));
+        writer.ifPresent(found -> answer.put("writer", found.name()));
+        answer.put("lagMillis", status.lag().toMillis());
+        status.lastSnapshot().ifPresent(time -> answer.put("lastSnapshot", time.toEpochMilli()));
+        status.lastVerification().ifPresent(time -> answer.put("lastVerification", time.toEpochMilli()));
         var problems = Stream.concat(status.problems().stream(), own.problems().stream());
-        answer.add("problems", sentences(problems.distinct().toList()));
-        answer.add("history", history(times));
-        var timelines = new JsonArray();
-        listing.timelines().forEach(timeline -> timelines.add(timeline(timeline, status.timeline())));
-        answer.add("timelines", timelines);
+        answer.put("problems", sentences(problems.distinct().toList()));
+        answer.put("history", history(times));
+        var timelines = listing.timelines().stream()
+                .map(timeline -> timeline(timeline, status.timeline()))
+                .toList();
+        answer.put("timelines", timelines);
         if (!listing.unreadable().isEmpty()) {
-            answer.addProperty("unreadable", listing.unreadable());
+            answer.put("unreadable", listing.unreadable());
         }
         return answer;
     }
 
-    private JsonObject history(RevisionTimes times) {
+    private Json history(RevisionTimes times) {
         var store = member.keys();
         long first = Math.max(1, store.compactRevision());
-        var history = new JsonObject();
-        history.addProperty("firstRevision", first);
-        history.addProperty("lastRevision", store.revision());
+        var history = new Json().put("firstRevision", first).put("lastRevision", store.revision());
         // Rounded up, so that an undo to this time finds that revision and not the one before.
-        times.of(first).ifPresent(span -> history.addProperty("from", span.to().toEpochMilli() + 1));
+        times.of(first).ifPresent(span -> history.put("from", span.to().toEpochMilli() + 1));
         return history;
     }
 
-    private static JsonObject timeline(Timeline timeline, String currentId) {
-        var spans = new JsonArray();
+    private static Json timeline(Timeline timeline, String currentId) {
+        var spans = new ArrayList<Object>();
         timeline.spans().forEach(span -> {
-            var shown = new JsonObject();
+            var shown = new Json();
             position(shown, "from", "firstRevision", span.from());
             position(shown, "to", "lastRevision", span.to());
             spans.add(shown);
         });
-        var snapshots = new JsonArray();
+        var snapshots = new ArrayList<Object>();
         timeline.snapshots().forEach(snapshot -> {
-            var shown = new JsonObject();
+            var shown = new Json();
             position(shown, "time", "revision", snapshot.at());
-            shown.addProperty("bytes", snapshot.sizeBytes());
-            shown.addProperty("usable", snapshot.usable());
-            snapshot.verified().ifPresent(time -> shown.addProperty("verified", time.toEpochMilli()));
+            shown.put("bytes", snapshot.sizeBytes());
+            shown.put("usable", snapshot.usable());
+            snapshot.verified().ifPresent(time -> shown.put("verified", time.toEpochMilli()));
             snapshots.add(shown);
         });
-        var shown = new JsonObject();
-        shown.addProperty("id", timeline.id());
-        shown.addProperty("current", timeline.id().equals(currentId));
-        shown.addProperty("bytes", timeline.sizeBytes());
-        shown.add("spans", spans);
-        shown.add("snapshots", snapshots);
-        shown.add("problems", sentences(timeline.problems()));
-        return shown;
+        return new Json()
+                .put("id", timeline.id())
+                .put("current", timeline.id().equals(currentId))
+                .put("bytes", timeline.sizeBytes())
+                .put("spans", spans)
+                .put("snapshots", snapshots)
+                .put("problems", sentences(timeline.problems()));
     }
 
-    private static void position(JsonObject shown, String timeName, String revisionName, Position position) {
-        shown.addProperty(timeName, position.time().toEpochMilli());
+    private static void position(Json shown, String timeName, String revisionName, Position position) {
+        shown.put(timeName, position.time().toEpochMilli());
         if (position.revision() != 0) {
-            shown.addProperty(revisionName, position.revision());
+            shown.put(revisionName, position.revision());
         }
     }
 
-    private static JsonArray sentences(List<String> problems) {
-        var sentences = new JsonArray();
-        problems.forEach(problem -> sentences.add(ConsoleException.sentence(problem)));
+    private static List<?> sentences(List<String> problems) {
+        var sentences = problems.stream()
+                .map(problem -> ConsoleException.sentence(problem))
+                .toList();
         return sentences;
     }
 }

@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.console.cluster;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalLong;
@@ -17,6 +15,7 @@ import org.kvorum.api.member.MemberStatus;
 import org.kvorum.concurrent.EventLoop;
 import org.kvorum.concurrent.Ticker;
 import org.kvorum.console.request.MemberNames;
+import org.kvorum.text.Json;
 
 /** The state of all members, for pages that wait for changes. Does nothing while no page waits. */
 public final class ClusterView implements AutoCloseable {
@@ -35,7 +34,7 @@ public final class ClusterView implements AutoCloseable {
     private final LongPolls<String> waiting;
 
     // the following state is used on the loop only
-    private JsonObject newest = new JsonObject();
+    private Json newest = new Json();
     private @Nullable Round round;
     private boolean ticking;
     private boolean asking;
@@ -71,8 +70,8 @@ public final class ClusterView implements AutoCloseable {
      *
      * @param seen the tag of the known state; empty for none
      */
-    public CompletionStage<JsonElement> next(String seen) {
-        var answer = new CompletableFuture<JsonElement>();
+    public CompletionStage<Json> next(String seen) {
+        var answer = new CompletableFuture<Json>();
         loop.execute(() -> {
             waiting.add(seen, answer);
             if (!ticking) {
@@ -113,56 +112,53 @@ public final class ClusterView implements AutoCloseable {
     private void publish(Round answers) {
         newest = state(answers);
         var tag = Integer.toHexString(newest.toString().hashCode());
-        newest.addProperty("tag", tag);
+        newest.put("tag", tag);
         waiting.answer(seen -> !seen.equals(tag));
     }
 
-    private JsonObject state(Round answers) {
+    private Json state(Round answers) {
         var own = member.status();
-        var state = new JsonObject();
-        state.addProperty("self", id(own.memberId()));
-        state.addProperty("cluster", id(own.clusterId()));
-        state.addProperty("leader", own.leader() == 0 ? "" : id(own.leader()));
-        state.addProperty("term", own.term());
-        state.addProperty("version", KvorumMember.ETCD_VERSION);
-        state.addProperty("clusterVersion", own.clusterVersion());
-        state.addProperty("revision", own.revision());
-        state.addProperty("compacted", Math.max(0, member.keys().compactRevision()));
-        state.addProperty("keys", member.keys().count());
-        state.addProperty("leases", member.leases().lessor().size());
-        var members = new JsonArray();
+        var state = new Json()
+                .put("self", id(own.memberId()))
+                .put("cluster", id(own.clusterId()))
+                .put("leader", own.leader() == 0 ? "" : id(own.leader()))
+                .put("term", own.term())
+                .put("version", KvorumMember.ETCD_VERSION)
+                .put("clusterVersion", own.clusterVersion())
+                .put("revision", own.revision())
+                .put("compacted", Math.max(0, member.keys().compactRevision()))
+                .put("keys", member.keys().count())
+                .put("leases", member.leases().lessor().size());
+        var members = new ArrayList<Object>();
         member.cluster().members().stream()
                 .sorted(Comparator.comparing(MemberNames::of))
                 .forEach(info -> members.add(member(info, answers)));
-        state.add("members", members);
-        var alarms = new JsonArray();
+        state.put("members", members);
+        var alarms = new ArrayList<Object>();
         own.alarms().forEach(alarm -> {
-            var shown = new JsonObject();
-            shown.addProperty("member", id(alarm.memberId()));
-            shown.addProperty("alarm", alarm.alarm());
-            alarms.add(shown);
+            alarms.add(new Json().put("member", id(alarm.memberId())).put("alarm", alarm.alarm()));
         });
-        state.add("alarms", alarms);
+        state.put("alarms", alarms);
         return state;
     }
 
-    private static JsonObject member(MemberInfo info, Round answers) {
-        var shown = new JsonObject();
-        shown.addProperty("id", id(info.id()));
-        shown.addProperty("name", info.name());
-        shown.addProperty("learner", info.learner());
-        shown.addProperty("peerUrls", String.join(" ", info.peerUrls()));
-        shown.addProperty("clientUrls", String.join(" ", info.clientUrls()));
+    private static Json member(MemberInfo info, Round answers) {
+        var shown = new Json()
+                .put("id", id(info.id()))
+                .put("name", info.name())
+                .put("learner", info.learner())
+                .put("peerUrls", String.join(" ", info.peerUrls()))
+                .put("clientUrls", String.join(" ", info.clientUrls()));
         var answer = answers.statuses().stream()
                 .filter(status -> status.memberId() == info.id())
                 .findFirst();
-        shown.addProperty("reachable", answer.isPresent());
+        shown.put("reachable", answer.isPresent());
         answer.ifPresent(status -> {
-            answers.behind(status).ifPresent(entries -> shown.addProperty("behind", entries));
-            shown.addProperty("size", status.dbSizeBytes());
-            shown.addProperty("sizeInUse", status.dbSizeInUseBytes());
+            shown.put("behind", answers.behind(status));
+            shown.put("size", status.dbSizeBytes());
+            shown.put("sizeInUse", status.dbSizeInUseBytes());
             if (status.quotaBytes() > 0) {
-                shown.addProperty("quota", status.quotaBytes());
+                shown.put("quota", status.quotaBytes());
             }
         });
         return shown;

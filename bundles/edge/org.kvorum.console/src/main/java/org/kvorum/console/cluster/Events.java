@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.console.cluster;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -10,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.stream.Stream;
 import org.kvorum.api.member.MemberEvent;
+import org.kvorum.text.Json;
 
 /** Creates, merges and shows the entries of event logs. */
 final class Events {
@@ -61,15 +60,14 @@ final class Events {
                 && Math.abs(event.time().toEpochMilli() - other.time().toEpochMilli()) <= SAME_MILLIS;
     }
 
-    static JsonArray json(List<MemberEvent> events) {
-        var list = new JsonArray();
+    static List<?> json(List<MemberEvent> events) {
+        var list = new ArrayList<Object>();
         events.forEach(event -> {
-            var shown = new JsonObject();
-            shown.addProperty("time", event.time().toEpochMilli());
-            shown.addProperty("kind", event.kind());
-            shown.addProperty("text", event.text());
-            shown.addProperty("bad", event.warning());
-            list.add(shown);
+            list.add(new Json()
+                    .put("time", event.time().toEpochMilli())
+                    .put("kind", event.kind())
+                    .put("text", event.text())
+                    .put("bad", event.warning()));
         });
         return list;
     }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.console.cluster;
 
-import com.google.gson.JsonElement;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -13,6 +12,7 @@ import org.kvorum.api.env.Environment;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.concurrent.EventLoop;
+import org.kvorum.text.Json;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -50,10 +50,10 @@ public final class HealthMonitor implements AutoCloseable {
      *
      * @param names whether the client may see the names of prefixes
      */
-    public CompletionStage<JsonElement> current(boolean names) {
+    public CompletionStage<Json> current(boolean names) {
         return report().thenApply(report -> {
             var json = report.json(names);
-            json.addProperty("now", environment.clock().millis());
+            json.put("now", environment.clock().millis());
             return json;
         });
     }

@@ -1,15 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.console.cluster;
 
-import com.google.gson.Gson;
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.function.Function;
 import org.kvorum.admin.diagnosis.ClusterObservations;
 import org.kvorum.admin.diagnosis.Diagnosis;
@@ -20,6 +19,7 @@ import org.kvorum.api.member.Inspection;
 import org.kvorum.api.member.MemberEvent;
 import org.kvorum.api.member.SpaceStatus;
 import org.kvorum.console.request.ConsoleException;
+import org.kvorum.text.Json;
 
 /**
  * The result of one health check.
@@ -36,22 +36,23 @@ record HealthReport(ClusterObservations facts, long ownId) {
      *
      * @param names whether it may see the names of prefixes
      */
-    JsonObject json(boolean names) {
+    Json json(boolean names) {
         var diagnosis = Diagnosis.of(names ? facts : withoutPrefixes());
         var told = diagnosis.members().stream()
                 .flatMap(member -> member.observation().flatMap(Observation::inspection).stream()
                         .map(inspection -> new Reported(member.id(), member.name(), inspection)))
                 .toList();
-        var json = new Gson().toJsonTree(new DiagnosisFields(diagnosis).json()).getAsJsonObject();
-        json.remove("actions");
-        json.remove("backup");
-        backup(told).ifPresent(backup -> json.add("backup", backup));
-        space(told).ifPresent(space -> json.add("space", space));
+        var fields = new DiagnosisFields(diagnosis).json();
+        fields.keySet().removeAll(Set.of("actions", "backup"));
+        var json = new Json();
+        fields.forEach(json::put);
+        json.put("backup", backup(told));
+        json.put("space", space(told));
         var logs = told.stream()
                 .sorted(Comparator.comparing(member -> member.id() != ownId))
                 .map(HealthReport::events)
                 .toList();
-        json.add("events", Events.json(Events.merged(logs)));
+        json.put("events", Events.json(Events.merged(logs)));
         return json;
     }
 
@@ -85,7 +86,7 @@ record HealthReport(ClusterObservations facts, long ownId) {
                 .toList();
     }
 
-    private static Optional<JsonObject> backup(List<Reported> told) {
+    private static Optional<Json> backup(List<Reported> told) {
         var all = told.stream()
                 .map(member -> member.inspection().backup())
                 .filter(status -> !status.target().isEmpty())
@@ -94,17 +95,16 @@ record HealthReport(ClusterObservations facts, long ownId) {
         return all.stream()
                 .max(Comparator.comparing(BackupStatus::writing).thenComparing(BackupStatus::lag))
                 .map(writer -> {
-                    var backup = new JsonObject();
-                    latest(all, BackupStatus::lastVerification)
-                            .ifPresent(time -> backup.addProperty("lastVerification", time));
-                    latest(all, BackupStatus::lastSnapshot).ifPresent(time -> backup.addProperty("lastSnapshot", time));
-                    backup.addProperty("lagMillis", writer.lag().toMillis());
-                    var problems = new JsonArray();
+                    var backup = new Json();
+                    latest(all, BackupStatus::lastVerification).ifPresent(time -> backup.put("lastVerification", time));
+                    latest(all, BackupStatus::lastSnapshot).ifPresent(time -> backup.put("lastSnapshot", time));
+                    backup.put("lagMillis", writer.lag().toMillis());
+                    var problems = new ArrayList<Object>();
                     all.stream()
                             .flatMap(status -> status.problems().stream())
                             .distinct()
                             .forEach(problems::add);
-                    backup.add("problems", problems);
+                    backup.put("problems", problems);
                     return backup;
                 });
     }
@@ -117,7 +117,7 @@ record HealthReport(ClusterObservations facts, long ownId) {
     }
 
     /** Returns the limit that is reached first, or without growth the one with the least free space. */
-    private static Optional<JsonObject> space(List<Reported> told) {
+    private static Optional<Json> space(List<Reported> told) {
         var order = Comparator.comparingLong(SpaceStatus.Forecast::secondsUntilFull)
                 .thenComparingLong(SpaceStatus.Forecast::freeBytes);
         return told.stream()
@@ -126,12 +126,12 @@ record HealthReport(ClusterObservations facts, long ownId) {
                 .min(Map.Entry.comparingByValue(order))
                 .map(first -> {
                     var forecast = first.getValue();
-                    var space = new JsonObject();
-                    space.addProperty("member", first.getKey());
-                    space.addProperty("limit", forecast.limit().label());
-                    space.addProperty("freeBytes", forecast.freeBytes());
+                    var space = new Json()
+                            .put("member", first.getKey())
+                            .put("limit", forecast.limit().label())
+                            .put("freeBytes", forecast.freeBytes());
                     if (forecast.fills()) {
-                        space.addProperty("secondsUntilFull", forecast.secondsUntilFull());
+                        space.put("secondsUntilFull", forecast.secondsUntilFull());
                     }
                     return space;
                 });

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.console.cluster;
 
-import com.google.gson.JsonElement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -11,6 +10,7 @@ import java.util.function.Predicate;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.concurrent.EventLoop;
+import org.kvorum.text.Json;
 
 /**
  * Pages that wait for new data. All methods but {@link #close} must be called on the event loop.
@@ -22,17 +22,17 @@ final class LongPolls<S> implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final EventLoop loop;
-    private final Function<S, ? extends JsonElement> data;
+    private final Function<S, Json> data;
     private final List<Page<S>> pages = new ArrayList<>();
 
-    private record Page<S>(S seen, CompletableFuture<JsonElement> answer) {}
+    private record Page<S>(S seen, CompletableFuture<Json> answer) {}
 
     /**
      * Creates an object without pages.
      *
      * @param data returns the current data for a page
      */
-    LongPolls(EventLoop loop, Function<S, ? extends JsonElement> data) {
+    LongPolls(EventLoop loop, Function<S, Json> data) {
         this.loop = loop;
         this.data = data;
     }
@@ -41,7 +41,7 @@ final class LongPolls<S> implements AutoCloseable {
         return pages.isEmpty();
     }
 
-    void add(S seen, CompletableFuture<JsonElement> answer) {
+    void add(S seen, CompletableFuture<Json> answer) {
         var page = new Page<>(seen, answer);
         pages.add(page);
         loop.schedule(TIMEOUT, () -> {

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.console.keys;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
+import java.util.ArrayList;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -14,6 +13,7 @@ import org.kvorum.command.KeyValue;
 import org.kvorum.command.RangeRequest;
 import org.kvorum.console.request.Base64Text;
 import org.kvorum.console.request.Query;
+import org.kvorum.text.Json;
 
 /**
  * Shows the keys that a caller may read as a tree, with a slash between the levels. Jumps from one entry of a level to
@@ -26,16 +26,16 @@ public record KeyBrowser(KvorumMember member) {
     private static final Bytes NUL = Bytes.of((byte) 0);
 
     /** Returns one page of the level {@code prefix}. It begins at {@code after}, the {@code next} of the one before. */
-    public CompletableFuture<JsonObject> list(Query query) {
+    public CompletableFuture<Json> list(Query query) {
         var prefix = query.bytes("prefix");
         var after = query.bytes("after");
         var level = VisibleKeys.of(member, query, prefix);
         return level.read(member, query, store -> page(store, level, prefix.length(), after));
     }
 
-    private JsonObject page(KeyIndex store, VisibleKeys level, int prefixLength, Bytes after) {
+    private Json page(KeyIndex store, VisibleKeys level, int prefixLength, Bytes after) {
 
-        var entries = new JsonArray();
+        var entries = new ArrayList<Object>();
         var key = level.from(after).first(store);
         while (key.isPresent() && entries.size() < ENTRIES_MAX) {
             var group = group(store, level, key.get(), prefixLength);
@@ -45,14 +45,14 @@ public record KeyBrowser(KvorumMember member) {
             } else {
                 var below = level.below(group);
                 var branch = sums(store, below);
-                branch.addProperty("prefix", Base64Text.encode(group));
+                branch.put("prefix", Base64Text.encode(group));
                 entries.add(branch);
                 key = level.from(below.asked().rangeEnd()).first(store);
             }
         }
         var page = sums(store, level);
-        page.add("entries", entries);
-        key.ifPresent(next -> page.addProperty("next", Base64Text.encode(next)));
+        page.put("entries", entries);
+        key.ifPresent(next -> page.put("next", Base64Text.encode(next)));
         return page;
     }
 
@@ -72,29 +72,25 @@ public record KeyBrowser(KvorumMember member) {
     }
 
     /** Returns the entry of a key; empty if it was deleted meanwhile. */
-    static Optional<JsonObject> leaf(KeyIndex store, Bytes key) {
+    static Optional<Json> leaf(KeyIndex store, Bytes key) {
         var request = new RangeRequest(key, Bytes.EMPTY, 0, 0, 0, 0, true, true, false, 0, 0, 0, 0);
         if (!(store.range(request) instanceof RangeResult.Rows rows)
                 || rows.kvs().isEmpty()) {
             return Optional.empty();
         }
         var pair = KeyValue.decode(rows.kvs().get(0));
-        var entry = new JsonObject();
-        entry.addProperty("key", Base64Text.encode(key));
-        entry.addProperty("revision", pair.modRevision());
+        var entry = new Json().put("key", Base64Text.encode(key)).put("revision", pair.modRevision());
         if (pair.lease() != 0) {
-            entry.addProperty("lease", Long.toHexString(pair.lease()));
+            entry.put("lease", Long.toHexString(pair.lease()));
         }
         return Optional.of(entry);
     }
 
-    private JsonObject sums(KeyIndex store, VisibleKeys keys) {
+    private Json sums(KeyIndex store, VisibleKeys keys) {
         var usage = keys.usage(store);
-        var sums = new JsonObject();
-        sums.addProperty("keys", usage.keys());
-        sums.addProperty("bytes", usage.bytes());
+        var sums = new Json().put("keys", usage.keys()).put("bytes", usage.bytes());
         if (keys.partly()) {
-            sums.addProperty("partly", true);
+            sums.put("partly", true);
         }
         return sums;
     }

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.console.keys;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -14,6 +12,7 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.console.request.Base64Text;
 import org.kvorum.console.request.ConsoleException;
 import org.kvorum.console.request.Query;
+import org.kvorum.text.Json;
 
 /**
  * One page of a search for keys by a part of their name. It compares the names in the index, and ends after some
@@ -41,7 +40,7 @@ public final class KeySearch implements Predicate<Bytes> {
     }
 
     /** Searches the keys with {@code prefix} for {@code text}, from the key {@code after} on. */
-    public static CompletableFuture<JsonObject> page(KvorumMember member, Query query) {
+    public static CompletableFuture<Json> page(KvorumMember member, Query query) {
         var text = query.bytes("text");
         if (TEXT_BYTES_MAX < text.length()) {
             throw new ConsoleException(
@@ -52,13 +51,13 @@ public final class KeySearch implements Predicate<Bytes> {
         return keys.read(member, query, store -> {
             var search = new KeySearch(text);
             rest.visit(store, search);
-            var entries = new JsonArray();
+            var entries = new ArrayList<Object>();
             search.matches.forEach(key -> KeyBrowser.leaf(store, key).ifPresent(entries::add));
-            var page = new JsonObject();
-            page.add("entries", entries);
-            page.addProperty("examined", search.examined);
-            page.addProperty("partly", keys.partly());
-            search.next().ifPresent(key -> page.addProperty("next", Base64Text.encode(key)));
+            var page = new Json()
+                    .put("entries", entries)
+                    .put("examined", search.examined)
+                    .put("partly", keys.partly());
+            search.next().ifPresent(key -> page.put("next", Base64Text.encode(key)));
             return page;
         });
     }

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.console.keys;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.TreeSet;
@@ -14,6 +13,7 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.command.KeyRange;
 import org.kvorum.console.request.Base64Text;
 import org.kvorum.console.request.Query;
+import org.kvorum.text.Json;
 
 /**
  * Shows leases with the keys that a caller may read. The list of a caller that may not read all keys has only the
@@ -24,7 +24,7 @@ public record LeaseList(KvorumMember member) {
     private static final int KEYS_MAX = 200;
 
     /** Returns the leases whose ids follow {@code after}, which is the {@code next} of the page before. */
-    public CompletableFuture<JsonObject> list(Query query) {
+    public CompletableFuture<Json> list(Query query) {
         long after = query.id("after");
         var visible = VisibleKeys.of(member, query, Bytes.EMPTY);
         return visible.read(member, query, unused -> page(visible, after)).thenCompose(LeaseTimes::answer);
@@ -40,34 +40,32 @@ public record LeaseList(KvorumMember member) {
                 .toList();
         var following = ids.stream().filter(id -> Long.compareUnsigned(after, id) < 0);
         var first = least(following, Long::compareUnsigned, LEASES_MAX + 1);
-        var page = new JsonObject();
+        var page = new Json();
         var times = new LeaseTimes(member, page);
-        var leases = new JsonArray();
+        var leases = new ArrayList<Object>();
         first.stream()
                 .limit(LEASES_MAX)
                 .flatMap(id -> lessor.lookup(id).stream())
                 .forEach(lease -> {
                     var keys = keys(lease, visible);
-                    var row = new JsonObject();
-                    row.addProperty("id", Long.toHexString(lease.id()));
-                    row.addProperty("keys", keys.size());
+                    var row = new Json().put("id", Long.toHexString(lease.id())).put("keys", keys.size());
                     keys.stream()
                             .min(Comparator.naturalOrder())
-                            .ifPresent(key -> row.addProperty("firstKey", Base64Text.encode(key)));
+                            .ifPresent(key -> row.put("firstKey", Base64Text.encode(key)));
                     leases.add(row);
                     times.addTo(row, lease);
                 });
-        page.add("leases", leases);
-        page.addProperty("total", ids.size());
-        page.addProperty("partly", partly);
+        page.put("leases", leases);
+        page.put("total", ids.size());
+        page.put("partly", partly);
         if (LEASES_MAX < first.size()) {
-            page.addProperty("next", Long.toHexString(first.get(LEASES_MAX - 1)));
+            page.put("next", Long.toHexString(first.get(LEASES_MAX - 1)));
         }
         return times;
     }
 
     /** Returns the lease {@code id}. As in etcd, every user may request its times. */
-    public CompletableFuture<JsonObject> one(Query query) {
+    public CompletableFuture<Json> one(Query query) {
         long id = query.id("id");
         var visible = VisibleKeys.of(member, query, Bytes.EMPTY);
         return visible.read(member, query, unused -> details(visible, id)).thenCompose(LeaseTimes::answer);
@@ -75,17 +73,17 @@ public record LeaseList(KvorumMember member) {
 
     private LeaseTimes details(VisibleKeys visible, long id) {
         var found = member.leases().lessor().lookup(id);
-        var shown = new JsonObject();
+        var shown = new Json();
         var times = new LeaseTimes(member, shown);
-        shown.addProperty("exists", found.isPresent());
-        shown.addProperty("id", Long.toHexString(id));
+        shown.put("exists", found.isPresent());
+        shown.put("id", Long.toHexString(id));
         found.ifPresent(lease -> {
             var keys = keys(lease, visible);
-            var first = new JsonArray();
+            var first = new ArrayList<Object>();
             least(keys.stream(), Comparator.naturalOrder(), KEYS_MAX).forEach(key -> first.add(Base64Text.encode(key)));
-            shown.add("keys", first);
-            shown.addProperty("count", keys.size());
-            shown.addProperty("partly", keys.size() < lease.keys().size());
+            shown.put("keys", first);
+            shown.put("count", keys.size());
+            shown.put("partly", keys.size() < lease.keys().size());
             times.addTo(shown, lease);
         });
         return times;

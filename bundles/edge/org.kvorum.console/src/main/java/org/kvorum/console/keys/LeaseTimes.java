@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.console.keys;
 
-import com.google.gson.JsonObject;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.lease.Lessor;
 import org.kvorum.api.member.KvorumMember;
+import org.kvorum.text.Json;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -16,10 +16,10 @@ final class LeaseTimes {
     private static final Logger LOG = LoggerFactory.getLogger(LeaseTimes.class);
 
     private final KvorumMember member;
-    private final JsonObject whole;
+    private final Json whole;
     private final List<CompletableFuture<?>> questions = new ArrayList<>();
 
-    LeaseTimes(KvorumMember member, JsonObject whole) {
+    LeaseTimes(KvorumMember member, Json whole) {
         this.member = member;
         this.whole = whole;
     }
@@ -28,8 +28,8 @@ final class LeaseTimes {
      * Gives an object the {@code ttl} of a lease, and requests {@code remaining}, both in seconds. Do not use the
      * object again before {@link #answer}.
      */
-    void addTo(JsonObject shown, Lessor.LeaseInfo lease) {
-        shown.addProperty("ttl", lease.grantedTtlSeconds());
+    void addTo(Json shown, Lessor.LeaseInfo lease) {
+        shown.put("ttl", lease.grantedTtlSeconds());
         if (member.leader() == 0) {
             return;
         }
@@ -40,14 +40,14 @@ final class LeaseTimes {
                 LOG.atDebug().setCause(failure).log("the leader did not return the remaining TTL of a lease");
             } else {
                 // The leader may know already that it has ended.
-                shown.addProperty("remaining", Math.max(0, answer.remainingSeconds()));
+                shown.put("remaining", Math.max(0, answer.remainingSeconds()));
             }
             return shown;
         }));
     }
 
     /** Completes with the response when the leader has returned all times, or has failed to. */
-    CompletableFuture<JsonObject> answer() {
+    CompletableFuture<Json> answer() {
         return CompletableFuture.allOf(questions.toArray(CompletableFuture<?>[]::new))
                 .thenApply(all -> whole);
     }

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.console.keys;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -21,6 +19,7 @@ import org.kvorum.command.KeyValue;
 import org.kvorum.command.RangeRequest;
 import org.kvorum.console.request.Base64Text;
 import org.kvorum.console.request.Query;
+import org.kvorum.text.Json;
 
 /**
  * Finds locks and elections. Their clients create a key with the name of the lock, a slash and the id of their lease;
@@ -38,7 +37,7 @@ public record LockList(KvorumMember member) {
     private record Client(long lease, long revision, Optional<String> value) {}
 
     /** Returns the first locks, by name. */
-    public CompletableFuture<JsonObject> list(Query query) {
+    public CompletableFuture<Json> list(Query query) {
         var visible = VisibleKeys.of(member, query, Bytes.EMPTY);
         return visible.read(member, query, store -> first(store, find(visible), visible.partly()))
                 .thenCompose(LeaseTimes::answer);
@@ -68,9 +67,9 @@ public record LockList(KvorumMember member) {
     }
 
     private LeaseTimes first(KeyIndex store, SortedMap<Bytes, List<Bytes>> locks, boolean partly) {
-        var answer = new JsonObject();
+        var answer = new Json();
         var times = new LeaseTimes(member, answer);
-        var list = new JsonArray();
+        var list = new ArrayList<Object>();
         var rest = locks.entrySet().iterator();
         for (int count = 0, keys = 0; rest.hasNext() && count < LOCKS_MAX && keys < KEYS_MAX; count++) {
             var lock = rest.next();
@@ -85,9 +84,9 @@ public record LockList(KvorumMember member) {
                 member.leases().lessor().lookup(queue.get(0).lease()).ifPresent(lease -> times.addTo(shown, lease));
             }
         }
-        answer.add("locks", list);
-        answer.addProperty("partly", partly);
-        answer.addProperty("more", rest.hasNext());
+        answer.put("locks", list);
+        answer.put("partly", partly);
+        answer.put("more", rest.hasNext());
         return times;
     }
 
@@ -106,18 +105,13 @@ public record LockList(KvorumMember member) {
                                 .map(Base64Text::encode)));
     }
 
-    private static JsonObject lock(Bytes name, List<Client> queue) {
-        var keys = new JsonArray();
+    private static Json lock(Bytes name, List<Client> queue) {
+        var keys = new ArrayList<Object>();
         for (var client : queue) {
-            var key = new JsonObject();
-            key.addProperty("lease", Long.toHexString(client.lease()));
-            key.addProperty("revision", client.revision());
-            client.value().ifPresent(value -> key.addProperty("value", value));
+            var key = new Json().put("lease", Long.toHexString(client.lease())).put("revision", client.revision());
+            key.put("value", client.value());
             keys.add(key);
         }
-        var lock = new JsonObject();
-        lock.addProperty("name", Base64Text.encode(name));
-        lock.add("keys", keys);
-        return lock;
+        return new Json().put("name", Base64Text.encode(name)).put("keys", keys);
     }
 }

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.console.keys;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Collections;
@@ -40,6 +38,7 @@ import org.kvorum.console.request.ConsoleException;
 import org.kvorum.console.request.ConsoleServices;
 import org.kvorum.console.request.Query;
 import org.kvorum.settings.Setting;
+import org.kvorum.text.Json;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -84,14 +83,14 @@ public final class UndoAction implements AutoCloseable {
     /**
      * Responds with the preview for {@code prefix} at {@code time} or {@code revision}, or carries out {@code plan}.
      */
-    public CompletableFuture<JsonObject> answer(Query query) {
+    public CompletableFuture<Json> answer(Query query) {
         var prefix = query.bytes("prefix");
         if (prefix.isEmpty()) {
             throw new ConsoleException(
                     ConsoleException.BAD_REQUEST, "Enter a prefix. To undo all keys, use 'kvorumctl undo --all-keys'.");
         }
         var token = query.text("plan");
-        Function<BlockingRpc, JsonObject> step;
+        Function<BlockingRpc, Json> step;
         if (token.isEmpty()) {
             var target = target(query);
             step = calls -> preview(calls, prefix, target);
@@ -119,7 +118,7 @@ public final class UndoAction implements AutoCloseable {
         return byTime ? new RecoveryTarget.Time(Instant.ofEpochMilli(number)) : new RecoveryTarget.Revision(number);
     }
 
-    private synchronized CompletableFuture<JsonObject> start(Caller caller, Function<BlockingRpc, JsonObject> step) {
+    private synchronized CompletableFuture<Json> start(Caller caller, Function<BlockingRpc, Json> step) {
         var channels = services.channels().orElse(null);
         if (closed || channels == null) {
             return RequestException.failed(ErrorCode.STOPPED);
@@ -150,14 +149,14 @@ public final class UndoAction implements AutoCloseable {
         steps.remove(step);
     }
 
-    private JsonObject preview(BlockingRpc calls, Bytes prefix, RecoveryTarget target) {
+    private Json preview(BlockingRpc calls, Bytes prefix, RecoveryTarget target) {
         try {
             if (target instanceof RecoveryTarget.Time at) {
                 Undo.requirePast(at.time(), environment.clock().instant());
             }
             var undo = new UndoPreview(calls, prefix, target, planBytesMax);
             var answer = report(undo.planned());
-            answer.addProperty("plan", plans.keep(prefix, undo, undo.heapBytes()));
+            answer.put("plan", plans.keep(prefix, undo, undo.heapBytes()));
             return answer;
         } catch (AdminException failure) {
             return refused(ConsoleException.sentence(failure.getMessage()));
@@ -166,7 +165,7 @@ public final class UndoAction implements AutoCloseable {
         }
     }
 
-    private JsonObject write(BlockingRpc calls, Bytes prefix, String token) {
+    private Json write(BlockingRpc calls, Bytes prefix, String token) {
         return plans.take(token, prefix)
                 .map(undo -> report(undo.write(calls)))
                 .orElseGet(() -> refused("The preview has expired, or was already applied. Create a new one."));
@@ -185,38 +184,34 @@ public final class UndoAction implements AutoCloseable {
                 : ConsoleException.sentence(error.getMessage().replaceFirst("^etcdserver: ", ""));
     }
 
-    private static JsonObject refused(String sentences) {
-        var answer = new JsonObject();
-        answer.addProperty("refused", sentences);
-        return answer;
+    private static Json refused(String sentences) {
+        return new Json().put("refused", sentences);
     }
 
-    private static JsonObject report(UndoPreview.Report report) {
+    private static Json report(UndoPreview.Report report) {
         var answer = report.stopped()
                 .map(error ->
                         refused("The undo was interrupted; a new preview shows what is left. " + sentences(error)))
-                .orElseGet(JsonObject::new);
-        answer.addProperty("revision", report.revision());
-        answer.addProperty("source", report.fromBackup() ? "backup" : "history");
-        answer.addProperty("restored", report.counts().getOrDefault(UndoPreview.Action.RESTORE, 0L));
-        answer.addProperty("reverted", report.counts().getOrDefault(UndoPreview.Action.REVERT, 0L));
-        answer.addProperty("deleted", report.counts().getOrDefault(UndoPreview.Action.DELETE, 0L));
-        answer.addProperty("skipped", report.counts().getOrDefault(UndoPreview.Action.SKIP, 0L));
-        var changes = new JsonArray();
-        report.changes().forEach(change -> changes.add(change(change)));
-        answer.add("changes", changes);
-        var notes = new JsonArray();
-        report.notes().forEach(notes::add);
-        answer.add("notes", notes);
+                .orElseGet(Json::new);
+        answer.put("revision", report.revision());
+        answer.put("source", report.fromBackup() ? "backup" : "history");
+        answer.put("restored", report.counts().getOrDefault(UndoPreview.Action.RESTORE, 0L));
+        answer.put("reverted", report.counts().getOrDefault(UndoPreview.Action.REVERT, 0L));
+        answer.put("deleted", report.counts().getOrDefault(UndoPreview.Action.DELETE, 0L));
+        answer.put("skipped", report.counts().getOrDefault(UndoPreview.Action.SKIP, 0L));
+        var changes = report.changes().stream().map(change -> change(change)).toList();
+        answer.put("changes", changes);
+        var notes = report.notes();
+        answer.put("notes", notes);
         return answer;
     }
 
-    private static JsonObject change(UndoPreview.Change change) {
-        var shown = new JsonObject();
-        shown.addProperty("key", Base64Text.encode(change.key()));
-        shown.addProperty("action", change.action().name().toLowerCase(Locale.ROOT));
+    private static Json change(UndoPreview.Change change) {
+        var shown = new Json()
+                .put("key", Base64Text.encode(change.key()))
+                .put("action", change.action().name().toLowerCase(Locale.ROOT));
         if (!change.reason().isEmpty()) {
-            shown.addProperty("reason", change.reason());
+            shown.put("reason", change.reason());
         }
         return shown;
     }

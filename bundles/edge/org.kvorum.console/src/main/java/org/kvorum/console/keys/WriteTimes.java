@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.console.keys;
 
-import com.google.gson.JsonObject;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -9,6 +8,7 @@ import org.kvorum.api.auth.Caller;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.RevisionTimes;
 import org.kvorum.console.request.Query;
+import org.kvorum.text.Json;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,16 +18,14 @@ public record WriteTimes(KvorumMember member) {
     private static final int REVISIONS_MAX = 500;
 
     /** Returns the times of {@code revisions}, as far as they are known. */
-    public CompletableFuture<JsonObject> list(Query query) {
+    public CompletableFuture<Json> list(Query query) {
         var revisions = query.parsed("revisions", WriteTimes::revisions);
         return table().thenApply(table -> {
-            var times = new JsonObject();
+            var times = new Json();
             for (long revision : revisions) {
-                table.of(revision).ifPresent(span -> times.add(Long.toString(revision), interval(span)));
+                table.of(revision).ifPresent(span -> times.put(Long.toString(revision), interval(span)));
             }
-            var answer = new JsonObject();
-            answer.add("times", times);
-            return answer;
+            return new Json().put("times", times);
         });
     }
 
@@ -52,10 +50,10 @@ public record WriteTimes(KvorumMember member) {
         return revisions;
     }
 
-    private static JsonObject interval(RevisionTimes.Span span) {
-        var interval = new JsonObject();
-        span.from().ifPresent(from -> interval.addProperty("from", from.toEpochMilli()));
-        interval.addProperty("to", span.to().toEpochMilli());
+    private static Json interval(RevisionTimes.Span span) {
+        var interval = new Json();
+        span.from().ifPresent(from -> interval.put("from", from.toEpochMilli()));
+        interval.put("to", span.to().toEpochMilli());
         return interval;
     }
 }

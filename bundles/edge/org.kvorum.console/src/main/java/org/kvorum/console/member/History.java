@@ -1,12 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.console.member;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
@@ -17,6 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.member.Usage;
 import org.kvorum.api.telemetry.MetricsSnapshot;
 import org.kvorum.concurrent.EventLoop;
+import org.kvorum.text.Json;
 
 /** The metrics of the last hours, in a ring of about 250 kB, so that no external tool is needed to see them. */
 public final class History {
@@ -37,7 +36,7 @@ public final class History {
     // the following state is used on the loop only
     private final Deque<Sample> samples = new ArrayDeque<>();
     private @Nullable MetricValues last;
-    private JsonObject top = new JsonObject();
+    private Json top = new Json();
     private List<Usage> lastUsage = List.of();
 
     /** The values at one time, in the order of {@link ChartSeries#ALL}; NaN where there is none. */
@@ -73,9 +72,9 @@ public final class History {
             if (samples.size() > SAMPLES_MAX) {
                 samples.remove();
             }
-            top = new JsonObject();
-            top.add("prefixes", top(false, usageBefore, now.millis() - before.millis()));
-            top.add("users", top(true, usageBefore, now.millis() - before.millis()));
+            top = new Json();
+            top.put("prefixes", top(false, usageBefore, now.millis() - before.millis()));
+            top.put("users", top(true, usageBefore, now.millis() - before.millis()));
         }
         loop.schedule(Duration.ofMillis(rounded(now.millis()) - now.millis()).plus(INTERVAL), this::sample);
     }
@@ -93,18 +92,15 @@ public final class History {
     }
 
     /** Returns the users or prefixes with the highest rates. */
-    private JsonArray top(boolean ofUsers, List<Usage> before, long millis) {
-        var list = new JsonArray();
+    private List<?> top(boolean ofUsers, List<Usage> before, long millis) {
+        var list = new ArrayList<Object>();
         lastUsage.stream()
                 .map(now -> now.since(before))
                 .filter(used -> used.ofUser() == ofUsers && used.requests() > 0)
                 .sorted(Comparator.comparingLong(Usage::requests).reversed())
                 .limit(TOP_MAX)
                 .forEach(used -> {
-                    var shown = new JsonObject();
-                    shown.addProperty("name", used.name());
-                    shown.addProperty("rate", used.requests() * 1000.0 / millis);
-                    list.add(shown);
+                    list.add(new Json().put("name", used.name()).put("rate", used.requests() * 1000.0 / millis));
                 });
         return list;
     }
@@ -115,27 +111,22 @@ public final class History {
      * @param after milliseconds since 1970
      * @param names whether the client may see the names of all users and prefixes
      */
-    public CompletionStage<JsonElement> after(long after, boolean names) {
+    public CompletionStage<Json> after(long after, boolean names) {
         return CompletableFuture.supplyAsync(() -> since(after, names), loop);
     }
 
-    private JsonObject since(long after, boolean names) {
+    private Json since(long after, boolean names) {
         var newer = samples.stream().filter(sample -> sample.time > after).toList();
-        var times = new JsonArray();
-        newer.forEach(sample -> times.add(sample.time));
-        var values = new JsonObject();
+        var times = newer.stream().map(sample -> sample.time).toList();
+        var values = new Json();
         for (int i = 0; i < ChartSeries.ALL.size(); i++) {
-            var column = new JsonArray();
+            var column = new ArrayList<Object>();
             for (var sample : newer) {
                 double value = sample.values[i];
                 column.add(Double.isNaN(value) ? null : (Number) (Math.round(value * PRECISION) / PRECISION));
             }
-            values.add(ChartSeries.ALL.get(i).label(), column);
+            values.put(ChartSeries.ALL.get(i).label(), column);
         }
-        var all = new JsonObject();
-        all.add("times", times);
-        all.add("values", values);
-        all.add("top", names ? top : new JsonObject());
-        return all;
+        return new Json().put("times", times).put("values", values).put("top", names ? top : new Json());
     }
 }

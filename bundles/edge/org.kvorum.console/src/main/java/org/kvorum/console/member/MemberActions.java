@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.console.member;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.kvorum.api.member.EngineSwitchException;
@@ -10,18 +8,19 @@ import org.kvorum.api.member.MemberMaintenance;
 import org.kvorum.concurrent.Futures;
 import org.kvorum.console.request.ConsoleException;
 import org.kvorum.console.request.Query;
+import org.kvorum.text.Json;
 
 /** The actions on this member. Each responds when it has ended. */
 public record MemberActions(MemberMaintenance maintenance) {
-    public CompletionStage<JsonElement> lead(Query query) {
+    public CompletionStage<Json> lead(Query query) {
         return done(maintenance.moveLeader(query.id("target"), query.caller()));
     }
 
-    public CompletionStage<JsonElement> defragment(Query query) {
+    public CompletionStage<Json> defragment(Query query) {
         return done(maintenance.defragment(query.caller()));
     }
 
-    public CompletionStage<JsonElement> switchEngine(Query query) {
+    public CompletionStage<Json> switchEngine(Query query) {
         return done(maintenance
                 .switchEngine(query.text("name"), query.caller())
                 .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
@@ -33,7 +32,7 @@ public record MemberActions(MemberMaintenance maintenance) {
                                 : failure)));
     }
 
-    private static CompletionStage<JsonElement> done(CompletableFuture<Void> action) {
-        return action.thenApply(ended -> new JsonObject());
+    private static CompletionStage<Json> done(CompletableFuture<Void> action) {
+        return action.thenApply(ended -> new Json());
     }
 }

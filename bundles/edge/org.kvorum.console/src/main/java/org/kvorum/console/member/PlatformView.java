@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.console.member;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonObject;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.kvorum.api.assembly.InstalledPlugins;
 import org.kvorum.api.member.StorageState;
+import org.kvorum.text.Json;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
@@ -21,24 +21,22 @@ public final class PlatformView {
     private PlatformView() {}
 
     /** Returns all of it. May wait for the framework. */
-    public static JsonObject of(BundleContext context, List<InstalledPlugins.Plugin> plugins, StorageState storage) {
+    public static Json of(BundleContext context, List<InstalledPlugins.Plugin> plugins, StorageState storage) {
         var platformJars = Stream.ofNullable(context.getProperty(PLATFORM_JARS))
                 .flatMap(names -> Stream.of(names.split("/", -1)))
                 .toList();
-        var bundles = new JsonArray();
+        var bundles = new ArrayList<Object>();
         for (var bundle : context.getBundles()) {
             bundles.add(bundle(bundle, kind(bundle, plugins, platformJars)));
         }
-        var files = new JsonArray();
-        plugins.forEach(plugin -> files.add(plugin(plugin)));
+        var files = plugins.stream().map(plugin -> plugin(plugin)).toList();
         var framework = context.getBundle(Constants.SYSTEM_BUNDLE_ID);
-        var platform = new JsonObject();
-        platform.addProperty("java", Runtime.version().toString());
-        platform.addProperty("framework", framework.getSymbolicName() + " " + framework.getVersion());
-        platform.add("bundles", bundles);
-        platform.add("plugins", files);
-        platform.add("storage", storage(storage));
-        return platform;
+        return new Json()
+                .put("java", Runtime.version().toString())
+                .put("framework", framework.getSymbolicName() + " " + framework.getVersion())
+                .put("bundles", bundles)
+                .put("plugins", files)
+                .put("storage", storage(storage));
     }
 
     private static String kind(Bundle bundle, List<InstalledPlugins.Plugin> plugins, List<String> platformJars) {
@@ -52,18 +50,17 @@ public final class PlatformView {
         return platformJars.contains(bundle.getLocation().replaceFirst(".*[/:]", "")) ? "platform" : "member";
     }
 
-    private static JsonObject bundle(Bundle bundle, String kind) {
+    private static Json bundle(Bundle bundle, String kind) {
         var headers = bundle.getHeaders();
-        var shown = new JsonObject();
-        shown.addProperty("id", bundle.getBundleId());
-        shown.addProperty("name", String.valueOf(bundle.getSymbolicName()));
-        shown.addProperty("version", bundle.getVersion().toString());
-        shown.addProperty("state", state(bundle.getState()));
-        shown.addProperty("kind", kind);
-        shown.addProperty("description", Objects.requireNonNullElse(headers.get(Constants.BUNDLE_DESCRIPTION), ""));
-        // A fragment is never active.
-        shown.addProperty("fragment", headers.get(Constants.FRAGMENT_HOST) != null);
-        return shown;
+        return new Json()
+                .put("id", bundle.getBundleId())
+                .put("name", String.valueOf(bundle.getSymbolicName()))
+                .put("version", bundle.getVersion().toString())
+                .put("state", state(bundle.getState()))
+                .put("kind", kind)
+                .put("description", Objects.requireNonNullElse(headers.get(Constants.BUNDLE_DESCRIPTION), ""))
+                // A fragment is never active.
+                .put("fragment", headers.get(Constants.FRAGMENT_HOST) != null);
     }
 
     private static String state(int state) {
@@ -77,32 +74,32 @@ public final class PlatformView {
         };
     }
 
-    private static JsonObject plugin(InstalledPlugins.Plugin plugin) {
-        var shown = new JsonObject();
-        shown.addProperty("file", plugin.file());
-        shown.addProperty("state", plugin.state().word());
+    private static Json plugin(InstalledPlugins.Plugin plugin) {
+        var shown = new Json()
+                .put("file", plugin.file())
+                .put("state", plugin.state().word());
         if (plugin.state() == InstalledPlugins.State.FAILED || plugin.state() == InstalledPlugins.State.OUTDATED) {
-            shown.addProperty("problem", plugin.detail());
+            shown.put("problem", plugin.detail());
         }
         return shown;
     }
 
-    static JsonObject storage(StorageState storage) {
-        var engines = new JsonArray();
-        storage.engines().forEach(engines::add);
-        var shown = new JsonObject();
-        shown.addProperty("engine", storage.engine());
-        shown.add("engines", engines);
-        shown.addProperty("durable", storage.durable());
-        shown.addProperty("diskBytes", storage.diskBytes());
-        shown.addProperty("sizeBytes", storage.sizeBytes());
-        shown.addProperty("sizeInUseBytes", storage.sizeInUseBytes());
+    static Json storage(StorageState storage) {
+        var engines = storage.engines();
+        var shown = new Json()
+                .put("engine", storage.engine())
+                .put("engines", engines)
+                .put("durable", storage.durable())
+                .put("diskBytes", storage.diskBytes())
+                .put("sizeBytes", storage.sizeBytes())
+                .put("sizeInUseBytes", storage.sizeInUseBytes());
         storage.progress().ifPresent(running -> {
-            var progress = new JsonObject();
-            progress.addProperty("target", running.target());
-            progress.addProperty("recordsCopied", running.recordsCopied());
-            progress.addProperty("fraction", running.fraction());
-            shown.add("progress", progress);
+            shown.put(
+                    "progress",
+                    new Json()
+                            .put("target", running.target())
+                            .put("recordsCopied", running.recordsCopied())
+                            .put("fraction", running.fraction()));
         });
         return shown;
     }

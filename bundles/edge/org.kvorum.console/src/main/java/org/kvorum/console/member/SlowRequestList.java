@@ -1,31 +1,27 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.console.member;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
+import java.util.ArrayList;
 import java.util.List;
 import org.kvorum.api.rpc.SlowRequests.SlowRequest;
+import org.kvorum.text.Json;
 
 /** The last slow requests of this member. */
 public final class SlowRequestList {
     private SlowRequestList() {}
 
-    public static JsonElement of(List<SlowRequest> requests) {
-        var list = new JsonArray();
+    public static Json of(List<SlowRequest> requests) {
+        var list = new ArrayList<Object>();
         requests.forEach(slow -> {
-            var shown = new JsonObject();
-            shown.addProperty("start", slow.start().toEpochMilli());
-            shown.addProperty("millis", slow.duration().toMillis());
-            shown.addProperty("client", slow.client());
-            shown.addProperty("method", slow.method());
-            shown.addProperty("content", slow.content());
-            shown.addProperty("requestBytes", slow.requestBytes());
-            shown.addProperty("responseBytes", slow.responseBytes());
-            list.add(shown);
+            list.add(new Json()
+                    .put("start", slow.start().toEpochMilli())
+                    .put("millis", slow.duration().toMillis())
+                    .put("client", slow.client())
+                    .put("method", slow.method())
+                    .put("content", slow.content())
+                    .put("requestBytes", slow.requestBytes())
+                    .put("responseBytes", slow.responseBytes()));
         });
-        var all = new JsonObject();
-        all.add("requests", list);
-        return all;
+        return new Json().put("requests", list);
     }
 }

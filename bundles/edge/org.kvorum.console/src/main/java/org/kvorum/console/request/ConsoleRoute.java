@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.console.request;
 
-import com.google.gson.JsonElement;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
@@ -9,6 +8,7 @@ import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.api.client.rpc.MethodAccess;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.RequestException;
+import org.kvorum.text.Json;
 
 /**
  * A kind of request that the pages make.
@@ -41,7 +41,7 @@ public record ConsoleRoute(String path, MethodAccess access, Place place, boolea
         /**
          * Returns the response. It may throw, or fail with, a {@link ConsoleException} or a {@link RequestException}.
          */
-        CompletionStage<? extends JsonElement> answer(Query query);
+        CompletionStage<Json> answer(Query query);
     }
 
     /** Returns a route that this member serves. */
@@ -65,7 +65,7 @@ public record ConsoleRoute(String path, MethodAccess access, Place place, boolea
     }
 
     /** Returns a handler that responds immediately. */
-    public static Handler atOnce(Function<Query, JsonElement> answer) {
+    public static Handler atOnce(Function<Query, Json> answer) {
         return query -> CompletableFuture.completedFuture(answer.apply(query));
     }
 

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.console.request;
 
-import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
 import java.util.List;
 import java.util.Map;
@@ -9,6 +8,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.kvorum.api.client.ErrorCode;
@@ -77,9 +77,10 @@ public final class ConsoleRouter {
     }
 
     /** Returns the response in JSON, and ends the call. */
-    private CompletableFuture<String> admitted(ConsoleRoute route, Query query, ConsoleRoute.Handler handler) {
+    private CompletableFuture<String> admitted(
+            ConsoleRoute route, Query query, Function<Query, CompletionStage<?>> handler) {
         Supplier<CompletableFuture<String>> action =
-                () -> handler.answer(query).thenApply(JsonElement::toString).toCompletableFuture();
+                () -> handler.apply(query).thenApply(Object::toString).toCompletableFuture();
         var request = AdmissionRequest.withoutKeys(
                 query.method(), route.writes() ? query.parameters().toString() : "");
         var call = Objects.requireNonNull(query.caller().call());
@@ -91,7 +92,7 @@ public final class ConsoleRouter {
                 });
     }
 
-    private CompletionStage<? extends JsonElement> anywhere(ConsoleRoute route, Query query) {
+    private CompletionStage<?> anywhere(ConsoleRoute route, Query query) {
         long target =
                 switch (route.place()) {
                     case HERE -> member.memberId();
@@ -109,10 +110,10 @@ public final class ConsoleRouter {
         return leader;
     }
 
-    private static CompletionStage<? extends JsonElement> here(ConsoleRoute route, Query query) {
+    private static CompletionStage<?> here(ConsoleRoute route, Query query) {
         var answer = route.handler().answer(query);
         return route.place() == ConsoleRoute.Place.NAMED && !route.writes()
-                ? answer.thenApply(json -> Forwarding.answers(true, json.getAsJsonObject()))
+                ? answer.thenApply(json -> Forwarding.answers(true, json))
                 : answer;
     }
 }

@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.console.request;
 
-import com.google.gson.JsonArray;
-import com.google.gson.JsonElement;
-import com.google.gson.JsonObject;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -16,6 +14,7 @@ import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.web.WebRequest;
 import org.kvorum.command.KeyPermission;
 import org.kvorum.settings.Setting;
+import org.kvorum.text.Json;
 
 /** Finds out who has sent a request, by the same rules as over gRPC. Thread-safe. */
 public record ConsoleSessions(KvorumMember member, ConsoleServices services) {
@@ -43,58 +42,53 @@ public record ConsoleSessions(KvorumMember member, ConsoleServices services) {
     }
 
     /** Tells the page whether it needs a login, and for whom it shows data. */
-    public JsonElement describe(Caller caller) {
+    public Json describe(Caller caller) {
         var auth = member.users().auth();
         var roles = auth.rolesOf(caller.username());
         boolean known = auth.checkUser(caller) == null && auth.checkLogin(caller) == null && roles.isPresent();
         boolean valid = known || !auth.isEnabled();
         boolean root = valid && auth.checkRoot(caller) == null;
-        var session = new JsonObject();
-        session.addProperty("authentication", auth.isEnabled());
-        session.addProperty("valid", valid);
-        session.addProperty("user", known ? caller.username() : "");
-        session.addProperty("root", root);
-        session.addProperty("byCertificate", known && caller.token().isEmpty());
-        session.addProperty("certificate", Objects.requireNonNull(caller.call()).certificateName());
-        session.add("pages", pages());
-        session.add("member", self());
+        var session = new Json()
+                .put("authentication", auth.isEnabled())
+                .put("valid", valid)
+                .put("user", known ? caller.username() : "")
+                .put("root", root)
+                .put("byCertificate", known && caller.token().isEmpty())
+                .put("certificate", Objects.requireNonNull(caller.call()).certificateName())
+                .put("pages", pages())
+                .put("member", self());
         if (known && !root) {
-            session.add("permissions", permissions(roles.get()));
+            session.put("permissions", permissions(roles.get()));
         }
         return session;
     }
 
-    private JsonArray pages() {
-        var pages = new JsonArray();
+    private List<?> pages() {
+        var pages = new ArrayList<Object>();
         services.pages().forEach(page -> {
-            var shown = new JsonObject();
-            shown.addProperty("title", page.title());
-            shown.addProperty("path", page.path());
-            pages.add(shown);
+            pages.add(new Json().put("title", page.title()).put("path", page.path()));
         });
         return pages;
     }
 
-    private JsonObject self() {
-        var self = new JsonObject();
-        self.addProperty("id", Long.toHexString(member.memberId()));
-        self.addProperty("name", services.settings().get(Setting.NAME));
-        return self;
+    private Json self() {
+        return new Json()
+                .put("id", Long.toHexString(member.memberId()))
+                .put("name", services.settings().get(Setting.NAME));
     }
 
-    private JsonArray permissions(List<String> roles) {
-        var list = new JsonArray();
+    private List<?> permissions(List<String> roles) {
+        var list = new ArrayList<Object>();
         roles.stream()
                 .flatMap(role -> member.users().auth().permissionsOf(role).orElse(List.of()).stream())
                 .distinct()
                 .forEach(permission -> {
                     int type = permission.type();
-                    var shown = new JsonObject();
-                    shown.addProperty("key", Base64Text.encode(permission.keys().key()));
-                    shown.addProperty("end", Base64Text.encode(permission.keys().rangeEnd()));
-                    shown.addProperty("read", type == KeyPermission.READ || type == KeyPermission.READ_WRITE);
-                    shown.addProperty("write", type == KeyPermission.WRITE || type == KeyPermission.READ_WRITE);
-                    list.add(shown);
+                    list.add(new Json()
+                            .put("key", Base64Text.encode(permission.keys().key()))
+                            .put("end", Base64Text.encode(permission.keys().rangeEnd()))
+                            .put("read", type == KeyPermission.READ || type == KeyPermission.READ_WRITE)
+                            .put("write", type == KeyPermission.WRITE || type == KeyPermission.READ_WRITE));
                 });
         return list;
     }

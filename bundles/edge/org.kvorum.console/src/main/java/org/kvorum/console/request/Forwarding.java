@@ -16,6 +16,7 @@ import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.concurrent.Futures;
+import org.kvorum.text.Json;
 
 /** Carries a request with its caller to the console of another member, and the response back. Thread-safe. */
 public record Forwarding(KvorumMember member) {
@@ -27,7 +28,7 @@ public record Forwarding(KvorumMember member) {
     private static final Duration ACTION_TIMEOUT = Duration.ofHours(12);
 
     /** Has another member carry out a request that was admitted here. */
-    CompletableFuture<JsonElement> send(long target, ConsoleRoute route, Query query) {
+    CompletableFuture<Object> send(long target, ConsoleRoute route, Query query) {
         var question = request(route, query).toString();
         return member.cluster()
                 .ask(target, TOPIC, question, route.writes() ? ACTION_TIMEOUT : DATA_TIMEOUT)
@@ -40,7 +41,7 @@ public record Forwarding(KvorumMember member) {
                         var title = route.place() == ConsoleRoute.Place.LEADER ? "The leader " : "Member ";
                         throw silence(title + MemberNames.of(member.cluster().members(), target), failure);
                     }
-                    return answers(false, new JsonObject());
+                    return answers(false, new Json());
                 });
     }
 
@@ -65,23 +66,20 @@ public record Forwarding(KvorumMember member) {
     }
 
     /** Adds to data whether their member has responded. */
-    static JsonElement answers(boolean answers, JsonObject data) {
-        data.addProperty("reachable", answers);
-        return data;
+    static Json answers(boolean answers, Json data) {
+        return data.put("reachable", answers);
     }
 
     /** The token stays here: a member that has restarted would not know it. */
-    private static JsonObject request(ConsoleRoute route, Query query) {
+    private static Json request(ConsoleRoute route, Query query) {
         var call = Objects.requireNonNull(query.caller().call());
-        var parameters = new JsonObject();
-        query.parameters().forEach(parameters::addProperty);
-        var request = new JsonObject();
-        request.addProperty("path", route.path());
-        request.add("parameters", parameters);
-        request.addProperty("certificate", call.certificateName());
-        request.addProperty("address", call.remoteAddress());
+        var request = new Json()
+                .put("path", route.path())
+                .put("parameters", query.parameters())
+                .put("certificate", call.certificateName())
+                .put("address", call.remoteAddress());
         if (query.caller().kind() == Caller.Kind.USER) {
-            request.addProperty("user", query.caller().username());
+            request.put("user", query.caller().username());
         }
         return request;
     }
@@ -112,10 +110,10 @@ public record Forwarding(KvorumMember member) {
             return "{\"answer\":" + json + "}";
         }
         var refusal = ConsoleException.of(failure);
-        var reply = new JsonObject();
-        reply.addProperty("status", refusal.status());
-        reply.addProperty("refusal", refusal.getMessage());
-        return reply.toString();
+        return new Json()
+                .put("status", refusal.status())
+                .put("refusal", refusal.getMessage())
+                .toString();
     }
 
     private static JsonElement answerIn(JsonObject reply) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -14,7 +15,12 @@ import org.kvorum.settings.Setting;
 
 final class SettingsTableTest {
     private static JsonObject row(String name, Map<String, String> given) {
-        return SettingsTable.of(new MemberSettings(given)).getAsJsonArray("settings").asList().stream()
+        return JsonParser.parseString(
+                        SettingsTable.of(new MemberSettings(given)).toString())
+                .getAsJsonObject()
+                .getAsJsonArray("settings")
+                .asList()
+                .stream()
                 .map(JsonElement::getAsJsonObject)
                 .filter(row -> row.get("name").getAsString().equals(name))
                 .findFirst()
