@@ -161,7 +161,8 @@ final class RegistrySearch {
                     new DiscoveryException("failed to join discovery cluster (" + failure.getMessage() + ")"));
             return;
         }
-        var pause = new Backoff(backoffUnit, backoffUnit.multipliedBy(BACKOFF_FACTOR_MAX)).delay(++failures);
+        var pause = new Backoff(backoffUnit, Duration.ofNanos(backoffUnit.toNanos() * BACKOFF_FACTOR_MAX))
+                .delay(++failures);
         LOG.atWarn()
                 .addKeyValue("error", Errors.of(failure).getMessage())
                 .addKeyValue("backoff", pause)
