@@ -86,11 +86,11 @@ final class TerminologyTest {
 
     @Test
     void findsWordsInPagesFlagsAndMetrics() {
-        assertThat(violations("docs/a.md", "It is gone for\ngood."))
+        assertThat(violations("a.md", "It is gone for\ngood."))
                 .singleElement()
                 .asString()
-                .contains("docs/a.md", "for good", "permanently");
-        assertThat(violations("docs/a.md", "`--backup-image-interval`, `kvorum_backup_proof_age`"))
+                .contains("a.md", "for good", "permanently");
+        assertThat(violations("a.md", "`--backup-image-interval`, `kvorum_backup_proof_age`"))
                 .hasSize(2);
     }
 
@@ -108,7 +108,7 @@ final class TerminologyTest {
 
     @Test
     void acceptsContainerImagesAndLongerWords() {
-        assertThat(violations("docs/a.md", "The container image has a verbose command."))
+        assertThat(violations("a.md", "The container image has a verbose command."))
                 .isEmpty();
     }
 

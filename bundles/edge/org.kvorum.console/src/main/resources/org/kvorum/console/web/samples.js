@@ -10,7 +10,7 @@ const KINDS = ['transactions', 'ranges', 'puts', 'deletes'];
 /** How often a page asks for new samples, in milliseconds. */
 export const RENEWAL = 4000;
 
-/** By the id of a member: `samples` by their time, the `latest` time, whether it is `reachable`, and its `top` lists. */
+/** By member ID: `samples` by time, the `latest` time, whether it is `reachable`, and its `top` lists. */
 const known = new Map();
 
 /** The colour of a member is the same in all charts, because the members are in the order of their names. */
