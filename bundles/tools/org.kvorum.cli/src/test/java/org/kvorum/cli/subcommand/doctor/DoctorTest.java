@@ -115,7 +115,7 @@ final class DoctorTest {
         assertThat(ctl.runUntil(LOST, "doctor", "--command-timeout", "1s")).isEqualTo(12);
         assertThat(ctl.output())
                 .contains(
-                        "It has 1 of 2 voters",
+                        "1 of 2 voters available",
                         "Only its /metrics",
                         "the most recent data is "
                                 + Long.toHexString(servers.get(0).memberId()));
