@@ -16,7 +16,7 @@ import org.kvorum.api.member.MemberStatus;
 import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.transport.PeerClient;
 import org.kvorum.api.transport.PeerLeaseResponse;
-import org.kvorum.api.transport.PeerQuestion;
+import org.kvorum.api.transport.PeerQuery;
 import org.kvorum.api.transport.PeerUnavailableException;
 import org.kvorum.api.transport.PeerVersions;
 import org.kvorum.api.transport.PromoteReply;
@@ -188,12 +188,12 @@ final class SimPeerClient implements PeerClient {
     }
 
     @Override
-    public CompletionStage<Optional<Bytes>> answer(List<String> urls, PeerQuestion question, Duration timeout) {
+    public CompletionStage<Optional<Bytes>> answer(List<String> urls, PeerQuery question, Duration timeout) {
         return ask(urls, timeout, target -> target.service().answer(question));
     }
 
     @Override
-    public CompletionStage<Optional<String>> question(List<String> urls, PeerQuestion question, Duration timeout) {
+    public CompletionStage<Optional<String>> question(List<String> urls, PeerQuery question, Duration timeout) {
         return ask(
                 urls,
                 timeout,

@@ -25,7 +25,7 @@ import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.transport.PeerHandler;
 import org.kvorum.api.transport.PeerLeaseResponse;
-import org.kvorum.api.transport.PeerQuestion;
+import org.kvorum.api.transport.PeerQuery;
 import org.kvorum.api.transport.PeerService;
 import org.kvorum.api.transport.PeerVersions;
 import org.kvorum.api.transport.PromoteReply;
@@ -279,12 +279,12 @@ final class Node implements PeerHandler, PeerService, AutoCloseable {
     }
 
     @Override
-    public CompletionStage<Optional<Bytes>> answer(PeerQuestion question) {
+    public CompletionStage<Optional<Bytes>> answer(PeerQuery question) {
         return CompletableFuture.completedFuture(Optional.empty());
     }
 
     @Override
-    public Optional<String> question(PeerQuestion question) {
+    public Optional<String> question(PeerQuery question) {
         return Optional.empty();
     }
 

@@ -27,7 +27,7 @@ import org.kvorum.server.admission.Admission;
 import org.kvorum.server.apply.Applier;
 import org.kvorum.server.auth.Logins;
 import org.kvorum.server.cluster.LiveMemberGuard;
-import org.kvorum.server.cluster.Questions;
+import org.kvorum.server.cluster.MemberQueries;
 import org.kvorum.server.cluster.RaftPeerHandler;
 import org.kvorum.server.lease.LeaderLeases;
 import org.kvorum.server.lease.LeaseExpiry;
@@ -152,7 +152,7 @@ final class MemberAssembly {
         leaseExpiry = newLeaseExpiry();
         revisionClock = newRevisionClock();
         var leases = newLeaderLeases();
-        var questions = new Questions(
+        var questions = new MemberQueries(
                 data.memberId(), data.membership()::member, raft.peers::client, loops.raft(), resources.random());
         roles = newRoles(leases, questions);
 
@@ -261,7 +261,7 @@ final class MemberAssembly {
                 runtime.failPoints());
     }
 
-    private Roles newRoles(LeaderLeases leases, Questions questions) {
+    private Roles newRoles(LeaderLeases leases, MemberQueries questions) {
         var machine = state.machine;
         var largeReads = new FairExecutor(runtime.loops().reads());
         var reads = new Reads(runtime, machine.store(), state.permissions, raft.barrier, state.times, largeReads);

@@ -64,10 +64,10 @@ public interface PeerClient extends AutoCloseable {
      * Notifies a Kvorum member that it should fetch a query and respond to it ({@code POST /kvorum/question}).
      * Completes with the response; empty if the member accepts no such queries.
      */
-    CompletionStage<Optional<Bytes>> answer(List<String> urls, PeerQuestion question, Duration timeout);
+    CompletionStage<Optional<Bytes>> answer(List<String> urls, PeerQuery question, Duration timeout);
 
     /** Fetches a query from the member that has named it ({@code POST /kvorum/ticket}); empty if it has none. */
-    CompletionStage<Optional<String>> question(List<String> urls, PeerQuestion question, Duration timeout);
+    CompletionStage<Optional<String>> question(List<String> urls, PeerQuery question, Duration timeout);
 
     /**
      * Sends a proposal for a process that takes no part in the consensus ({@code POST /raft}). Completes when the

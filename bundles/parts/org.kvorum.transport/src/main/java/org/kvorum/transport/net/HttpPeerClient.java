@@ -29,7 +29,7 @@ import org.kvorum.api.member.MemberStatus;
 import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.transport.PeerClient;
 import org.kvorum.api.transport.PeerLeaseResponse;
-import org.kvorum.api.transport.PeerQuestion;
+import org.kvorum.api.transport.PeerQuery;
 import org.kvorum.api.transport.PeerUnavailableException;
 import org.kvorum.api.transport.PeerVersions;
 import org.kvorum.api.transport.PromoteReply;
@@ -213,13 +213,13 @@ public final class HttpPeerClient implements PeerClient {
     }
 
     @Override
-    public CompletionStage<Optional<Bytes>> answer(List<String> urls, PeerQuestion question, Duration timeout) {
-        return bodyAt(urls, timeout, QuestionPath.write(QuestionPath.ANSWER, question));
+    public CompletionStage<Optional<Bytes>> answer(List<String> urls, PeerQuery question, Duration timeout) {
+        return bodyAt(urls, timeout, QueryPath.write(QueryPath.ANSWER, question));
     }
 
     @Override
-    public CompletionStage<Optional<String>> question(List<String> urls, PeerQuestion question, Duration timeout) {
-        return bodyAt(urls, timeout, QuestionPath.write(QuestionPath.FETCH, question))
+    public CompletionStage<Optional<String>> question(List<String> urls, PeerQuery question, Duration timeout) {
+        return bodyAt(urls, timeout, QueryPath.write(QueryPath.FETCH, question))
                 .thenApply(body -> body.map(Bytes::toStringUtf8));
     }
 

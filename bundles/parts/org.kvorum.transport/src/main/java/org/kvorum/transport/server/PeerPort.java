@@ -94,7 +94,7 @@ public final class PeerPort implements AutoCloseable {
     public void serve(TransportContext local, Directory directory, PeerService service) {
         var endpoints = new RaftEndpoints(local, directory);
         raft = endpoints;
-        router = new PeerRouter(endpoints, new QuestionEndpoints(local, service))::open;
+        router = new PeerRouter(endpoints, new PeerRequestEndpoints(local, service))::open;
     }
 
     /** Responds for a member that waits for its repair, from now on. */

@@ -11,9 +11,9 @@ final class PeerRouter {
     private static final int NO_BODY_BYTES_MAX = 1 << 20;
 
     private final RaftEndpoints raft;
-    private final QuestionEndpoints questions;
+    private final PeerRequestEndpoints questions;
 
-    PeerRouter(RaftEndpoints raft, QuestionEndpoints questions) {
+    PeerRouter(RaftEndpoints raft, PeerRequestEndpoints questions) {
         this.raft = raft;
         this.questions = questions;
     }

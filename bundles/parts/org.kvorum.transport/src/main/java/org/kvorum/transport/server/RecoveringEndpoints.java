@@ -56,7 +56,7 @@ final class RecoveringEndpoints {
         var unused = handler.report()
                 .whenComplete((report, failure) -> loop.run(() -> {
                     if (failure == null) {
-                        exchange.answer(QuestionEndpoints.status(Optional.empty(), Optional.of(report)));
+                        exchange.answer(PeerRequestEndpoints.status(Optional.empty(), Optional.of(report)));
                     } else {
                         LOG.atWarn().addKeyValue("error", failure.toString()).log("failed to handle a peer request");
                         exchange.answer(HttpResponses.internalError());

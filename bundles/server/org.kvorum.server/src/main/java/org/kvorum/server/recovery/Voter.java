@@ -18,7 +18,7 @@ import org.kvorum.api.member.RequestException;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.transport.PeerCall;
 import org.kvorum.api.transport.PeerLeaseResponse;
-import org.kvorum.api.transport.PeerQuestion;
+import org.kvorum.api.transport.PeerQuery;
 import org.kvorum.api.transport.PeerService;
 import org.kvorum.api.transport.PeerVersions;
 import org.kvorum.api.transport.PromoteReply;
@@ -302,12 +302,12 @@ final class Voter implements ConsensusOutput, PeerService, AutoCloseable {
     }
 
     @Override
-    public CompletionStage<Optional<Bytes>> answer(PeerQuestion question) {
+    public CompletionStage<Optional<Bytes>> answer(PeerQuery question) {
         return refused();
     }
 
     @Override
-    public Optional<String> question(PeerQuestion question) {
+    public Optional<String> question(PeerQuery question) {
         return Optional.empty();
     }
 

@@ -16,8 +16,8 @@ import org.kvorum.api.member.MemberInfo;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.RequestText;
 import org.kvorum.concurrent.Cancellable;
+import org.kvorum.server.cluster.MemberQueries;
 import org.kvorum.server.cluster.Promotion;
-import org.kvorum.server.cluster.Questions;
 import org.kvorum.server.cluster.Reconfiguration;
 
 /** The requests for the membership. */
@@ -26,7 +26,7 @@ public record ClusterRequests(
         Membership membership,
         Reconfiguration reconfiguration,
         Promotion promotion,
-        Questions questions)
+        MemberQueries questions)
         implements MemberCluster {
     @Override
     public List<MemberInfo> members() {

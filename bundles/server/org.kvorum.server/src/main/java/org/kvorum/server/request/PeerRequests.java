@@ -16,7 +16,7 @@ import org.kvorum.api.member.MemberStatus;
 import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.api.transport.PeerLeaseResponse;
-import org.kvorum.api.transport.PeerQuestion;
+import org.kvorum.api.transport.PeerQuery;
 import org.kvorum.api.transport.PeerService;
 import org.kvorum.api.transport.PeerVersions;
 import org.kvorum.api.transport.PromoteReply;
@@ -24,8 +24,8 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.command.RequestText;
 import org.kvorum.server.admission.Admission;
 import org.kvorum.server.cluster.ClusterVersions;
+import org.kvorum.server.cluster.MemberQueries;
 import org.kvorum.server.cluster.Promotion;
-import org.kvorum.server.cluster.Questions;
 import org.kvorum.server.lease.LeaderLeases;
 import org.kvorum.server.runtime.MemberRuntime;
 import org.kvorum.server.state.StateMachine;
@@ -40,7 +40,7 @@ public record PeerRequests(
         LeaderLeases leases,
         Promotion promotion,
         RecoveryRequests recoveries,
-        Questions questions)
+        MemberQueries questions)
         implements PeerService {
     @Override
     public List<MemberInfo> members() {
@@ -113,12 +113,12 @@ public record PeerRequests(
     }
 
     @Override
-    public CompletionStage<Optional<Bytes>> answer(PeerQuestion question) {
+    public CompletionStage<Optional<Bytes>> answer(PeerQuery question) {
         return questions.answer(question);
     }
 
     @Override
-    public Optional<String> question(PeerQuestion question) {
+    public Optional<String> question(PeerQuery question) {
         return questions.question(question);
     }
 

@@ -2,27 +2,27 @@
 package org.kvorum.transport.net;
 
 import java.util.Optional;
-import org.kvorum.api.transport.PeerQuestion;
+import org.kvorum.api.transport.PeerQuery;
 
 /** The name of a query as a path: {@code PREFIX/SENDER/TOPIC/TICKET}. Only Kvorum members use it. */
-public final class QuestionPath {
+public final class QueryPath {
     /** The beginning of the path that requests a response. */
     public static final String ANSWER = "/kvorum/question/";
 
     /** The beginning of the path that fetches the query. */
     public static final String FETCH = "/kvorum/ticket/";
 
-    private QuestionPath() {}
+    private QueryPath() {}
 
-    static String write(String prefix, PeerQuestion question) {
+    static String write(String prefix, PeerQuery question) {
         return prefix + Long.toHexString(question.sender()) + "/" + question.topic() + "/" + question.ticket();
     }
 
     /** Reads a path that begins with the prefix; empty if it is malformed. */
-    public static Optional<PeerQuestion> read(String prefix, String path) {
+    public static Optional<PeerQuery> read(String prefix, String path) {
         var parts = path.substring(prefix.length()).split("/", -1);
         return parts.length == 3 && parts[1].matches("[a-z.]{1,100}") && parts[2].matches("[\\w-]{1,100}")
-                ? PeerHeaders.id(parts[0]).map(sender -> new PeerQuestion(sender, parts[1], parts[2]))
+                ? PeerHeaders.id(parts[0]).map(sender -> new PeerQuery(sender, parts[1], parts[2]))
                 : Optional.empty();
     }
 }

@@ -9,4 +9,4 @@ package org.kvorum.api.transport;
  * @param topic selects the bundle that responds; lower-case letters and dots
  * @param ticket a random string that is valid for one fetch; letters, digits and hyphens
  */
-public record PeerQuestion(long sender, String topic, String ticket) {}
+public record PeerQuery(long sender, String topic, String ticket) {}

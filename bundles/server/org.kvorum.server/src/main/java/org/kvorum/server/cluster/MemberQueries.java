@@ -17,7 +17,7 @@ import org.kvorum.api.member.MemberCluster;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.api.transport.PeerClient;
-import org.kvorum.api.transport.PeerQuestion;
+import org.kvorum.api.transport.PeerQuery;
 import org.kvorum.api.transport.PeerService;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.concurrent.Cancellable;
@@ -30,7 +30,7 @@ import org.kvorum.concurrent.EventLoop;
  * gets only a ticket, and with that fetches the query from the address that the member list has for the sender. This
  * also tells the sender whether its query has arrived.
  */
-public final class Questions {
+public final class MemberQueries {
     private static final Duration FETCH_TIMEOUT = Duration.ofSeconds(3);
 
     private final long memberId;
@@ -41,14 +41,14 @@ public final class Questions {
     private final Map<String, Function<String, CompletionStage<Bytes>>> handlers = new ConcurrentHashMap<>();
 
     /** The queries that have not been fetched, by the name that their receiver will send. */
-    private final Map<PeerQuestion, String> unfetched = new ConcurrentHashMap<>();
+    private final Map<PeerQuery, String> unfetched = new ConcurrentHashMap<>();
 
     /**
      * Creates an object without topics.
      *
      * @param members finds a member in the member list
      */
-    public Questions(
+    public MemberQueries(
             long memberId,
             LongFunction<Optional<MemberInfo>> members,
             Supplier<PeerClient> client,
@@ -68,7 +68,7 @@ public final class Questions {
             return RequestException.failed(ErrorCode.MEMBER_NOT_FOUND);
         }
         var ticket = new UUID(random.nextLong(), random.nextLong()).toString();
-        var fetch = new PeerQuestion(id, topic, ticket);
+        var fetch = new PeerQuery(id, topic, ticket);
         unfetched.put(fetch, question);
         var answer = new CompletableFuture<Optional<Bytes>>();
         var timer = timers.schedule(FETCH_TIMEOUT, () -> {
@@ -77,7 +77,7 @@ public final class Questions {
             }
         });
         var unused = client.get()
-                .answer(receiver.get().peerUrls(), new PeerQuestion(memberId, topic, ticket), timeout)
+                .answer(receiver.get().peerUrls(), new PeerQuery(memberId, topic, ticket), timeout)
                 .whenComplete((text, failure) -> {
                     timer.cancel();
                     boolean fetched = unfetched.remove(fetch) == null;
@@ -98,7 +98,7 @@ public final class Questions {
     }
 
     /** See {@link PeerService#answer}. */
-    public CompletionStage<Optional<Bytes>> answer(PeerQuestion named) {
+    public CompletionStage<Optional<Bytes>> answer(PeerQuery named) {
         var handler = handlers.get(named.topic());
         var sender = members.apply(named.sender());
         CompletionStage<Optional<Bytes>> none = CompletableFuture.completedFuture(Optional.empty());
@@ -107,16 +107,14 @@ public final class Questions {
         }
         return client.get()
                 .question(
-                        sender.get().peerUrls(),
-                        new PeerQuestion(memberId, named.topic(), named.ticket()),
-                        FETCH_TIMEOUT)
+                        sender.get().peerUrls(), new PeerQuery(memberId, named.topic(), named.ticket()), FETCH_TIMEOUT)
                 .thenCompose(question -> question.isEmpty()
                         ? none
                         : handler.apply(question.get()).thenApply(Optional::of));
     }
 
     /** See {@link PeerService#question}. */
-    public Optional<String> question(PeerQuestion fetch) {
+    public Optional<String> question(PeerQuery fetch) {
         return Optional.ofNullable(unfetched.remove(fetch));
     }
 }

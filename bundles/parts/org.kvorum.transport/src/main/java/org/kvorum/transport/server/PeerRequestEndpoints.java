@@ -17,7 +17,7 @@ import org.kvorum.api.member.Inspection;
 import org.kvorum.api.member.MemberStatus;
 import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.transport.PeerLeaseResponse;
-import org.kvorum.api.transport.PeerQuestion;
+import org.kvorum.api.transport.PeerQuery;
 import org.kvorum.api.transport.PeerService;
 import org.kvorum.api.transport.PromoteReply;
 import org.kvorum.bytes.Bytes;
@@ -27,15 +27,15 @@ import org.kvorum.transport.net.HttpPeerClient;
 import org.kvorum.transport.net.JsonResponses;
 import org.kvorum.transport.net.LeaseMessages;
 import org.kvorum.transport.net.PeerHeaders;
-import org.kvorum.transport.net.QuestionPath;
+import org.kvorum.transport.net.QueryPath;
 import org.kvorum.transport.peer.TransportContext;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Responds to the requests of other members that are not Raft messages. */
 @SuppressWarnings("FutureReturnValueIgnored") // a failure closes the connection, and the close is handled
-final class QuestionEndpoints {
-    private static final Logger LOG = LoggerFactory.getLogger(QuestionEndpoints.class);
+final class PeerRequestEndpoints {
+    private static final Logger LOG = LoggerFactory.getLogger(PeerRequestEndpoints.class);
     private static final String PROMOTE = "/members/promote/";
     private static final String PROTOBUF = "application/protobuf";
     private static final String JSON = "application/json";
@@ -47,7 +47,7 @@ final class QuestionEndpoints {
     private final TransportContext local;
     private final PeerService service;
 
-    QuestionEndpoints(TransportContext local, PeerService service) {
+    PeerRequestEndpoints(TransportContext local, PeerService service) {
         this.local = local;
         this.service = service;
     }
@@ -69,12 +69,12 @@ final class QuestionEndpoints {
                     promote(exchange, path.substring(PROMOTE.length()));
                 } else if (path.startsWith(HttpPeerClient.DATABASE_PATH)) {
                     post(exchange, body, this::database);
-                } else if (path.startsWith(QuestionPath.ANSWER)) {
-                    named(exchange, QuestionPath.ANSWER, question -> answerOf(exchange, question));
-                } else if (path.startsWith(QuestionPath.FETCH)) {
+                } else if (path.startsWith(QueryPath.ANSWER)) {
+                    named(exchange, QueryPath.ANSWER, question -> answerOf(exchange, question));
+                } else if (path.startsWith(QueryPath.FETCH)) {
                     named(
                             exchange,
-                            QuestionPath.FETCH,
+                            QueryPath.FETCH,
                             question -> exchange.answer(
                                     binary(service.question(question).map(Bytes::utf8))));
                 } else {
@@ -119,9 +119,9 @@ final class QuestionEndpoints {
                         () -> exchange.answer(HttpResponses.notFound()));
     }
 
-    private static void named(PeerExchange exchange, String prefix, Consumer<PeerQuestion> handler) {
+    private static void named(PeerExchange exchange, String prefix, Consumer<PeerQuery> handler) {
         if (exchange.is("POST")) {
-            QuestionPath.read(prefix, exchange.path())
+            QueryPath.read(prefix, exchange.path())
                     .ifPresentOrElse(handler, () -> exchange.answer(HttpResponses.notFound()));
         } else {
             exchange.answer(HttpResponses.methodNotAllowed("POST"));
@@ -129,11 +129,11 @@ final class QuestionEndpoints {
     }
 
     /** The response may take hours. The {@link ReceivingTimeout} spares a connection that is not being read. */
-    private void answerOf(PeerExchange exchange, PeerQuestion question) {
+    private void answerOf(PeerExchange exchange, PeerQuery question) {
         var connection = exchange.channel().config();
         connection.setAutoRead(false);
         var answer = service.answer(question).whenComplete((text, failure) -> connection.setAutoRead(true));
-        later(exchange, answer, QuestionEndpoints::binary, HttpResponses.internalError());
+        later(exchange, answer, PeerRequestEndpoints::binary, HttpResponses.internalError());
     }
 
     private static FullHttpResponse binary(Optional<Bytes> body) {
@@ -189,7 +189,7 @@ final class QuestionEndpoints {
         later(
                 exchange,
                 service.renewLease(LeaseMessages.readRenewal(body)),
-                QuestionEndpoints::lease,
+                PeerRequestEndpoints::lease,
                 HttpResponses.internalError());
     }
 
@@ -198,7 +198,7 @@ final class QuestionEndpoints {
         later(
                 exchange,
                 service.leaseTimeToLive(question.leaseId(), question.withKeys()),
-                QuestionEndpoints::lease,
+                PeerRequestEndpoints::lease,
                 HttpResponses.internalError());
     }
 
