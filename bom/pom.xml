@@ -58,7 +58,7 @@
         <artifactId>bcpkix-jdk18on</artifactId>
         <version>${bouncycastle.version}</version>
       </dependency>
-      <!-- One for each directory of bundles/; `./mvnw -pl itests/published test -Dkvorum.rewrite` writes them again. -->
+      <!-- One per directory of bundles/; `./mvnw -pl itests/published test -Dkvorum.rewrite` writes them again. -->
       <dependency>
         <groupId>org.kvorum</groupId>
         <artifactId>org.kvorum.admin</artifactId>
