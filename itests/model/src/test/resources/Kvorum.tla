@@ -16,7 +16,7 @@
 EXTENDS Naturals, Sequences, FiniteSets
 
 CONSTANTS Members, MaxTerm, MaxEntries, MaxCrashes,
-          Founders,     \* the first voters
+          InitialMembers,     \* the first voters
           MaxChanges,   \* the most changes of the membership in a log
           Mistake       \* "none", or the name of a wrong rule that TLC must find
 
@@ -35,14 +35,14 @@ vars == <<term, leaders, log, commit, saved, applied, acknowledged, asked, crash
 Max(a, b) == IF a < b THEN b ELSE a
 Last(m) == Len(log[m])
 TermAt(m, n) == IF n = 0 THEN 1 ELSE log[m][n].term
-VotersAt(m, n) == IF n = 0 THEN Founders ELSE log[m][n].voters
+VotersAt(m, n) == IF n = 0 THEN InitialMembers ELSE log[m][n].voters
 Voters(m) == VotersAt(m, applied[m])
 Changes(m, from, to) == {n \in from .. to : VotersAt(m, n) # VotersAt(m, n - 1)}
 IsMajority(some, m) == 2 * Cardinality(some \cap Voters(m)) > Cardinality(Voters(m))
 HasCommittedInTerm(m) == m \in leaders /\ TermAt(m, commit[m]) = term[m]
 
 Init ==
-    /\ leaders = {CHOOSE first \in Founders : TRUE}
+    /\ leaders = {CHOOSE first \in InitialMembers : TRUE}
     /\ term = [m \in Members |-> 1]
     /\ log = [m \in Members |-> <<>>]
     /\ commit = [m \in Members |-> 0]

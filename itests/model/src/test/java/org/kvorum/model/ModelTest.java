@@ -60,7 +60,7 @@ final class ModelTest {
         }
         Files.writeString(directory.resolve("Kvorum.cfg"), """
                 SPECIFICATION Spec
-                CONSTANTS Members = {a, b, c} MaxTerm = 2 MaxChanges = 2 Initial members = {%s} MaxEntries = %d MaxCrashes = %d Mistake = "%s"
+                CONSTANTS Members = {a, b, c} MaxTerm = 2 MaxChanges = 2 InitialMembers = {%s} MaxEntries = %d MaxCrashes = %d Mistake = "%s"
                 INVARIANTS LocalReadsAreFresh ConfirmedReadsAreFresh OneLeaderInATerm CommittedEntriesAgree
                 """.formatted(initialMembers, entries, crashes, mistake));
         var output = directory.resolve("output");

@@ -20,12 +20,12 @@ import org.kvorum.api.transport.PeerClient;
 import org.kvorum.concurrent.EventLoop;
 import org.kvorum.server.cluster.Peers;
 import org.kvorum.server.cluster.Reconfiguration;
-import org.kvorum.server.recovery.Quarantine;
 import org.kvorum.server.runtime.Extensions;
 import org.kvorum.server.runtime.MemberRuntime;
 import org.kvorum.server.start.FindingFile;
 import org.kvorum.server.state.DatabaseSnapshots;
 import org.kvorum.server.state.Defragmentation;
+import org.kvorum.server.state.Quarantine;
 
 /** A running member for one of its extensions. See {@link SupervisedMember}. */
 record Supervised(

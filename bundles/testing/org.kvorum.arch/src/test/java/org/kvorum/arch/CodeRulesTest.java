@@ -23,7 +23,7 @@ final class CodeRulesTest {
     /** The classes that may have one, and why. */
     private static final Map<String, String> WITH_MUTABLE_STATICS = Map.of(
             "Setting", "its table is filled only while the class is initialized",
-            "Method", "its table is filled only while the class is initialized",
+            "ApiMethod", "its table is filled only while the class is initialized",
             "SystemEnvironment", "a process has one heap",
             "FreePorts", "the servers of a process must not get the same port",
             "BboltView", "a scratch buffer for each thread");
@@ -31,7 +31,7 @@ final class CodeRulesTest {
     private static final Pattern UNWRAPPING = Pattern.compile("instanceof (Completion|Execution)Exception");
 
     /** {@code UnexpectedErrors} is below {@code api}, and also looks into the wrappers of Netty. */
-    private static final Set<String> UNWRAPPERS = Set.of("Futures", "Defects");
+    private static final Set<String> UNWRAPPERS = Set.of("Futures", "UnexpectedErrors");
 
     @Test
     void membersOfOneProcessShareNoMutableStatics() {

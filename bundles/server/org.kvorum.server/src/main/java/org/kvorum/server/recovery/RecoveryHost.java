@@ -55,6 +55,7 @@ import org.kvorum.server.settings.ServerSettings;
 import org.kvorum.server.start.MemberParts;
 import org.kvorum.server.start.WalMetadata;
 import org.kvorum.server.state.EngineRecord;
+import org.kvorum.server.state.Quarantine;
 import org.kvorum.server.state.ReceivedDatabases;
 import org.kvorum.settings.Setting;
 import org.kvorum.text.FileFailure;

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.kvorum.cli.command.Subcommand;
-import org.kvorum.cli.subcommand.auth.AuthCommand;
+import org.kvorum.cli.subcommand.auth.AuthSubcommand;
 import org.kvorum.cli.subcommand.auth.RoleCommand;
 import org.kvorum.cli.subcommand.auth.UserCommand;
 import org.kvorum.cli.subcommand.check.CheckCommand;
@@ -59,7 +59,7 @@ public final class CtlCommands {
     private static Subcommand make(String name) {
         return switch (name) {
             case "alarm" -> AlarmCommand.command();
-            case "auth" -> AuthCommand.command();
+            case "auth" -> AuthSubcommand.command();
             case "check" -> CheckCommand.command();
             case "compaction" -> CompactionCommand.command();
             case "defrag" -> DefragCommand.command();

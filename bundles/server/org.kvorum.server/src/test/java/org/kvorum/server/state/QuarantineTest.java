@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.server.recovery;
+package org.kvorum.server.state;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

@@ -20,10 +20,10 @@ import org.kvorum.proto.etcdserverpb.AuthUserGrantRoleRequest;
 import org.kvorum.proto.etcdserverpb.AuthUserGrantRoleResponse;
 
 /** {@code auth}. */
-public final class AuthCommand {
+public final class AuthSubcommand {
     private static final String ROOT = "root";
 
-    private AuthCommand() {}
+    private AuthSubcommand() {}
 
     /** Returns the command. */
     public static Subcommand command() {
@@ -37,18 +37,19 @@ public final class AuthCommand {
                                         kvorumctl auth enable
                                         kvorumctl user add root:secret && kvorumctl auth enable
                                         """),
-                        AuthCommand::enable),
-                Subcommand.of(Manual.of("disable", "", "Disable authentication").examples("""
+                        AuthSubcommand::enable),
+                Subcommand.of(
+                        Manual.of("disable", "", "Disable authentication").examples("""
                                 kvorumctl --user root:secret auth disable
                                 kvorumctl --user root auth disable          # prompts for the password
-                                """), AuthCommand::disable),
+                                """), AuthSubcommand::disable),
                 Subcommand.of(
                         Manual.of("status", "", "Show whether authentication is enabled")
                                 .examples("""
                                 kvorumctl auth status
                                 kvorumctl auth status -w json
                                 """),
-                        AuthCommand::status));
+                        AuthSubcommand::status));
     }
 
     private static int status(Invocation call) {

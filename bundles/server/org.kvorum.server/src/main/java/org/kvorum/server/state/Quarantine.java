@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.server.recovery;
+package org.kvorum.server.state;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -18,9 +18,6 @@ import org.kvorum.api.extension.RecoveringMember;
 import org.kvorum.server.settings.ServerSettings;
 import org.kvorum.server.start.Bootstrap;
 import org.kvorum.server.start.FindingFile;
-import org.kvorum.server.state.EngineRecord;
-import org.kvorum.server.state.EngineStores;
-import org.kvorum.server.state.ReceivedDatabases;
 import org.kvorum.server.times.TimesFile;
 import org.kvorum.settings.MemberSettings;
 import org.kvorum.settings.Setting;
@@ -59,7 +56,7 @@ public record Quarantine(Environment environment, ServerSettings options) {
     }
 
     /** Moves all data, and returns the directory. The log goes first: a member must never start on it again. */
-    Path moveAll(boolean doubtful) throws IOException {
+    public Path moveAll(boolean doubtful) throws IOException {
         var directory = newDirectory(doubtful);
         var log = options.wal().walDirectory().toAbsolutePath();
         if (!options.get(Setting.WAL_DIR).isEmpty() && disk().exists(log)) {
@@ -85,7 +82,7 @@ public record Quarantine(Environment environment, ServerSettings options) {
      *
      * @param keptIndex the index of a received database that stays; 0 for none
      */
-    Path moveStore(long keptIndex, boolean doubtful) throws IOException {
+    public Path moveStore(long keptIndex, boolean doubtful) throws IOException {
         // A store that differs from the others may be intact, and belong to another history.
         var directory = newDirectory(doubtful || disk().exists(new FindingFile(disk(), options).path()));
         for (var name : disk().list(options.snapDirectory())) {
@@ -111,7 +108,7 @@ public record Quarantine(Environment environment, ServerSettings options) {
      *
      * @param withLog whether to include the segments of the WAL
      */
-    List<String> inventory(boolean withLog) throws IOException {
+    public List<String> inventory(boolean withLog) throws IOException {
         var paths = new ArrayList<>(List.of(
                 options.snapDirectory().resolve("db"),
                 new EngineRecord(disk(), options.ownDirectory()).path(),
