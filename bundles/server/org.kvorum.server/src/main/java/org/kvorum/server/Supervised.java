@@ -23,9 +23,9 @@ import org.kvorum.server.cluster.Reconfiguration;
 import org.kvorum.server.runtime.Extensions;
 import org.kvorum.server.runtime.MemberRuntime;
 import org.kvorum.server.start.FindingFile;
+import org.kvorum.server.start.Quarantine;
 import org.kvorum.server.state.DatabaseSnapshots;
 import org.kvorum.server.state.Defragmentation;
-import org.kvorum.server.state.Quarantine;
 
 /** A running member for one of its extensions. See {@link SupervisedMember}. */
 record Supervised(

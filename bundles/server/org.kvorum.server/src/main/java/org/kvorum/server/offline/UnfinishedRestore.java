@@ -7,9 +7,9 @@ import org.kvorum.api.member.StartException;
 import org.kvorum.api.offline.OfflineTools;
 import org.kvorum.server.settings.ServerSettings;
 import org.kvorum.server.start.MemberParts;
+import org.kvorum.server.start.Quarantine;
 import org.kvorum.server.state.EngineRecord;
 import org.kvorum.server.state.EngineStores;
-import org.kvorum.server.state.Quarantine;
 import org.kvorum.settings.Setting;
 import org.kvorum.text.FileFailure;
 

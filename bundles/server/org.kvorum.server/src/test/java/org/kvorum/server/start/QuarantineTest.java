@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.server.state;
+package org.kvorum.server.start;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

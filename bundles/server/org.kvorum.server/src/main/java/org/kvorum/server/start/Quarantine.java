@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.server.state;
+package org.kvorum.server.start;
 
 import java.io.IOException;
 import java.nio.file.Path;
@@ -16,8 +16,9 @@ import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.SmallFiles;
 import org.kvorum.api.extension.RecoveringMember;
 import org.kvorum.server.settings.ServerSettings;
-import org.kvorum.server.start.Bootstrap;
-import org.kvorum.server.start.FindingFile;
+import org.kvorum.server.state.EngineRecord;
+import org.kvorum.server.state.EngineStores;
+import org.kvorum.server.state.ReceivedDatabases;
 import org.kvorum.server.times.TimesFile;
 import org.kvorum.settings.MemberSettings;
 import org.kvorum.settings.Setting;
