@@ -44,7 +44,9 @@ final class CertificateSignature {
     CertificateSignature(List<ASN1Encodable> parts) throws IOException {
         signed = Der.bytes(parts.get(0));
         algorithm = AlgorithmIdentifier.getInstance(parts.get(1));
-        value = ASN1BitString.getInstance(parts.get(2)).getBytes();
+        var bits = ASN1BitString.getInstance(parts.get(2));
+        // As in Go, a signature with unused bits is parsed, but does not verify.
+        value = bits.getPadBits() == 0 ? bits.getBytes() : new byte[0];
     }
 
     byte[] signed() {

@@ -79,8 +79,8 @@ final class Console implements WebPages, AutoCloseable {
         this.sessions = new ConsoleSessions(member, services);
         this.router = new ConsoleRouter(member, sessions, routes());
         this.topics = List.of(
-                member.cluster().answer(Forwarding.TOPIC, router::answerForwarded),
-                member.cluster().answer(StatusSource.TOPIC, statusSource::answer));
+                member.cluster().handleQueries(Forwarding.TOPIC, router::answerForwarded),
+                member.cluster().handleQueries(StatusSource.TOPIC, statusSource::answer));
     }
 
     /** Returns all kinds of requests. Those for root show keys or settings without a check of permissions. */

@@ -48,21 +48,21 @@ public interface MemberCluster {
      * Sends a query to a bundle of another member, over the peer port. Needs no quorum, and checks no permissions. The
      * query is delivered at most once.
      *
-     * @param topic as the bundle has given it to {@link #answer}
+     * @param topic as the bundle has given it to {@link #handleQueries}
      * @param timeout the time for the response. A member that does not accept the query times out after a few seconds
      * @return the response; empty if the member accepts no queries of this topic, as an etcd does. Fails with
      *     {@link ErrorCode#MEMBER_NOT_FOUND}, with {@link ErrorCode#UNREACHABLE} if the member has not received the
      *     query, or with {@link ErrorCode#TIMEOUT} if it has received it, but its response is missing
      */
-    CompletableFuture<Optional<Bytes>> ask(long id, String topic, String question, Duration timeout);
+    CompletableFuture<Optional<Bytes>> query(long id, String topic, String request, Duration timeout);
 
     /**
-     * Registers a handler for the {@linkplain #ask queries} of other members. Only those in the member list can send
+     * Registers a handler for the {@linkplain #query queries} of other members. Only those in the member list can send
      * them.
      *
      * @param topic lower-case letters and dots, such as the name of the bundle; replaces an earlier handler of it
      * @param handler called on an event loop; must not block
      * @return unregisters the handler
      */
-    Cancellable answer(String topic, Function<String, CompletionStage<Bytes>> handler);
+    Cancellable handleQueries(String topic, Function<String, CompletionStage<Bytes>> handler);
 }

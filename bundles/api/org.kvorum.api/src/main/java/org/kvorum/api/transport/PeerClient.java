@@ -61,8 +61,8 @@ public interface PeerClient extends AutoCloseable {
     CompletionStage<Void> requestDatabase(List<String> urls, long to, Duration timeout);
 
     /**
-     * Notifies a Kvorum member that it should fetch a query and respond to it ({@code POST /kvorum/question}).
-     * Completes with the response; empty if the member accepts no such queries.
+     * Notifies a Kvorum member that it should fetch a query and respond to it ({@code POST /kvorum/query}). Completes
+     * with the response; empty if the member accepts no such queries.
      */
     CompletionStage<Optional<Bytes>> answer(List<String> urls, PeerQuery question, Duration timeout);
 

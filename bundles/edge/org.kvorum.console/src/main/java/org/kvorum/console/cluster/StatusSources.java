@@ -74,7 +74,7 @@ record StatusSources(KvorumMember member, List<MemberInfo> members, StatusSource
             return own.answer(question).toCompletableFuture();
         }
         return member.cluster()
-                .ask(asked.get().id(), StatusSource.TOPIC, question, StatusSource.TIMEOUT)
+                .query(asked.get().id(), StatusSource.TOPIC, question, StatusSource.TIMEOUT)
                 .exceptionallyCompose(failure ->
                         failed("no response at " + String.join(", ", asked.get().peerUrls())))
                 .thenCompose(answer -> answer.map(CompletableFuture::completedFuture)

@@ -31,7 +31,7 @@ public record Forwarding(KvorumMember member) {
     CompletableFuture<Object> send(long target, ConsoleRoute route, Query query) {
         var question = request(route, query).toString();
         return member.cluster()
-                .ask(target, TOPIC, question, route.writes() ? ACTION_TIMEOUT : DATA_TIMEOUT)
+                .query(target, TOPIC, question, route.writes() ? ACTION_TIMEOUT : DATA_TIMEOUT)
                 .handle((reply, failure) -> {
                     if (failure == null && reply.isPresent()) {
                         return answerIn(JsonParser.parseString(reply.get().toStringUtf8())

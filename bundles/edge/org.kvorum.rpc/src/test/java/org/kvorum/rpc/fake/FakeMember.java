@@ -24,7 +24,6 @@ import org.kvorum.api.auth.AuthStore;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.kv.KeyIndex;
-import org.kvorum.api.kv.KeyUsage;
 import org.kvorum.api.kv.KvEvent;
 import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.kv.RangeResult;
@@ -537,15 +536,6 @@ public final class FakeMember
         return new RangeResult.Rows(revision, pairs, !request.countOnly() && limit < found.size(), found.size());
     }
 
-    private synchronized KeyUsage usage(KeyRange range) {
-        var found = inside(range);
-        return new KeyUsage(
-                found.size(),
-                found.stream()
-                        .mapToLong(pair -> pair.key().length() + pair.value().length())
-                        .sum());
-    }
-
     private List<KeyValue> inside(KeyRange range) {
         return keys.values().stream().filter(pair -> range.contains(pair.key())).toList();
     }
@@ -595,12 +585,12 @@ public final class FakeMember
     }
 
     @Override
-    public CompletableFuture<Optional<Bytes>> ask(long id, String topic, String question, Duration timeout) {
+    public CompletableFuture<Optional<Bytes>> query(long id, String topic, String question, Duration timeout) {
         throw new UnsupportedOperationException();
     }
 
     @Override
-    public Cancellable answer(String topic, Function<String, CompletionStage<Bytes>> handler) {
+    public Cancellable handleQueries(String topic, Function<String, CompletionStage<Bytes>> handler) {
         throw new UnsupportedOperationException();
     }
 

@@ -30,9 +30,9 @@ final class SnapshotPolicyTest {
         "1, 11, 1, -5, older than 1h",
         "1, 0, 0, 100, ''",
         "1, 0, 0, 168, older than 168h",
-        "1, 11, 256, 0, log since the last snapshot has 268 MB",
+        "1, 11, 256, 0, log since the last snapshot has grown to 268 MB",
         "1000, 11, 256, 0, ''",
-        "1000, 11, 1000, 0, log since the last snapshot has 1.0 GB",
+        "1000, 11, 1000, 0, log since the last snapshot has grown to 1.0 GB",
         "1, 12, 1, 0, gap"
     })
     void snapshotIsDueByTimeBySizeAndAfterAGap(long database, long first, int log, int hours, String reason) {

@@ -7,7 +7,7 @@ import org.kvorum.api.transport.PeerQuery;
 /** The name of a query as a path: {@code PREFIX/SENDER/TOPIC/TICKET}. Only Kvorum members use it. */
 public final class QueryPath {
     /** The beginning of the path that requests a response. */
-    public static final String ANSWER = "/kvorum/question/";
+    public static final String ANSWER = "/kvorum/query/";
 
     /** The beginning of the path that fetches the query. */
     public static final String FETCH = "/kvorum/ticket/";

@@ -61,7 +61,7 @@ public final class MemberQueries {
         this.random = random;
     }
 
-    /** See {@link MemberCluster#ask}. */
+    /** See {@link MemberCluster#query}. */
     public CompletableFuture<Optional<Bytes>> ask(long id, String topic, String question, Duration timeout) {
         var receiver = members.apply(id);
         if (receiver.isEmpty()) {
@@ -91,7 +91,7 @@ public final class MemberQueries {
         return answer;
     }
 
-    /** See {@link MemberCluster#answer}. */
+    /** See {@link MemberCluster#handleQueries}. */
     public Cancellable register(String topic, Function<String, CompletionStage<Bytes>> handler) {
         handlers.put(topic, handler);
         return () -> handlers.remove(topic, handler);

@@ -68,12 +68,12 @@ public record ClusterRequests(
     }
 
     @Override
-    public CompletableFuture<Optional<Bytes>> ask(long id, String topic, String question, Duration timeout) {
+    public CompletableFuture<Optional<Bytes>> query(long id, String topic, String question, Duration timeout) {
         return dispatcher.lifecycle().track(questions.ask(id, topic, question, timeout));
     }
 
     @Override
-    public Cancellable answer(String topic, Function<String, CompletionStage<Bytes>> handler) {
+    public Cancellable handleQueries(String topic, Function<String, CompletionStage<Bytes>> handler) {
         return questions.register(topic, handler);
     }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server.runtime;
 
+import static java.util.Objects.requireNonNull;
+
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.DateTimeException;
@@ -40,7 +42,7 @@ public final class EventFile implements EventLog {
 
     @Override
     public List<MemberEvent> events() {
-        return events.get();
+        return requireNonNull(events.get());
     }
 
     @Override
@@ -58,7 +60,7 @@ public final class EventFile implements EventLog {
                     earlier,
                     added.stream().filter(event -> !earlier.contains(event)).toList()));
         }
-        var now = events.get();
+        var now = events();
         if (!now.equals(saved)) {
             try {
                 disk.createDirectories(directory);

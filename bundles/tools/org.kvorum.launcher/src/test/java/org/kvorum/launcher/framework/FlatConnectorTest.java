@@ -31,8 +31,14 @@ import org.osgi.framework.wiring.FrameworkWiring;
 class FlatConnectorTest {
     private static final String UPDATED = "org.kvorum.api";
     /** The updated bundle and its imports. */
-    private static final List<String> NAMES =
-            List.of("org.kvorum.bytes", "org.kvorum.raft", "org.kvorum.command", UPDATED);
+    private static final List<String> NAMES = List.of(
+            "org.kvorum.bytes",
+            "org.kvorum.raft",
+            "org.kvorum.command",
+            "org.kvorum.concurrent",
+            "org.kvorum.api.client",
+            "org.kvorum.settings",
+            UPDATED);
 
     private static final String TYPE = "org.kvorum.api.member.StartException";
     private static final String MARK = "META-INF/newer";

@@ -107,7 +107,7 @@ final class ConsoleClusterTest {
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build(),
                 cluster.member(0).unit().peerUrl(),
                 "");
-        var forged = "/kvorum/question/" + id(cluster.member(1)) + "/console.request/guess";
+        var forged = "/kvorum/query/" + id(cluster.member(1)) + "/console.request/guess";
         assertThat(peerPort.post(forged, "{\"path\":\"data/settings\"}").statusCode())
                 .isEqualTo(404);
     }
