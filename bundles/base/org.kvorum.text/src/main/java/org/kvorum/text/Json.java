@@ -8,6 +8,7 @@ import java.util.HexFormat;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,9 +27,14 @@ public final class Json {
     /** A value that is already JSON. */
     public record Raw(String json) {}
 
-    /** Sets a field, and returns this object. An {@link Optional} is unwrapped; an empty one sets nothing. */
+    /**
+     * Sets a field, and returns this object. An {@link Optional} or {@link OptionalLong} is unwrapped; an empty one
+     * sets nothing.
+     */
     public Json put(String name, @Nullable Object value) {
         if (value instanceof Optional<?> optional) {
+            optional.ifPresent(present -> fields.put(name, present));
+        } else if (value instanceof OptionalLong optional) {
             optional.ifPresent(present -> fields.put(name, present));
         } else {
             fields.put(name, value);

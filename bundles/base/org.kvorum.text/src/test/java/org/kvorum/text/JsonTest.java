@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 class JsonTest {
@@ -29,6 +30,7 @@ class JsonTest {
                 .put("a", new Json().put("took", Duration.ofSeconds(90)))
                 .put("null", null)
                 .put("absent", Optional.empty())
+                .put("absent", OptionalLong.empty())
                 .put("present", Optional.of(true))
                 .putNonEmpty("zero", 0L)
                 .putNonEmpty("one", 1L);

@@ -38,7 +38,7 @@ final class MemberFlags {
                                 Flag.text(
                                         "initial-cluster-token",
                                         "etcd-cluster",
-                                        "token that makes the cluster and member IDs unique"),
+                                        "token for unique cluster and member IDs"),
                                 Flag.text("initial-advertise-peer-urls", PEER_URL, "peer URLs of the member")
                                         .taking("LIST"),
                                 Flag.of(

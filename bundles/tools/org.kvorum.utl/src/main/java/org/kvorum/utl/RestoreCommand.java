@@ -34,8 +34,7 @@ final class RestoreCommand {
                 Manual.of("restore", "[TARGET]", "Restore a continuous backup to a point in time (PITR)")
                         .details("""
                                 Creates the data directory of a new member, with the exact state at the recovery target,
-                                including leases and users. Does not modify the backup. TIME is
-                                a timestamp such as
+                                including leases and users. Does not modify the backup. TIME is a timestamp such as
                                 2026-03-01T14:05:00Z (local time if it has no zone), or a duration before now, such as 10m.
 
                                 The revision is bumped far above the old cluster's, and the history is marked as compacted, so

@@ -37,7 +37,7 @@ final class DeletionsTest {
 
             assertThatThrownBy(() -> deletions.propose(
                             delete("k0", "l"), ((KeyRequests) member.keys()).store(), memory, () -> never))
-                    .hasMessageStartingWith("etcdserver: the deletion needs too much memory: it has 100 keys");
+                    .hasMessageStartingWith("etcdserver: the deletion needs too much memory: the range has 100 keys");
             var first =
                     deletions.propose(delete("k0", "k4"), ((KeyRequests) member.keys()).store(), memory, () -> never);
             assertThatThrownBy(() -> deletions.propose(

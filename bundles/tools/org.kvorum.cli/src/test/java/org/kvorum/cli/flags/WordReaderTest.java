@@ -48,7 +48,7 @@ class WordReaderTest {
         assertThatThrownBy(() -> read("-px")).hasMessage("unknown shorthand flag: 'x' in -x");
         assertThatThrownBy(() -> read("--limit")).hasMessage("flag needs an argument: --limit");
         assertThatThrownBy(() -> read("-w")).hasMessage("flag needs an argument: 'w' in -w");
-        assertThatThrownBy(() -> read("--limit=x")).hasMessage("--limit takes a 64-bit integer, not \"x\"");
-        assertThatThrownBy(() -> read("--prefix=x")).hasMessage("--prefix takes true or false, not \"x\"");
+        assertThatThrownBy(() -> read("--limit=x")).hasMessage("--limit must be a 64-bit integer, not \"x\"");
+        assertThatThrownBy(() -> read("--prefix=x")).hasMessage("--prefix must be true or false, not \"x\"");
     }
 }

@@ -8,6 +8,7 @@ import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.StatusCode;
 import org.kvorum.bytes.WireFormatException;
 import org.kvorum.concurrent.Futures;
+import org.osgi.annotation.versioning.ConsumerType;
 
 /** An error for the client: a gRPC status. Has no stack trace. */
 public final class RpcException extends RuntimeException {
@@ -75,6 +76,7 @@ public final class RpcException extends RuntimeException {
     }
 
     /** An exception that has an equivalent gRPC error. */
+    @ConsumerType
     public interface Source {
         /** Returns the error that a client receives for this exception. */
         RpcException toRpcException();
