@@ -90,7 +90,7 @@ final class TerminologyTest {
                 .singleElement()
                 .asString()
                 .contains("a.md", "for good", "permanently");
-        assertThat(violations("a.md", "`--backup-snapshot-interval`, `kvorum_backup_proof_age`"))
+        assertThat(violations("a.md", "`--backup-image-interval`, `kvorum_backup_proof_age`"))
                 .hasSize(2);
     }
 
