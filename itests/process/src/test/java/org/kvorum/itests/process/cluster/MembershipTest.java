@@ -153,7 +153,20 @@ class MembershipTest {
                 "etcdserver: member not found",
                 () -> get(by.client().getClusterClient().removeMember(42)));
         down.kill();
+        // Until the member notices the loss, it would carry out the removal. This request can never succeed.
         KvorumCluster.await("the loss to be noticed", () -> {
+            try {
+                Asked.assertRefused(
+                        "etcdserver: unhealthy cluster",
+                        () -> get(by.client()
+                                .getClusterClient()
+                                .addMember(List.of(URI.create(healthy.unit().peerUrl())))));
+                return Optional.of(true);
+            } catch (AssertionError notYet) {
+                return Optional.empty();
+            }
+        });
+        KvorumCluster.await("the removal to be refused", () -> {
             try {
                 Asked.assertRefused(
                         "etcdserver: unhealthy cluster",
