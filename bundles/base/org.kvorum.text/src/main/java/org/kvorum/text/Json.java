@@ -66,16 +66,6 @@ public final class Json {
         return append(new StringBuilder(), value, ESCAPED_FOR_HTML).toString();
     }
 
-    @Override
-    public boolean equals(@Nullable Object other) {
-        return other instanceof Json object && fields.equals(object.fields);
-    }
-
-    @Override
-    public int hashCode() {
-        return fields.hashCode();
-    }
-
     /** Returns the {@linkplain #encode encoding} of this object. */
     @Override
     public String toString() {
