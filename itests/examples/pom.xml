@@ -12,7 +12,7 @@
   <artifactId>org.kvorum.itests.examples</artifactId>
 
   <name>org.kvorum.itests.examples</name>
-  <description>Builds what lies in examples as a stranger would, and drops it into the distribution</description>
+  <description>Builds what lies in examples as a third party would, and drops it into the distribution</description>
 
   <properties>
     <!-- These tests wait for real processes, so they need more time. -->

@@ -96,7 +96,7 @@ Apply(m) ==
     /\ acknowledged' = Max(acknowledged, applied[m] + 1)
     /\ UNCHANGED <<term, leaders, log, commit, saved, asked, crashes>>
 
-(* Rule 3: connections can close at any moment, also those to a leader that is alive. So a vote waits for no timeout, and depends only on
+(* Rule 3: connections can close at any time, also those to a leader that is alive. So a vote waits for no timeout, and depends only on
    terms and logs. No other rule may rely on a follower that stays with its leader for some time. *)
 EarlyVote(v, m) ==
     /\ term[v] <= term[m]

@@ -51,8 +51,8 @@ member() {
         --listen-client-urls "$host:2379" --advertise-client-urls "$host:2379" "${@:4}" &'
 }
 
-# found PROGRAM TOKEN NUMBER...: starts these of the founders m1, m2 and m3
-found() {
+# bootstrap PROGRAM TOKEN NUMBER...: starts these of the initial members m1, m2 and m3
+bootstrap() {
     for number in "${@:3}"; do
         member "$1" "m$number" "$number" --initial-cluster-token "$2" \
             --initial-cluster m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380
@@ -86,7 +86,7 @@ step() {
     ./mvnw\ * | itests/* | sudo\ *) echo '(not run)' && return ;;
     *--help) ;;
     kvorum | ./kvorum | kvorum\ * | ./kvorum\ * | etcd\ *) eval "${1%&} &" && return ;;
-    found\ * | member\ *) eval "$1" && return ;;
+    bootstrap\ * | member\ *) eval "$1" && return ;;
     esac
     local output=output.$((steps += 1)) attempts=0
     settle

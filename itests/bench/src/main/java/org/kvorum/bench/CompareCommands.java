@@ -312,7 +312,7 @@ final class CompareCommands {
             name = "cold-start",
             description =
                     "Time from starting the program on an empty data directory to the first answered linearizable read."
-                            + " With several members, all started at the same moment: until each of them has answered a"
+                            + " With several members, all started at the same time: until each of them has answered a"
                             + " linearizable read and a put.")
     static final class ColdStart extends Base {
         @Option(

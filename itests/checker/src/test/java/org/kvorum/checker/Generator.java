@@ -21,14 +21,14 @@ import org.kvorum.checker.history.WatchEvent;
 import org.kvorum.checker.history.WatchMessage;
 
 /**
- * Random concurrent clients of the sequential store. Each operation takes effect at a random moment between its call
- * and its response, so the history is linearizable by construction.
+ * Random concurrent clients of the sequential store. Each operation takes effect at a random time between its call and
+ * its response, so the history is linearizable by construction.
  */
 final class Generator {
     static final long TTL = 2;
     private static final long STEP = 1_000_000;
 
-    private record Moment(long at, long order, Runnable action) {}
+    private record Scheduled(long at, long order, Runnable action) {}
 
     private final Random random;
     private final int clients;
@@ -38,8 +38,8 @@ final class Generator {
     private final boolean plain;
     private final ReferenceStore store = new ReferenceStore();
     private final HistoryRecorder recorder = new HistoryRecorder();
-    private final PriorityQueue<Moment> moments =
-            new PriorityQueue<>(Comparator.comparingLong(Moment::at).thenComparingLong(Moment::order));
+    private final PriorityQueue<Scheduled> schedule =
+            new PriorityQueue<>(Comparator.comparingLong(Scheduled::at).thenComparingLong(Scheduled::order));
     private final Map<Integer, Long> watchNext = new HashMap<>();
     private final Map<Integer, Watch> watches = new HashMap<>();
     private long order;
@@ -78,18 +78,18 @@ final class Generator {
         for (int client = 0; client < clients; client++) {
             next(client);
         }
-        while (!moments.isEmpty()) {
-            Moment moment = moments.remove();
-            now = moment.at;
+        while (!schedule.isEmpty()) {
+            Scheduled due = schedule.remove();
+            now = due.at;
             expire();
-            moment.action.run();
+            due.action.run();
         }
         watches.keySet().forEach(id -> deliver(id, true));
         return recorder.history();
     }
 
     private void after(long delay, Runnable action) {
-        moments.add(new Moment(now + delay, order++, action));
+        schedule.add(new Scheduled(now + delay, order++, action));
     }
 
     private void next(int client) {

@@ -13,7 +13,7 @@ import org.kvorum.command.AuthCommand;
 import org.kvorum.command.KeyPermission;
 import org.kvorum.command.KeyRange;
 
-/** Creates users and roles, enables authentication, and then changes permissions at random moments. */
+/** Creates users and roles, enables authentication, and then changes permissions at random times. */
 final class Administrator {
     private static final List<String> USERS = List.of("alice", "bob", "carol");
     private static final List<String> ROLES = List.of("reader", "writer", "some");

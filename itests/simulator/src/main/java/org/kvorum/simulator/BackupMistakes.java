@@ -42,7 +42,7 @@ final class BackupMistakes {
         }
         dismissGuest();
         switch (dice.below(4)) {
-            case 0 -> lastPlan().ifPresent(plan -> invite(Guest.STRANGER, plan));
+            case 0 -> lastPlan().ifPresent(plan -> invite(Guest.UNRELATED, plan));
             case 1 -> lastPlan().ifPresent(plan -> invite(Guest.DRILL, plan));
             case 2 -> stepClocks();
             default -> {

@@ -36,7 +36,7 @@ record Corruption(
     }
 
     /** Returns the content of the file with the corrupt block put back, unless that block was written since. */
-    byte @Nullable [] mended(byte @Nullable [] now) {
+    byte @Nullable [] reverted(byte @Nullable [] now) {
         if (now == null || after == null || !kind.isInOneBlock()) {
             return now;
         }

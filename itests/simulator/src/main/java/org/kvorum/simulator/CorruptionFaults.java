@@ -29,7 +29,7 @@ import org.kvorum.simulator.Corruption.Kind;
  * a member has not noticed is taken back, so that the next one can follow.
  */
 final class CorruptionFaults {
-    private static final Duration LOOK_INTERVAL = Duration.ofMillis(300);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
     private static final int LOOKS_MAX = 10;
     private static final int CHOICES_MAX = 8;
     private static final int EMPTIED_MAX = 5;
@@ -166,7 +166,7 @@ final class CorruptionFaults {
         machine.setCorrupt(true);
         machine.complain();
         world.loop().schedule(dice.millis(5, 1000), () -> world.start(machine));
-        world.loop().schedule(LOOK_INTERVAL, () -> look(begun));
+        world.loop().schedule(POLL_INTERVAL, () -> poll(begun));
     }
 
     /** Starts a majority on empty disks, perhaps while the others are down. They must wait, and found no cluster. */
@@ -350,14 +350,14 @@ final class CorruptionFaults {
         now.corruption = corruption;
         now.machine.setCorrupt(true);
         now.machine.environment().disk().setContent(corruption.file(), after == null ? null : after.toByteArray());
-        world.loop().schedule(LOOK_INTERVAL, () -> look(now));
+        world.loop().schedule(POLL_INTERVAL, () -> poll(now));
     }
 
-    private void look(Case now) {
+    private void poll(Case now) {
         if (open.get(now.machine) != now) {
             return;
         }
-        world.loop().schedule(LOOK_INTERVAL, () -> look(now));
+        world.loop().schedule(POLL_INTERVAL, () -> poll(now));
         var leader = world.leader().filter(machine -> machine != now.machine).flatMap(Machine::member);
         if (unaided && now.machine.hasComplained()) {
             now.machine.complain();
@@ -375,35 +375,35 @@ final class CorruptionFaults {
             now.replacing = true;
             world.kill(now.machine);
         } else if (now.machine.hasComplained() || LOOKS_MAX < ++now.looks) {
-            mend(now);
+            repairManually(now);
         }
     }
 
     /** Ends the faults: puts the intact data back, unless a member is to repair itself. */
-    void mend() {
+    void repairManually() {
         returnDisks();
         swapBack();
         for (var now : List.copyOf(open.values())) {
             if (!unaided || !now.machine.hasComplained()) {
-                mend(now);
+                repairManually(now);
             }
         }
     }
 
     /** Puts the intact data back, and restarts the member. */
-    private void mend(Case now) {
+    private void repairManually(Case now) {
         open.remove(now.machine);
         var corruption = now.corruption;
         if (corruption == null) {
             return;
         }
-        world.trace().add(() -> now.machine.name() + " is mended");
+        world.trace().add(() -> now.machine.name() + " is repaired manually");
         world.kill(now.machine);
         var disk = now.machine.environment().disk();
         disk.setContent(
                 corruption.file(),
                 now.ran && !isUnreadSegment(corruption, disk)
-                        ? corruption.mended(disk.contentOf(corruption.file()))
+                        ? corruption.reverted(disk.contentOf(corruption.file()))
                         : corruption.before().toByteArray());
         now.machine.setCorrupt(false);
         world.start(now.machine);

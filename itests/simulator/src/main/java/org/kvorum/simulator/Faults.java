@@ -133,7 +133,7 @@ final class Faults {
         over = true;
         network.heal();
         world.machines().forEach(Machine::heal);
-        corruptions.mend();
+        corruptions.repairManually();
         world.machines().forEach(world::start);
         disarm();
         settle();

@@ -13,7 +13,7 @@ import org.kvorum.command.KeyRange;
 import org.kvorum.command.RangeRequest;
 import org.kvorum.env.sim.PowerFailure;
 
-/** The conditions that must hold between the members at any moment. */
+/** The conditions that must hold between the members at any time. */
 final class Invariants {
     private final Trace trace;
     private final Consumer<String> violated;

@@ -176,7 +176,7 @@ final class Machine {
         return new Backups().read(SimTarget.URL, "", source, new Offline(parts()));
     }
 
-    /** Makes the data directory from a moment of the continuous backup, with its revision. */
+    /** Makes the data directory from a point in time of the continuous backup, with its revision. */
     Position restore(BackupRepository backup, BackupRepository.Plan plan) throws IOException {
         try (var database = backup.prepare(plan, settings().dataDirectory(), BackupRepository.Progress.NONE)) {
             database.install(settings(), 0);

@@ -28,11 +28,11 @@ import org.kvorum.raft.Entry;
 import org.kvorum.raft.EntryType;
 
 /**
- * Restores random moments from the backup while the cluster works. Each state goes into the history, so the checker
- * compares it with the model. A time must have all puts that were answered before it, and none that came later.
+ * Restores random points in time from the backup while the cluster works. Each state goes into the history, so the
+ * checker compares it with the model. A time must have all puts that were answered before it, and none that came later.
  */
 final class Restores {
-    /** How far back the members keep every moment. */
+    /** How far back the members keep every point in time. */
     static final Duration RETENTION = Duration.ofSeconds(5);
 
     private static final long MILLI = 1_000_000;
@@ -40,7 +40,7 @@ final class Restores {
     /** The revision that a restore has given for a time of the clients' clock. */
     private record Timed(long nanos, long revision) {}
 
-    /** A moment that could be reached. */
+    /** A point in time that could be reached. */
     private record Reached(String timeline, Position position) {}
 
     private final World world;
@@ -135,7 +135,7 @@ final class Restores {
         }
     }
 
-    /** Checks that no moment within the retention is lost again, and that the latest one never goes back. */
+    /** Checks that no point in time within the retention is lost again, and that the latest one never goes back. */
     private void checkRetention(List<Timeline> timelines, Instant now) {
         reached.removeIf(each -> !trueClocks || each.position.time().isBefore(now.minus(RETENTION)));
         for (var each : reached) {
@@ -144,7 +144,7 @@ final class Restores {
                     .flatMap(timeline -> timeline.spans().stream())
                     .noneMatch(span ->
                             span.from().index() <= index && index <= span.to().index())) {
-                world.violation("backup", "a moment within the retention is lost: " + each);
+                world.violation("backup", "a point in time within the retention is lost: " + each);
             }
         }
         long last = 0;
@@ -160,9 +160,9 @@ final class Restores {
         lastIndex = last;
     }
 
-    private long restore(Machine machine, BackupRepository backup, RecoveryTarget moment, String timeline)
+    private long restore(Machine machine, BackupRepository backup, RecoveryTarget recoveryTarget, String timeline)
             throws IOException {
-        var position = machine.restore(backup, backup.plan(moment, timeline));
+        var position = machine.restore(backup, backup.plan(recoveryTarget, timeline));
         var state =
                 new Database(Objects.requireNonNull(machine.environment().disk().contentOf(Database.FILE))).state();
         require(state.revision(), position.revision());
@@ -196,7 +196,7 @@ final class Restores {
                                 status.lag().isZero() && status.problems().isEmpty());
     }
 
-    /** Checks that the latest moment has at least this revision, and that the backup can be verified. */
+    /** Checks that the latest point in time has at least this revision, and that the backup can be verified. */
     void checkLatest(long least) {
         attempt((machine, backup) -> {
             var latest = new RecoveryTarget.Latest();
@@ -212,14 +212,15 @@ final class Restores {
             if (revision < least || !timeline.equals(own)) {
                 world.violation(
                         "backup",
-                        "the latest moment is " + revision + " of " + timeline + ", not " + least + " of " + own);
+                        "the latest point in time is " + revision + " of " + timeline + ", not " + least + " of "
+                                + own);
             }
             world.trace().count("verifications of the backup");
             backup.verify(timeline, Path.of("/scratch"), Progress.NONE);
         });
     }
 
-    /** Returns the plan for the last moment that this cluster has backed up. */
+    /** Returns the plan for the last point in time that this cluster has backed up. */
     Optional<BackupRepository.Plan> last() throws IOException {
         try (var backup = spares.get().readBackup()) {
             var timelines = own(backup);
@@ -228,9 +229,9 @@ final class Restores {
             }
             var timeline = timelines.get(timelines.size() - 1);
             var span = timeline.spans().get(timeline.spans().size() - 1);
-            var moment = new RecoveryTarget.Revision(
+            var recoveryTarget = new RecoveryTarget.Revision(
                     Math.max(span.from().revision(), span.to().revision()));
-            return Optional.of(backup.plan(moment, timeline.id()));
+            return Optional.of(backup.plan(recoveryTarget, timeline.id()));
         }
     }
 

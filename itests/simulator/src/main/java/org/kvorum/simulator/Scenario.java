@@ -79,7 +79,7 @@ public final class Scenario {
     static final Choice<Boolean> STRICT_RECONFIG = chance("strict reconfig", 0.5);
 
     /**
-     * Whether the members have {@code --auto-repair}, and no operator mends their corruption. See {@link #ofRepair}.
+     * Whether the members have {@code --auto-repair}, and no operator repairs their corruption. See {@link #ofRepair}.
      */
     static final Choice<Boolean> AUTO_REPAIR = chance("auto-repair", 0);
 

@@ -43,7 +43,7 @@ final class SimTarget {
     /** The kinds of other clusters that use the target by mistake. */
     enum Guest {
         /** It has nothing to do with the backup, and must write nothing. */
-        STRANGER,
+        UNRELATED,
         /** It was restored from the backup. It may begin a timeline, unless it can see that its parent grows. */
         DRILL
     }

@@ -50,7 +50,9 @@ public final class Simulate implements Callable<Integer> {
     @Option(names = "--repair", description = "Members have --auto-repair; their data is corrupt, and nobody helps.")
     private boolean repair;
 
-    @Option(names = "--backup", description = "Members back up to a faulty target, and random moments are restored.")
+    @Option(
+            names = "--backup",
+            description = "Members back up to a faulty target, and random points in time are restored.")
     private boolean backup;
 
     private final Environment environment = new SystemEnvironment();

@@ -26,7 +26,7 @@ import org.kvorum.concurrent.EventLoop;
  * member.
  */
 final class Watching {
-    private static final Duration LOOK_INTERVAL = Duration.ofMillis(300);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
 
     private final World world;
     private final EventLoop loop;
@@ -87,7 +87,7 @@ final class Watching {
     }
 
     void start() {
-        loop.schedule(dice.between(Duration.ZERO, Duration.ofSeconds(2)), this::look);
+        loop.schedule(dice.between(Duration.ZERO, Duration.ofSeconds(2)), this::poll);
     }
 
     /** Stays on the current stream until all events have arrived. */
@@ -119,8 +119,8 @@ final class Watching {
         return text.toString();
     }
 
-    private void look() {
-        loop.schedule(LOOK_INTERVAL, this::look);
+    private void poll() {
+        loop.schedule(POLL_INTERVAL, this::poll);
         var now = connection;
         if (now != null && (now.isGone() || (!finishing && dice.chance(0.03)))) {
             now.close();

@@ -36,7 +36,7 @@ import org.kvorum.env.sim.SimEnvironment;
 
 /** One cluster with its clients and its faults, from its start to the check of its history. */
 final class World {
-    private static final Duration LOOK_INTERVAL = Duration.ofMillis(20);
+    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
     private static final Duration HEALING_MAX = Duration.ofSeconds(30);
     private static final int FAREWELLS_MAX = 3;
     private static final Duration CALM_AFTER = Duration.ofMillis(1500);
@@ -137,7 +137,7 @@ final class World {
 
     private void startMembers() {
         machines.forEach(machine -> loop.schedule(dice.millis(0, 300), () -> found(machine)));
-        loop.schedule(LOOK_INTERVAL, this::look);
+        loop.schedule(POLL_INTERVAL, this::poll);
         if (!goUntil(this::isBootstrapped, HEALING_MAX) && run.isClean()) {
             violation("convergence", "the members do not get together at first: " + statuses());
         }
@@ -276,7 +276,7 @@ final class World {
                             + " bytes, but its database has " + machine.databaseBytes());
         }
         new LongReader(this, machine, dice.millis(0, 300)).readBackup(member);
-        go(LOOK_INTERVAL);
+        go(POLL_INTERVAL);
         long inUse = member.status().dbSizeInUseBytes();
         var done = member.maintenance().defragment(Caller.process());
         if (!goUntil(done::isDone, HEALING_MAX) || done.isCompletedExceptionally()) {
@@ -302,7 +302,7 @@ final class World {
      */
     private World restore() throws IOException {
         if (scenario.hasBackup()) {
-            return restoreLastMoment();
+            return restoreLatest();
         }
         leader().ifPresent(machine ->
                 machine.member().ifPresent(new LongReader(this, machine, Duration.ZERO)::readBackup));
@@ -323,7 +323,7 @@ final class World {
     }
 
     /** Like {@link #restore}, from the continuous backup. The new cluster has the flags of the lost one. */
-    private World restoreLastMoment() throws IOException {
+    private World restoreLatest() throws IOException {
         var plan = restores.last();
         if (plan.isEmpty() || !run.isClean()) {
             return this;
@@ -441,8 +441,8 @@ final class World {
         return text.toString();
     }
 
-    private void look() {
-        loop.schedule(LOOK_INTERVAL, this::look);
+    private void poll() {
+        loop.schedule(POLL_INTERVAL, this::poll);
         machines.forEach(invariants::check);
         if (dice.chance(scenario.get(Scenario.DATA) == Scenario.Data.SMALL ? 0.03 : 0.005)) {
             hashAll();

@@ -50,7 +50,7 @@ final class AdoptionSimTest {
                     .findFirst()
                     .orElseThrow();
             cluster.kill(late);
-            // The leader keeps entries for a member that was active a moment ago.
+            // The leader keeps entries for a member that was active recently.
             cluster.runFor(Duration.ofSeconds(5));
             oldIndex = indexOf(Database.FILE);
             put(KEYS);

@@ -82,10 +82,10 @@ final class BackupSimTest {
         cluster.runFor(Duration.ofSeconds(seconds));
     }
 
-    private Database restore(RecoveryTarget moment) throws IOException {
+    private Database restore(RecoveryTarget recoveryTarget) throws IOException {
         var machine = cluster.spare();
         try (var backup = machine.readBackup()) {
-            machine.restore(backup, backup.plan(moment, ""));
+            machine.restore(backup, backup.plan(recoveryTarget, ""));
         } catch (BackupException e) {
             assertThat(machine.environment().disk().files())
                     .as("a failed restore leaves nothing")
@@ -95,8 +95,8 @@ final class BackupSimTest {
         return new Database(Objects.requireNonNull(machine.environment().disk().contentOf(Database.FILE)));
     }
 
-    private long revisionOf(RecoveryTarget moment) throws IOException {
-        return restore(moment).state().revision();
+    private long revisionOf(RecoveryTarget recoveryTarget) throws IOException {
+        return restore(recoveryTarget).state().revision();
     }
 
     private List<Timeline> timelines() throws IOException {
@@ -148,8 +148,9 @@ final class BackupSimTest {
         cluster.target().goAway("", Duration.ofHours(1));
         putAndWait("b");
 
-        var moment = new RecoveryTarget.Time(now());
-        assertThatThrownBy(() -> restore(moment)).hasMessageContainingAll("it ends earlier", "is revision " + saved);
+        var recoveryTarget = new RecoveryTarget.Time(now());
+        assertThatThrownBy(() -> restore(recoveryTarget))
+                .hasMessageContainingAll("it ends earlier", "is revision " + saved);
     }
 
     @Test
@@ -161,11 +162,11 @@ final class BackupSimTest {
         cluster.machines().forEach(machine -> machine.environment().setWallClockOffset(Duration.ZERO));
         pass(40);
         long wanted = putAndWait("corrected");
-        var moment = new RecoveryTarget.Time(now());
+        var recoveryTarget = new RecoveryTarget.Time(now());
         pass(1);
         putAndWait("accident");
 
-        var refusal = String.valueOf(catchThrowable(() -> restore(moment)));
+        var refusal = String.valueOf(catchThrowable(() -> restore(recoveryTarget)));
         assertThat(refusal).contains("is ambiguous in the backup");
         assertThat(revisionOf(
                         new RecoveryTarget.Index(Long.parseLong(refusal.replaceAll(".*--to-index (.*)\\)", "$1")))))
@@ -177,14 +178,14 @@ final class BackupSimTest {
         putAndWait("a");
         restartWith("--backup-to=");
         putAndWait("b");
-        var moment = new RecoveryTarget.Time(now());
+        var recoveryTarget = new RecoveryTarget.Time(now());
         pass(10);
         restartWith("--backup-to=" + SimTarget.URL);
         pass(10);
         long revision = putAndWait("c");
 
         assertThat(revisionOf(LATEST)).isEqualTo(revision);
-        assertThatThrownBy(() -> restore(moment)).hasMessageContaining("has no timestamps for the writes");
+        assertThatThrownBy(() -> restore(recoveryTarget)).hasMessageContaining("has no timestamps for the writes");
     }
 
     private void restartWith(String flag) {
@@ -200,13 +201,13 @@ final class BackupSimTest {
         put("a");
         long wanted = put("b");
         cluster.runFor(Duration.ofMillis(5));
-        var moment = new RecoveryTarget.Time(now());
+        var recoveryTarget = new RecoveryTarget.Time(now());
         cluster.runFor(Duration.ofMillis(5));
         putAndWait("c");
 
         var machine = cluster.spare();
         try (var backup = machine.readBackup()) {
-            var plan = backup.plan(moment, "");
+            var plan = backup.plan(recoveryTarget, "");
             assertThat(plan.end().revision()).isEqualTo(wanted);
             assertThat(machine.restore(backup, plan)).isEqualTo(plan.end());
         }
@@ -304,15 +305,15 @@ final class BackupSimTest {
         pass(90);
         assertThat(timelines()).extracting(Timeline::origin).containsExactly(Origin.NEW, Origin.CONTINUED);
         assertThat(revisionOf(LATEST)).isEqualTo(revision);
-        for (var moment : List.of(new RecoveryTarget.Time(lost), new RecoveryTarget.Revision(last + 1))) {
-            assertThatThrownBy(() -> restore(moment))
+        for (var recoveryTarget : List.of(new RecoveryTarget.Time(lost), new RecoveryTarget.Revision(last + 1))) {
+            assertThatThrownBy(() -> restore(recoveryTarget))
                     .hasMessageContaining("The closest earlier recovery point is revision " + last)
                     .hasMessageContaining("The next is revision " + revision);
         }
     }
 
     @Test
-    void leasesAndUsersAreThoseOfTheMomentAndNoLeaseEndsInTheReplay() throws IOException {
+    void leasesAndUsersAreThoseOfTheRecoveryTargetAndNoLeaseEndsInTheReplay() throws IOException {
         propose(new LeaseGrantRequest(5, 77));
         propose(new AuthCommand.UserAdd("ann", true, ""));
         long leased = propose(new PutRequest(Bytes.utf8("k"), Bytes.utf8("v"), 77, false, false, false));
@@ -331,7 +332,7 @@ final class BackupSimTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"corrupt", "truncated", "missing"})
-    void badChunkNamesTheLastMomentThatCanBeReached(String kind) throws IOException {
+    void badChunkNamesTheEndOfTheRecoveryWindow(String kind) throws IOException {
         long good = putAndWait("a");
         putAndWait("b");
         putAndWait("c");

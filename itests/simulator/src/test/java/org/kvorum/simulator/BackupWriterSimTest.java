@@ -318,11 +318,11 @@ final class BackupWriterSimTest {
         cluster.machines().forEach(cluster::kill);
 
         try (var backup = cluster.spare().readBackup()) {
-            for (var moment : List.of(new RecoveryTarget.Latest(), time, new RecoveryTarget.Revision(2))) {
-                assertThat(catchThrowable(() -> backup.plan(moment, "")))
+            for (var recoveryTarget : List.of(new RecoveryTarget.Latest(), time, new RecoveryTarget.Revision(2))) {
+                assertThat(catchThrowable(() -> backup.plan(recoveryTarget, "")))
                         .as("the operator must choose")
                         .hasMessageContaining("--timeline " + production);
-                assertThat(backup.plan(moment, production).timeline()).isEqualTo(production);
+                assertThat(backup.plan(recoveryTarget, production).timeline()).isEqualTo(production);
             }
         }
     }

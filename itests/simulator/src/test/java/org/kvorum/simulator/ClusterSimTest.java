@@ -48,7 +48,7 @@ final class ClusterSimTest {
     }
 
     @Test
-    void restoresAnyMoment() {
+    void restoresAnyPointInTime() {
         for (long seed = 1; seed <= SEEDS / 2; seed++) {
             assertThat(Run.of(Scenario.ofBackup(seed), Sabotage.NONE, false).violations())
                     .as("replay: itests/simulator/simulate --backup --seed " + seed)

@@ -847,7 +847,7 @@ enum Mutant implements Sabotage {
         }
     },
 
-    /** The retention deletes the log of moments that it should keep. */
+    /** The retention deletes the log of points in time that it should keep. */
     RETENTION_TOO_EAGER(Mixture.backups()) {
         @Override
         public BackupFactory on(BackupFactory backups) {

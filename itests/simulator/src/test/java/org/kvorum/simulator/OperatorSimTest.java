@@ -213,7 +213,7 @@ final class OperatorSimTest {
         run(LONG);
         assertBlocked(m3, "free space");
 
-        // Only m3 has these besides the leader, so it must lead for a moment.
+        // Only m3 has these besides the leader, so it must lead briefly.
         stop(m2);
         write("key", 5);
         stop(m1);

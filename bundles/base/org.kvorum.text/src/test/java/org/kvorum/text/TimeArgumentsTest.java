@@ -25,8 +25,8 @@ class TimeArgumentsTest {
         "-1h30m, 2026-03-01T10:30:00Z",
         "90s ago, 2026-03-01T11:58:30Z"
     })
-    void readsTimesAndDurations(String text, String moment) {
-        assertThat(TimeArguments.parse(text, NOW, BERLIN)).isEqualTo(Instant.parse(moment));
+    void readsTimesAndDurations(String text, String expected) {
+        assertThat(TimeArguments.parse(text, NOW, BERLIN)).isEqualTo(Instant.parse(expected));
     }
 
     @ParameterizedTest

@@ -475,7 +475,7 @@ final class ChainCases {
 
     /**
      * Adds a chain whose letters stand for the leaf, the middle and the upper authority, the root, an expired middle
-     * one, a stranger, and a malformed one.
+     * one, an unrelated one, and a malformed one.
      */
     private void shape(String sent, String trusted) {
         arranged("sent " + sent + ", trusted " + trusted, root -> {

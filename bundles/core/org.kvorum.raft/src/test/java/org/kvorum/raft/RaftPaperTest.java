@@ -331,8 +331,8 @@ class RaftPaperTest {
     @Test
     void outdatedSnapshotIsIgnored() {
         has(1, 1);
-        var stranger = new Snapshot(9, 3, ConfState.of(List.of(2L, 3L), List.of()), Bytes.EMPTY);
-        assertThat(step(new Message.InstallSnapshot(1, 2, 4, stranger)))
+        var foreign = new Snapshot(9, 3, ConfState.of(List.of(2L, 3L), List.of()), Bytes.EMPTY);
+        assertThat(step(new Message.InstallSnapshot(1, 2, 4, foreign)))
                 .as("made before this member was added")
                 .containsExactly(new Message.AppendAccepted(2, 1, 4, 0));
         assertThat(log.lastIndex()).isEqualTo(2);

@@ -12,8 +12,8 @@ final class ClientExceptions {
     private ClientExceptions() {}
 
     /** Converts the failure of a future. */
-    static <T> CompletableFuture<T> convert(CompletableFuture<T> answer) {
-        return answer.exceptionallyCompose(failure -> CompletableFuture.failedFuture(of(failure)));
+    static <T> CompletableFuture<T> convert(CompletableFuture<T> response) {
+        return response.exceptionallyCompose(failure -> CompletableFuture.failedFuture(of(failure)));
     }
 
     static <T> CompletableFuture<T> refused(ErrorCode code) {

@@ -49,7 +49,7 @@ final class Observer implements RequestStream, ResumingWatch.Listener {
         serial.execute(() -> {
             try {
                 name = NameLeaseValue.decode(request).name();
-                look();
+                poll();
             } catch (WireFormatException e) {
                 ended = true;
                 responses.fail(RpcFailures.malformed(e));
@@ -80,7 +80,7 @@ final class Observer implements RequestStream, ResumingWatch.Listener {
         return responses.isReady();
     }
 
-    private void look() {
+    private void poll() {
         stopWatching();
         var unused = client.keyValue()
                 .get(LockQueue.first(name))
@@ -126,13 +126,13 @@ final class Observer implements RequestStream, ResumingWatch.Listener {
     @Override
     public void received(WatchResponse response) {
         if (response.compactRevision() > 0 && watch != null && watch.isResumed()) {
-            look();
+            poll();
         } else if (response.canceled()) {
             end();
         }
         for (var event : response.events()) {
             if (following && event.isDelete()) {
-                look();
+                poll();
                 return;
             }
             if (!following && !event.isDelete()) {

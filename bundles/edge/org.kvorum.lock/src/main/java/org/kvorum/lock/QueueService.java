@@ -30,13 +30,13 @@ abstract class QueueService implements RpcService {
     /** Returns a unary method whose handler completes with the response. */
     final RpcMethod unary(ApiMethod method, BiFunction<Bytes, LocalClient, CompletableFuture<Bytes>> handler) {
         return new RpcMethod.Unary(method.name(), MethodAccess.CHECKED_BY_METHOD, (context, request, reply) -> {
-            CompletableFuture<Bytes> answer;
+            CompletableFuture<Bytes> result;
             try {
-                answer = handler.apply(request, client(context));
+                result = handler.apply(request, client(context));
             } catch (WireFormatException e) {
                 throw RpcFailures.malformed(e);
             }
-            var unused = answer.whenComplete((response, failure) -> {
+            var unused = result.whenComplete((response, failure) -> {
                 if (failure == null) {
                     reply.send(response);
                 } else {

@@ -138,8 +138,8 @@ final class ElectionServiceTest {
         var leader = won(campaign(0xa, "one")).getLeader();
         var done = ProclaimResponse.parseFrom(proclaim(leader, "two").response());
         assertThat(done.getHeader().getRevision()).isEqualTo(3);
-        var stranger = leader.toBuilder().setRev(77).build();
-        assertThat(proclaim(stranger, "three").failure()).isEqualTo("2 election: not leader");
+        var notLeader = leader.toBuilder().setRev(77).build();
+        assertThat(proclaim(notLeader, "three").failure()).isEqualTo("2 election: not leader");
         assertThat(Call.to(service, "Proclaim", new byte[0]).failure())
                 .isEqualTo("2 \"leader\" field must be provided");
         assertThat(proclaim(LeaderKey.getDefaultInstance(), "x").failure())
@@ -150,8 +150,8 @@ final class ElectionServiceTest {
     void anyClientMayResignForALeader() throws Exception {
         grant(0xa);
         var leader = won(campaign(0xa, "one")).getLeader();
-        var stranger = leader.toBuilder().setRev(77).build();
-        assertThat(ResignResponse.parseFrom(resign(stranger).response())
+        var notLeader = leader.toBuilder().setRev(77).build();
+        assertThat(ResignResponse.parseFrom(resign(notLeader).response())
                         .getHeader()
                         .getRevision())
                 .isEqualTo(2);

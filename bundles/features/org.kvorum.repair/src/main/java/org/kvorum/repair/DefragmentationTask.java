@@ -71,8 +71,8 @@ final class DefragmentationTask implements MaintenanceTask {
                 .filter(other -> other.id() != now.ownId() && asked.contains(other.id()))
                 .toList();
         var unused = PeerQueries.of(others, this::isActive)
-                .thenAccept(answers -> supervised.loop().execute(() -> {
-                    if (answers.size() == others.size() && !answers.containsValue(true)) {
+                .thenAccept(responses -> supervised.loop().execute(() -> {
+                    if (responses.size() == others.size() && !responses.containsValue(true)) {
                         defragment(reason);
                     } else {
                         step = Defragmentation.WAITING;

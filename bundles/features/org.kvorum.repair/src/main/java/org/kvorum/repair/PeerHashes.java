@@ -84,18 +84,18 @@ final class PeerHashes {
      * @param revision one that all have; 0 to find one, which takes a second pass if the members are being written to
      */
     static CompletableFuture<HashComparison> ask(
-            List<MemberInfo> members, long revision, BiFunction<MemberInfo, Long, CompletionStage<KvHash>> question) {
-        return PeerQueries.of(members, member -> question.apply(member, revision)
+            List<MemberInfo> members, long revision, BiFunction<MemberInfo, Long, CompletionStage<KvHash>> query) {
+        return PeerQueries.of(members, member -> query.apply(member, revision)
                         .thenApply(hash -> Optional.ofNullable(hash instanceof KvHash.Value value ? value : null)))
-                .thenCompose(answers -> {
-                    var revisions = answers.values().stream()
+                .thenCompose(responses -> {
+                    var revisions = responses.values().stream()
                             .mapToLong(KvHash.Value::hashRevision)
                             .summaryStatistics();
                     if (revision == 0 && 0 < revisions.getMin() && revisions.getMin() < revisions.getMax()) {
-                        return ask(members, revisions.getMin(), question);
+                        return ask(members, revisions.getMin(), query);
                     }
                     var byMember = new TreeMap<Long, KvHash.Value>();
-                    answers.forEach((member, hash) -> byMember.put(member.id(), hash));
+                    responses.forEach((member, hash) -> byMember.put(member.id(), hash));
                     return CompletableFuture.completedFuture(new HashComparison(byMember));
                 });
     }

@@ -35,7 +35,7 @@ record PeerObservation(
             // This request is the one on etcd's peer port that needs a linearizable read.
             CompletionStage<Boolean> confirmed = report != null && report.blank()
                     ? CompletableFuture.completedFuture(false)
-                    : client.downgradeEnabled(urls, TIMEOUT).handle((answer, failure) -> failure == null);
+                    : client.downgradeEnabled(urls, TIMEOUT).handle((response, failure) -> failure == null);
             return confirmed.thenCompose(current -> client.members(urls, TIMEOUT)
                     .thenApply(list -> Optional.of(new PeerObservation(urls, report, list, current))));
         });

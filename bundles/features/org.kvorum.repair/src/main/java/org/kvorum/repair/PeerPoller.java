@@ -86,8 +86,8 @@ final class PeerPoller {
                 });
         return PeerQueries.of(addresses, urls -> PeerObservation.ask(member.peers(), urls))
                 .thenApplyAsync(
-                        answers -> {
-                            peers = List.copyOf(answers.values());
+                        responses -> {
+                            peers = List.copyOf(responses.values());
                             return peers;
                         },
                         member.loop());

@@ -19,12 +19,12 @@ final class PeerQueries {
 
     /** Completes when all have responded or failed, with the responses in the order of the members. Never fails. */
     static <K, T> CompletableFuture<Map<K, T>> of(
-            Collection<K> asked, Function<K, ? extends CompletionStage<Optional<T>>> question) {
+            Collection<K> asked, Function<K, ? extends CompletionStage<Optional<T>>> query) {
         var pending = new LinkedHashMap<K, CompletableFuture<Optional<T>>>();
         for (K each : asked) {
             pending.put(
                     each,
-                    question.apply(each)
+                    query.apply(each)
                             .exceptionally(failure -> {
                                 LOG.atDebug().addKeyValue("reason", failure).log("no response from peer");
                                 return Optional.empty();
@@ -33,9 +33,9 @@ final class PeerQueries {
         }
         return CompletableFuture.allOf(pending.values().toArray(CompletableFuture<?>[]::new))
                 .thenApply(all -> {
-                    var answers = new LinkedHashMap<K, T>();
-                    pending.forEach((each, answer) -> answer.join().ifPresent(value -> answers.put(each, value)));
-                    return answers;
+                    var responses = new LinkedHashMap<K, T>();
+                    pending.forEach((each, response) -> response.join().ifPresent(value -> responses.put(each, value)));
+                    return responses;
                 });
     }
 }

@@ -180,9 +180,9 @@ final class Supervisor {
             var unused = PeerQueries.of(
                             List.of(other), one -> supervised.peers().repairReport(one.peerUrls(), TIMEOUT))
                     .thenAcceptAsync(
-                            answers -> {
+                            responses -> {
                                 asked.remove(other.id());
-                                others.compute(other.id(), (id, old) -> answers.get(other));
+                                others.compute(other.id(), (id, old) -> responses.get(other));
                             },
                             supervised.loop());
         }

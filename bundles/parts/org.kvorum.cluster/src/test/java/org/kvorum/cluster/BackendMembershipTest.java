@@ -161,7 +161,7 @@ class BackendMembershipTest {
         membership.apply(new LegacyRequest(9, "SYNC", "", ""));
         membership.apply(new LegacyRequest(9, "DELETE", "/0/version", ""));
         membership.apply(new LegacyRequest(9, "PUT", "/1/key", "value"));
-        membership.apply(new LegacyRequest(9, "PUT", "/0/members/7/attributes", "{\"name\":\"stranger\"}"));
+        membership.apply(new LegacyRequest(9, "PUT", "/0/members/7/attributes", "{\"name\":\"unknown\"}"));
 
         assertThat(stored).isEmpty();
     }

@@ -151,8 +151,8 @@ final class AuditLog implements AutoCloseable {
 
         /** Writes the line, if the policy includes it or the request was denied. */
         @Override
-        public void end(@Nullable Object answer, @Nullable Throwable thrown) {
-            var failure = thrown == null ? refusalIn(answer) : Futures.unwrap(thrown);
+        public void end(@Nullable Object reply, @Nullable Throwable thrown) {
+            var failure = thrown == null ? refusalIn(reply) : Futures.unwrap(thrown);
             var code = failure instanceof RequestException refused ? refused.error() : null;
             boolean denied = code != null && DENIALS.contains(code);
             if (!included && !denied) {
@@ -161,10 +161,10 @@ final class AuditLog implements AutoCloseable {
             boolean login = failure == null && request.method().equals(ApiMethod.AUTHENTICATE);
             boolean cheap = denied || code == ErrorCode.LIMIT_REACHED || (auth.checkUser(caller) != null && !login);
             if (!cheap || floods.allows(cut(UsageAccounts.client(caller), FIELD_CHARS_MAX))) {
-                add(line(answer, failure == null ? null : RpcException.of(failure), cheap));
+                add(line(reply, failure == null ? null : RpcException.of(failure), cheap));
             }
             if (request.command() instanceof TxnRequest txn
-                    && answer instanceof ApplyResult.Kv kv
+                    && reply instanceof ApplyResult.Kv kv
                     && kv.result() instanceof WriteResult.Txn result
                     && request.text().get().endsWith("... ")) {
                 var keys = new StringBuilder();
@@ -218,7 +218,7 @@ final class AuditLog implements AutoCloseable {
                     .collect(Collectors.joining(" "));
         }
 
-        private String line(@Nullable Object answer, @Nullable RpcException error, boolean brief) {
+        private String line(@Nullable Object reply, @Nullable RpcException error, boolean brief) {
             var call = caller.call();
             var remote = call == null ? "" : call.remoteAddress();
             var text = request.text().get().strip();
@@ -231,7 +231,7 @@ final class AuditLog implements AutoCloseable {
             if (!hidden.isEmpty()) {
                 line.put("keys", hidden);
             }
-            putOutcome(line, answer);
+            putOutcome(line, reply);
             line.put("code", error == null ? 0 : error.code().number());
             if (error != null) {
                 line.put("error", cut(error.text(), FIELD_CHARS_MAX));
@@ -242,8 +242,8 @@ final class AuditLog implements AutoCloseable {
     }
 
     /** Returns the error that a member returns as a result; {@code null} for none. */
-    private static @Nullable RequestException refusalIn(@Nullable Object answer) {
-        var result = answer instanceof ApplyResult.Kv kv ? kv.result() : answer;
+    private static @Nullable RequestException refusalIn(@Nullable Object reply) {
+        var result = reply instanceof ApplyResult.Kv kv ? kv.result() : reply;
         if (result instanceof WriteResult.Refused refused) {
             return new RequestException(refused.error());
         }
@@ -254,8 +254,8 @@ final class AuditLog implements AutoCloseable {
     }
 
     /** Adds the fields for what a request has done. */
-    private static void putOutcome(Json line, @Nullable Object answer) {
-        var result = answer instanceof ApplyResult.Kv kv ? kv.result() : answer;
+    private static void putOutcome(Json line, @Nullable Object reply) {
+        var result = reply instanceof ApplyResult.Kv kv ? kv.result() : reply;
         if (result instanceof WriteResult.Txn txn) {
             line.put("revision", txn.revision()).put("succeeded", txn.succeeded());
         } else if (result instanceof WriteResult.Deleted deleted) {
@@ -266,7 +266,7 @@ final class AuditLog implements AutoCloseable {
             line.put("member", Long.toHexString(change.member().get().id()));
         } else if (result instanceof RangeResult.Rows rows) {
             line.put("revision", rows.revision());
-        } else if (answer instanceof ApplyResult applied) {
+        } else if (reply instanceof ApplyResult applied) {
             line.put("revision", applied.revision());
         }
     }

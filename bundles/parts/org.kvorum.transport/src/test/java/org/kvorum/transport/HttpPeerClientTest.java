@@ -126,12 +126,12 @@ final class HttpPeerClientTest {
         });
         server.start();
         try {
-            var stranger = "http://127.0.0.1:" + server.getAddress().getPort();
-            assertThat(client.version(List.of(stranger), TIMEOUT).toCompletableFuture())
+            var notAMember = "http://127.0.0.1:" + server.getAddress().getPort();
+            assertThat(client.version(List.of(notAMember), TIMEOUT).toCompletableFuture())
                     .failsWithin(TIMEOUT)
                     .withThrowableThat()
                     .withCauseInstanceOf(PeerUnavailableException.class);
-            assertThat(client.version(List.of(stranger, node.url()), TIMEOUT).toCompletableFuture())
+            assertThat(client.version(List.of(notAMember, node.url()), TIMEOUT).toCompletableFuture())
                     .succeedsWithin(TIMEOUT)
                     .isEqualTo(new PeerVersions("3.7.5", "3.7.0", "3.7.0"));
         } finally {

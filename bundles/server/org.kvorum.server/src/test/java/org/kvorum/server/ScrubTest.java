@@ -104,7 +104,7 @@ class ScrubTest {
         try (var cluster = cluster("bbolt")
                 .with("snapshot-count", "20")
                 .with("snapshot-catchup-entries", "5")
-                .with(parts -> parts.with(new DamagingFormat(parts.databases(), corrupt)))
+                .with(parts -> parts.with(new CorruptingFormat(parts.databases(), corrupt)))
                 .found("a")) {
             put(cluster.leader(), "account", COLD);
             for (int i = 0; i < 50; i++) {
@@ -122,7 +122,7 @@ class ScrubTest {
     }
 
     /** Flips a bit in the first file that arrives. */
-    private record DamagingFormat(SnapshotFormat format, AtomicInteger files) implements SnapshotFormat {
+    private record CorruptingFormat(SnapshotFormat format, AtomicInteger files) implements SnapshotFormat {
         @Override
         public Store open(Disk disk, Path file, long cacheBytesMax) throws IOException {
             return format.open(disk, file, cacheBytesMax);

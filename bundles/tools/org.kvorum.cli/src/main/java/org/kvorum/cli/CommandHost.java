@@ -19,7 +19,7 @@ public interface CommandHost {
     long nanoTime();
 
     /** Returns the runner of external commands; empty if commands must not run any. */
-    Optional<Programs> programs();
+    Optional<ProcessRunner> processRunner();
 
     /** Returns whether the output is a terminal, which can show a progress bar. */
     boolean isTerminal();

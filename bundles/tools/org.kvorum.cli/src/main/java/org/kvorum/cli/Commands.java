@@ -17,29 +17,29 @@ import org.kvorum.cli.flags.GlobalFlags;
 import org.kvorum.cli.flags.ParsedWords;
 import org.kvorum.cli.flags.WordReader;
 import org.kvorum.cli.help.CommandResolver;
+import org.kvorum.cli.help.CommandTree;
 import org.kvorum.cli.help.CtlCommands;
 import org.kvorum.cli.help.Help;
-import org.kvorum.cli.help.Program;
 import org.kvorum.cli.text.BufferedOutput;
 import org.kvorum.cli.text.Suggestions;
 
 /** All commands. Immutable and thread-safe: several command lines may run concurrently. */
 public final class Commands {
-    private final String program;
-    private final Program commands;
+    private final String executable;
+    private final CommandTree commands;
     private final List<Flag> global;
     private final Help help;
 
-    private Commands(String program, Program commands, List<Flag> global) {
+    private Commands(String executable, CommandTree commands, List<Flag> global) {
         this.commands = commands;
-        this.program = program;
+        this.executable = executable;
         this.global = global;
-        this.help = new Help(program, commands, global);
+        this.help = new Help(executable, commands, global);
     }
 
     /** Returns the commands of an executable, which has global flags for its connections. */
-    public static Commands ofProgram(String name) {
-        return of(name, CtlCommands.program(), GlobalFlags.ofProgram());
+    public static Commands ofExecutable(String name) {
+        return of(name, CtlCommands.tree(), GlobalFlags.ofExecutable());
     }
 
     /**
@@ -47,7 +47,7 @@ public final class Commands {
      *
      * @param global the flags that each of them takes
      */
-    public static Commands of(String name, Program commands, List<Flag> global) {
+    public static Commands of(String name, CommandTree commands, List<Flag> global) {
         return new Commands(name, commands, global);
     }
 
@@ -56,7 +56,7 @@ public final class Commands {
      * not concern connections.
      */
     public static Commands ofShell() {
-        return new Commands("", CtlCommands.program(), GlobalFlags.ofShell());
+        return new Commands("", CtlCommands.tree(), GlobalFlags.ofShell());
     }
 
     /**
@@ -73,7 +73,8 @@ public final class Commands {
             if (!failure.text().isEmpty()) {
                 boolean usage = failure.code() == CommandFailure.BAD_ARGUMENTS;
                 new BufferedOutput(execution.streams().errors())
-                        .line("Error: " + failure.text() + (program.isEmpty() ? "" : GoStatus.advice(failure.text())))
+                        .line("Error: " + failure.text()
+                                + (executable.isEmpty() ? "" : GoStatus.advice(failure.text())))
                         .text(usage ? help.hint(route.path()) : "")
                         .flush();
             }
@@ -101,7 +102,7 @@ public final class Commands {
             new BufferedOutput(execution.streams().output()).text(help.of(path)).flush();
             return 0;
         }
-        try (var call = new Invocation(program, execution, words, route.rest(), inherited)) {
+        try (var call = new Invocation(executable, execution, words, route.rest(), inherited)) {
             return subcommand.get().run(call);
         }
     }

@@ -8,7 +8,8 @@ import java.util.function.Function;
 import org.kvorum.api.env.Environment;
 
 /**
- * The host of a command that runs inside a member: it has the member's clocks, and no variables, programs or terminal.
+ * The host of a command that runs inside a member: it has the member's clocks, and no variables, external commands or
+ * terminal.
  *
  * @param passwords prompts for a password; returns empty if there is no terminal
  */
@@ -29,7 +30,7 @@ public record MemberHost(Environment environment, Function<String, Optional<Stri
     }
 
     @Override
-    public Optional<Programs> programs() {
+    public Optional<ProcessRunner> processRunner() {
         return Optional.empty();
     }
 

@@ -23,7 +23,7 @@ public class BareHost implements CommandHost {
     }
 
     @Override
-    public Optional<Programs> programs() {
+    public Optional<ProcessRunner> processRunner() {
         return Optional.empty();
     }
 

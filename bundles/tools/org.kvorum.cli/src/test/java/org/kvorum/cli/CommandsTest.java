@@ -14,7 +14,7 @@ import org.kvorum.cli.command.PlainConnections;
 class CommandsTest {
     private final ByteArrayOutputStream output = new ByteArrayOutputStream();
     private final ByteArrayOutputStream errors = new ByteArrayOutputStream();
-    private final Commands commands = Commands.ofProgram("kvorumctl");
+    private final Commands commands = Commands.ofExecutable("kvorumctl");
 
     /** A host without a clock. */
     private static final class Clockless extends BareHost {

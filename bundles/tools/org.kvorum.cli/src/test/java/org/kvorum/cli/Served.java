@@ -24,7 +24,7 @@ final class Served extends BareHost {
     private final ByteArrayOutputStream errors = new ByteArrayOutputStream();
     private final List<Runnable> ends = new ArrayList<>();
     private final Stop stop = new Stop();
-    private Optional<Programs> programs = Optional.empty();
+    private Optional<ProcessRunner> programs = Optional.empty();
     private List<String> endpoints = List.of("one:2379");
     private boolean terminal;
     private InputStream input = InputStream.nullInputStream();
@@ -51,7 +51,7 @@ final class Served extends BareHost {
         return this;
     }
 
-    Served programs(Programs given) {
+    Served programs(ProcessRunner given) {
         programs = Optional.of(given);
         return this;
     }
@@ -75,7 +75,7 @@ final class Served extends BareHost {
         // on a busy machine the default of 5 s may pass before the classes are loaded
         var all = new ArrayList<>(List.of("--command-timeout", "1m"));
         all.addAll(List.of(words));
-        return Commands.ofProgram("kvorumctl").run(all, new Execution(connector, streams, this, stop));
+        return Commands.ofExecutable("kvorumctl").run(all, new Execution(connector, streams, this, stop));
     }
 
     String output() {
@@ -101,7 +101,7 @@ final class Served extends BareHost {
     }
 
     @Override
-    public Optional<Programs> programs() {
+    public Optional<ProcessRunner> processRunner() {
         return programs;
     }
 

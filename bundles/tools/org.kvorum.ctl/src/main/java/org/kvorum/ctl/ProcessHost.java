@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.kvorum.cli.CommandHost;
-import org.kvorum.cli.Programs;
+import org.kvorum.cli.ProcessRunner;
 
 final class ProcessHost implements CommandHost {
     private final Map<String, String> variables;
@@ -34,17 +34,17 @@ final class ProcessHost implements CommandHost {
     }
 
     @Override
-    public Optional<Programs> programs() {
+    public Optional<ProcessRunner> processRunner() {
         return Optional.of(ProcessHost::run);
     }
 
     private static int run(List<String> words, Map<String, String> variables) throws IOException, InterruptedException {
-        var program = new ProcessBuilder(words)
+        var builder = new ProcessBuilder(words)
                 .redirectInput(ProcessBuilder.Redirect.from(new File("/dev/null")))
                 .redirectOutput(ProcessBuilder.Redirect.INHERIT)
                 .redirectError(ProcessBuilder.Redirect.INHERIT);
-        program.environment().putAll(variables);
-        return program.start().waitFor();
+        builder.environment().putAll(variables);
+        return builder.start().waitFor();
     }
 
     /** The script sets {@code jdk.console=java.base}, so that newer JDKs also return a console only at a terminal. */

@@ -106,7 +106,7 @@ final class FlagConnectorTest {
     private static String page(String endpoint, String... flags) throws Exception {
         var words = new ArrayList<>(List.of("--command-timeout=1m"));
         words.addAll(List.of(flags));
-        var values = new WordReader(GlobalFlags.ofProgram()).read(words).values();
+        var values = new WordReader(GlobalFlags.ofExecutable()).read(words).values();
         var streams = new StandardStreams(
                 InputStream.nullInputStream(), OutputStream.nullOutputStream(), OutputStream.nullOutputStream());
         try (var connections = new FlagConnector(new ProcessHost(Map.of()), streams).connect(values)) {

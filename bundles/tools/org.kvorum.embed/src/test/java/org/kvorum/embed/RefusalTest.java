@@ -142,7 +142,7 @@ class RefusalTest {
         assertThatThrownBy(() -> KvorumServer.start(config))
                 .isInstanceOf(KvorumServerException.class)
                 .hasMessageContainingAll(words);
-        // a thread may need a moment to end
+        // a thread may need some time to end
         for (int round = 0; round < 6_000 && loops() > 1; round++) {
             LockSupport.parkNanos(20_000_000);
         }

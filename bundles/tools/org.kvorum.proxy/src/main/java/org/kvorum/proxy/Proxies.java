@@ -16,7 +16,7 @@ import org.kvorum.cli.StandardStreams;
 import org.kvorum.cli.Stop;
 import org.kvorum.cli.command.Manual;
 import org.kvorum.cli.command.Subcommand;
-import org.kvorum.cli.help.Program;
+import org.kvorum.cli.help.CommandTree;
 import org.kvorum.proxy.common.ClassPathServices;
 import org.kvorum.proxy.gateway.GatewayCommand;
 import org.kvorum.proxy.grpc.GrpcProxyCommand;
@@ -46,8 +46,8 @@ public final class Proxies {
      */
     public static void main(String[] words) {
         NetworkDefaults.apply();
-        var sections = List.of(new Program.Section("Proxies", List.of("gateway", "grpc-proxy")));
-        var program = new Program("Proxies for a cluster.", List.of(), sections, Proxies::make, Map.of());
+        var sections = List.of(new CommandTree.Section("Proxies", List.of("gateway", "grpc-proxy")));
+        var tree = new CommandTree("Proxies for a cluster.", List.of(), sections, Proxies::make, Map.of());
         var execution = new Execution(
                 flags -> {
                     throw new IllegalStateException("a proxy opens its own connections");
@@ -58,7 +58,7 @@ public final class Proxies {
                         new FileOutputStream(FileDescriptor.err)),
                 new MemberHost(ClassPathServices.load(Environment.class), prompt -> Optional.empty()),
                 new Stop());
-        System.exit(Commands.of("kvorum", program, List.of()).run(List.of(withCommandFirst(words)), execution));
+        System.exit(Commands.of("kvorum", tree, List.of()).run(List.of(withCommandFirst(words)), execution));
     }
 
     /** Moves {@code start} before its flags. Like etcd, this executable accepts both orders. */

@@ -12,13 +12,13 @@ final class BlockingCalls {
 
     private BlockingCalls() {}
 
-    static <T> T of(CompletableFuture<T> answer) {
-        return of(answer, TIMEOUT_SECONDS);
+    static <T> T of(CompletableFuture<T> response) {
+        return of(response, TIMEOUT_SECONDS);
     }
 
-    static <T> T of(CompletableFuture<T> answer, long seconds) {
+    static <T> T of(CompletableFuture<T> response, long seconds) {
         try {
-            return answer.get(seconds, TimeUnit.SECONDS);
+            return response.get(seconds, TimeUnit.SECONDS);
         } catch (ExecutionException e) {
             var cause = e.getCause() == null ? e : e.getCause();
             throw new ShellException(cause.getMessage() == null ? cause.toString() : cause.getMessage());

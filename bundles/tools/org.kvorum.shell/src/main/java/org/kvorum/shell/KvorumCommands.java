@@ -90,7 +90,7 @@ public final class KvorumCommands {
     private final ConcurrentMap<String, MetricsSource> registries = new ConcurrentHashMap<>();
 
     /** Asks the user of a session for a password, without an echo. */
-    record Passwords(UnaryOperator<String> question) {}
+    record Passwords(UnaryOperator<String> reader) {}
 
     /** Creates the commands. Gogo finds the service by its properties. */
     @Activate

@@ -42,7 +42,7 @@ final class KvorumctlRun {
                 new StandardStreams(streams.input(), streams.output(), errors),
                 new MemberHost(
                         environment,
-                        prompt -> passwords.map(terminal -> terminal.question().apply(prompt))),
+                        prompt -> passwords.map(terminal -> terminal.reader().apply(prompt))),
                 new Stop());
         int code = commands.run(styled(words), execution);
         if (code != 0) {

@@ -75,8 +75,8 @@ final class ShellSession implements AutoCloseable {
     }
 
     /** Lets commands ask for passwords. */
-    void askPasswordsWith(UnaryOperator<String> question) {
-        put(KvorumCommands.PASSWORDS, new KvorumCommands.Passwords(question));
+    void askPasswordsWith(UnaryOperator<String> reader) {
+        put(KvorumCommands.PASSWORDS, new KvorumCommands.Passwords(reader));
     }
 
     void print(String line) {

@@ -10,7 +10,7 @@ import org.kvorum.cli.command.Manual;
 import org.kvorum.cli.command.Subcommand;
 import org.kvorum.cli.flags.Flag;
 import org.kvorum.cli.flags.Kind;
-import org.kvorum.cli.help.Program;
+import org.kvorum.cli.help.CommandTree;
 
 /** The commands of kvorumutl. */
 final class UtlCommands {
@@ -25,11 +25,11 @@ final class UtlCommands {
     private UtlCommands() {}
 
     static Commands commands() {
-        return Commands.of("kvorumutl", program(), GLOBAL);
+        return Commands.of("kvorumutl", tree(), GLOBAL);
     }
 
-    static Program program() {
-        return new Program(
+    static CommandTree tree() {
+        return new CommandTree(
                 "Restores backups, and maintains the files of stopped members. Works with Kvorum and etcd.",
                 """
                 kvorumutl restore --from s3://bucket/prefix --latest --data-dir m1   # from a continuous backup
@@ -37,9 +37,9 @@ final class UtlCommands {
                 kvorumutl check --data-dir m1                                        # look for corruption
                 """.lines().toList(),
                 List.of(
-                        new Program.Section("Backups", List.of("restore", "backup", "snapshot")),
-                        new Program.Section("Stopped members", List.of("check", "defrag", "hashkv", "migrate")),
-                        new Program.Section("Tools", List.of("completion", "version", "help"))),
+                        new CommandTree.Section("Backups", List.of("restore", "backup", "snapshot")),
+                        new CommandTree.Section("Stopped members", List.of("check", "defrag", "hashkv", "migrate")),
+                        new CommandTree.Section("Tools", List.of("completion", "version", "help"))),
                 UtlCommands::make,
                 Map.of());
     }

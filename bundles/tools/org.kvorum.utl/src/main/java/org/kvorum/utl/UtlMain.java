@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.Optional;
 import org.kvorum.cli.CommandHost;
 import org.kvorum.cli.Execution;
-import org.kvorum.cli.Programs;
+import org.kvorum.cli.ProcessRunner;
 import org.kvorum.cli.StandardStreams;
 import org.kvorum.cli.Stop;
 
@@ -55,7 +55,7 @@ public final class UtlMain {
         }
 
         @Override
-        public Optional<Programs> programs() {
+        public Optional<ProcessRunner> processRunner() {
             return Optional.empty();
         }
 

@@ -64,7 +64,7 @@ class ProgramTest {
 
     @Test
     void everyCommandHasHelpThatFitsIntoATerminal() {
-        var program = UtlCommands.program();
+        var program = UtlCommands.tree();
         for (var name : program.names()) {
             var texts = new ArrayList<>(List.of(succeeds("help", name)));
             program.named(name)

@@ -45,7 +45,7 @@ class RestoreTest {
     }
 
     @Test
-    void restoresTheLatestMomentAboveAllOldRevisions() throws InterruptedException {
+    void restoresTheLatestStateAboveAllOldRevisions() throws InterruptedException {
         backUp();
         var data = directory.resolve("new");
 

@@ -61,7 +61,7 @@ class SnapshotTest {
     void aRefusedRestoreLeavesNothing() throws IOException {
         assertThat(fails(128, "snapshot", "restore", snapshot, "--data-dir", data, "--bump-revision=1"))
                 .contains("--mark-compacted required");
-        assertThat(fails(1, "snapshot", "restore", snapshot, "--data-dir", data, "--name=stranger"))
+        assertThat(fails(1, "snapshot", "restore", snapshot, "--data-dir", data, "--name=unknown"))
                 .contains("couldn't find local name");
         var content = Files.readAllBytes(snapshot);
         content[content.length - 1] ^= 1;

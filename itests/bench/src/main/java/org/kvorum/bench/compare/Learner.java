@@ -49,7 +49,7 @@ final class Learner implements AutoCloseable {
         process = cluster.join(seat, directory);
         links = Links.open(List.of(process.address()), 1, 1);
         var unused = process.ended().thenAccept(message -> caughtUp.completeExceptionally(new IOException(message)));
-        look(links.all().get(0), index);
+        poll(links.all().get(0), index);
     }
 
     private long ask(Method method, Payload request, ToLongFunction<WireReader> reader)
@@ -65,7 +65,7 @@ final class Learner implements AutoCloseable {
     /**
      * Asks for the status until the index is reached. A member that starts may refuse, so failures are repeated too.
      */
-    private void look(Link link, long index) {
+    private void poll(Link link, long index) {
         var unused = Exchange.start(link, Method.STATUS, out -> {}, status -> {
                     if (status.findNumber(APPLIED_INDEX) >= index) {
                         caughtUp.complete(null);
@@ -74,7 +74,7 @@ final class Learner implements AutoCloseable {
                 .whenComplete((done, refused) -> {
                     if (!caughtUp.isDone() && !link.loop().isShuttingDown()) {
                         var unusedTimer =
-                                link.loop().schedule(() -> look(link, index), POLL_MILLIS, TimeUnit.MILLISECONDS);
+                                link.loop().schedule(() -> poll(link, index), POLL_MILLIS, TimeUnit.MILLISECONDS);
                     }
                 });
     }

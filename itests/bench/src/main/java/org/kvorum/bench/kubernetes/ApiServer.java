@@ -52,7 +52,7 @@ final class ApiServer {
     /**
      * Begins the periodic reads.
      *
-     * @param phase from 0 to below 1; keeps the API servers from reading at the same moment
+     * @param phase from 0 to below 1; keeps the API servers from reading at the same time
      */
     void read(Timing timing, double phase) {
         run.every(READ_NANOS, phase, due -> catchUp(Resource.PODS)

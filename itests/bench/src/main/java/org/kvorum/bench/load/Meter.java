@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the clock, the operation counter and the CPU time of both processes at the same moment; the difference between
+ * Reads the clock, the operation counter and the CPU time of both processes at the same time; the difference between
  * two readings is a measurement.
  */
 public final class Meter {
@@ -16,7 +16,7 @@ public final class Meter {
     private final Supplier<Optional<ProcessUsage>> server;
     private final long ownPid = ProcessHandle.current().pid();
 
-    /** The counters at one moment; {@code server} is null if its process is unknown. */
+    /** The counters at one time; {@code server} is null if its process is unknown. */
     public record Reading(
             long nanos, long operations, @Nullable ProcessUsage server, long ownCpuMicros) {
 

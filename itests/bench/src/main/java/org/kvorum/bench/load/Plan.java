@@ -10,7 +10,7 @@ import java.time.Duration;
  * @param warmup how long the load runs before it is measured
  * @param duration how long it is measured; ignored if {@code total} is set
  * @param total the number of operations after which the run ends, or 0 to use the duration
- * @param ratePerSecond requests a second of an open loop, whose latencies count from the moment a request was due; or 0
+ * @param ratePerSecond requests a second of an open loop, whose latencies count from the time a request was due; or 0
  *     for a closed loop
  * @param seed the seed for everything random in the load
  */

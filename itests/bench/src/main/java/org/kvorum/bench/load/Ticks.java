@@ -6,7 +6,7 @@ public final class Ticks {
 
     private Ticks() {}
 
-    /** Returns nanoseconds since an arbitrary fixed moment. */
+    /** Returns nanoseconds since an arbitrary fixed time. */
     public static long nanos() {
         return System.nanoTime();
     }

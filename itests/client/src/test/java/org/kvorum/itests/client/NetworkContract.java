@@ -330,7 +330,7 @@ abstract class NetworkContract extends ClientContract {
     @Test
     void usesTlsAndReloadsItsFiles(@TempDir Path directory) throws Exception {
         var authority = TestCertificates.authority(directory, "ca");
-        var stranger = TestCertificates.authority(directory, "other").issue("stranger");
+        var untrusted = TestCertificates.authority(directory, "other").issue("untrusted");
         var own = authority.issue("server", "127.0.0.1");
         var user = authority.issue("user");
         try (var secure = new Server(
@@ -353,11 +353,11 @@ abstract class NetworkContract extends ClientContract {
             assertThat(problem(trusting.get())).contains("client certificate");
 
             try (var rotated = trusting.get()
-                    .certificate(stranger.certificateFile(), stranger.keyFile())
+                    .certificate(untrusted.certificateFile(), untrusted.keyFile())
                     .connect()) {
                 var write = rotated.keyValue().put(Bytes.utf8("k"), Bytes.wrap(new byte[1_000_000]));
-                Files.write(stranger.certificateFile(), Files.readAllBytes(user.certificateFile()));
-                Files.write(stranger.keyFile(), Files.readAllBytes(user.keyFile()));
+                Files.write(untrusted.certificateFile(), Files.readAllBytes(user.certificateFile()));
+                Files.write(untrusted.keyFile(), Files.readAllBytes(user.keyFile()));
                 write.get();
                 assertThat(rotated.keyValue()
                                 .get("k")

@@ -190,7 +190,7 @@ class ShellPagesTest {
 
     private void run(Step step) throws Exception {
         if (step.command().equals("platform")) {
-            // plugins need a moment
+            // plugins need some time
             shell().await("platform", shown -> shows(step, shown.replace("isolated", "shared")));
         } else if (step.isInShell()) {
             var shown = shell().run(step.command());

@@ -32,8 +32,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * Kills the member at random moments while clients write. After each restart, every acknowledged write exists
- * completely, and no revision is used twice.
+ * Kills the member at random times while clients write. After each restart, every acknowledged write exists completely,
+ * and no revision is used twice.
  *
  * <p>{@code -Dkvorum.crash.rounds=N} sets the number of kills and the number of fail points, {@code -Dkvorum.seed=N}
  * their times and order.

@@ -12,15 +12,15 @@ import org.kvorum.command.KeyRange;
 
 final class BackupRangeTest {
     @Test
-    void eachKindOfMomentSurvivesTheWire() {
-        var moments = List.of(
+    void eachKindOfRecoveryTargetSurvivesTheWire() {
+        var recoveryTargets = List.of(
                 new RecoveryTarget.Latest(),
                 new RecoveryTarget.Revision(7),
                 new RecoveryTarget.Index(9),
                 new RecoveryTarget.Time(Instant.EPOCH),
                 new RecoveryTarget.Time(Instant.parse("2026-03-01T10:00:00.123Z")));
-        for (var moment : moments) {
-            var request = new BackupRange(KeyRange.prefix(Bytes.utf8("a/")), 10, moment);
+        for (var recoveryTarget : recoveryTargets) {
+            var request = new BackupRange(KeyRange.prefix(Bytes.utf8("a/")), 10, recoveryTarget);
 
             assertThat(BackupRange.decode(request.encode())).isEqualTo(request);
         }

@@ -23,7 +23,7 @@ import org.kvorum.raft.RaftStatus;
 import org.kvorum.raft.Ready;
 import org.kvorum.raft.Snapshot;
 
-/** A member with its driver. Disk writes and applying entries take time, and the process may crash at any moment. */
+/** A member with its driver. Disk writes and applying entries take time, and the process may crash at any time. */
 final class SimulatedMember {
     private final long id;
     private final RaftConfig config;

@@ -76,15 +76,14 @@ public final class BackupView {
                 target.isEmpty() ? List.<MemberInfo>of() : member.cluster().members();
         var statusSources = new StatusSources(member, members, statusSource);
         var writer = new CompletableFuture<Optional<Writer>>();
-        var questions = members.stream()
+        var queries = members.stream()
                 .map(info -> statusSources.inspect(info).thenAccept(told -> {
                     if (told.backup().writing() && told.backup().target().equals(target)) {
                         writer.complete(Optional.of(new Writer(MemberNames.of(info), told.backup())));
                     }
                 }))
                 .toArray(CompletableFuture<?>[]::new);
-        var unused =
-                CompletableFuture.allOf(questions).whenComplete((all, silent) -> writer.complete(Optional.empty()));
+        var unused = CompletableFuture.allOf(queries).whenComplete((all, silent) -> writer.complete(Optional.empty()));
         return writer;
     }
 
@@ -109,23 +108,23 @@ public final class BackupView {
     private Json answer(Listing listing, RevisionTimes times, Optional<Writer> writer) {
         var own = member.diagnostics().backup();
         var status = writer.map(Writer::status).orElse(own);
-        var answer = new Json()
+        var response = new Json()
                 .put("target", FlagSyntax.format(statusSource.services().settings(), Setting.BACKUP_TO));
-        writer.ifPresent(found -> answer.put("writer", found.name()));
-        answer.put("lagMillis", status.lag().toMillis());
-        status.lastSnapshot().ifPresent(time -> answer.put("lastSnapshot", time.toEpochMilli()));
-        status.lastVerification().ifPresent(time -> answer.put("lastVerification", time.toEpochMilli()));
+        writer.ifPresent(found -> response.put("writer", found.name()));
+        response.put("lagMillis", status.lag().toMillis());
+        status.lastSnapshot().ifPresent(time -> response.put("lastSnapshot", time.toEpochMilli()));
+        status.lastVerification().ifPresent(time -> response.put("lastVerification", time.toEpochMilli()));
         var problems = Stream.concat(status.problems().stream(), own.problems().stream());
-        answer.put("problems", sentences(problems.distinct().toList()));
-        answer.put("history", history(times));
+        response.put("problems", sentences(problems.distinct().toList()));
+        response.put("history", history(times));
         var timelines = listing.timelines().stream()
                 .map(timeline -> timeline(timeline, status.timeline()))
                 .toList();
-        answer.put("timelines", timelines);
+        response.put("timelines", timelines);
         if (!listing.unreadable().isEmpty()) {
-            answer.put("unreadable", listing.unreadable());
+            response.put("unreadable", listing.unreadable());
         }
-        return answer;
+        return response;
     }
 
     private Json history(RevisionTimes times) {

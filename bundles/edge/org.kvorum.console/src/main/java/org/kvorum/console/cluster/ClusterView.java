@@ -71,15 +71,15 @@ public final class ClusterView implements AutoCloseable {
      * @param seen the tag of the known state; empty for none
      */
     public CompletionStage<Json> next(String seen) {
-        var answer = new CompletableFuture<Json>();
+        var response = new CompletableFuture<Json>();
         loop.execute(() -> {
-            waiting.add(seen, answer);
+            waiting.add(seen, response);
             if (!ticking) {
                 ticking = true;
                 tick();
             }
         });
-        return answer;
+        return response;
     }
 
     private void tick() {
@@ -109,14 +109,14 @@ public final class ClusterView implements AutoCloseable {
                 }));
     }
 
-    private void publish(Round answers) {
-        newest = state(answers);
+    private void publish(Round responses) {
+        newest = state(responses);
         var tag = Integer.toHexString(newest.toString().hashCode());
         newest.put("tag", tag);
         waiting.answer(seen -> !seen.equals(tag));
     }
 
-    private Json state(Round answers) {
+    private Json state(Round responses) {
         var own = member.status();
         var state = new Json()
                 .put("self", id(own.memberId()))
@@ -132,7 +132,7 @@ public final class ClusterView implements AutoCloseable {
         var members = new ArrayList<Object>();
         member.cluster().members().stream()
                 .sorted(Comparator.comparing(MemberNames::of))
-                .forEach(info -> members.add(member(info, answers)));
+                .forEach(info -> members.add(member(info, responses)));
         state.put("members", members);
         var alarms = new ArrayList<Object>();
         own.alarms().forEach(alarm -> {
@@ -142,19 +142,19 @@ public final class ClusterView implements AutoCloseable {
         return state;
     }
 
-    private static Json member(MemberInfo info, Round answers) {
+    private static Json member(MemberInfo info, Round responses) {
         var shown = new Json()
                 .put("id", id(info.id()))
                 .put("name", info.name())
                 .put("learner", info.learner())
                 .put("peerUrls", String.join(" ", info.peerUrls()))
                 .put("clientUrls", String.join(" ", info.clientUrls()));
-        var answer = answers.statuses().stream()
+        var response = responses.statuses().stream()
                 .filter(status -> status.memberId() == info.id())
                 .findFirst();
-        shown.put("reachable", answer.isPresent());
-        answer.ifPresent(status -> {
-            shown.put("behind", answers.behind(status));
+        shown.put("reachable", response.isPresent());
+        response.ifPresent(status -> {
+            shown.put("behind", responses.behind(status));
             shown.put("size", status.dbSizeBytes());
             shown.put("sizeInUse", status.dbSizeInUseBytes());
             if (status.quotaBytes() > 0) {

@@ -25,7 +25,7 @@ final class LongPolls<S> implements AutoCloseable {
     private final Function<S, Json> data;
     private final List<Page<S>> pages = new ArrayList<>();
 
-    private record Page<S>(S seen, CompletableFuture<Json> answer) {}
+    private record Page<S>(S seen, CompletableFuture<Json> response) {}
 
     /**
      * Creates an object without pages.
@@ -41,8 +41,8 @@ final class LongPolls<S> implements AutoCloseable {
         return pages.isEmpty();
     }
 
-    void add(S seen, CompletableFuture<Json> answer) {
-        var page = new Page<>(seen, answer);
+    void add(S seen, CompletableFuture<Json> response) {
+        var page = new Page<>(seen, response);
         pages.add(page);
         loop.schedule(TIMEOUT, () -> {
             if (pages.remove(page)) {
@@ -52,7 +52,7 @@ final class LongPolls<S> implements AutoCloseable {
     }
 
     private void answer(Page<S> page) {
-        page.answer().complete(data.apply(page.seen()));
+        page.response().complete(data.apply(page.seen()));
     }
 
     /** Responds to the pages whose data are old. */
@@ -70,7 +70,7 @@ final class LongPolls<S> implements AutoCloseable {
     @Override
     public void close() {
         loop.execute(() -> {
-            pages.forEach(page -> page.answer().completeExceptionally(new RequestException(ErrorCode.STOPPED)));
+            pages.forEach(page -> page.response().completeExceptionally(new RequestException(ErrorCode.STOPPED)));
             pages.clear();
         });
     }

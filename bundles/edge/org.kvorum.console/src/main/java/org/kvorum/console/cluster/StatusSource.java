@@ -36,11 +36,11 @@ public record StatusSource(ConsoleServices services, Environment environment, Ev
     static final String METRICS = "/metrics";
 
     /** Serves {@link #METRICS}, or the path of a method with its encoded response. */
-    public CompletionStage<Bytes> answer(String question) {
-        if (question.equals(METRICS)) {
+    public CompletionStage<Bytes> answer(String query) {
+        if (query.equals(METRICS)) {
             return CompletableFuture.supplyAsync(() -> Bytes.utf8(metrics()), loop);
         }
-        return method(question)
+        return method(query)
                 .flatMap(method -> services.channel().map(channel -> call(channel, method)))
                 .orElseGet(() -> RequestException.failed(ErrorCode.UNKNOWN_METHOD));
     }

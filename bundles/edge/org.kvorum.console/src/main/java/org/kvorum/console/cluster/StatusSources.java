@@ -62,7 +62,7 @@ record StatusSources(KvorumMember member, List<MemberInfo> members, StatusSource
         }
     }
 
-    private CompletableFuture<Bytes> ask(String endpoint, String question) {
+    private CompletableFuture<Bytes> ask(String endpoint, String query) {
         var asked = members.stream()
                 .filter(info ->
                         endpoint(info).equals(endpoint) || info.clientUrls().contains(endpoint))
@@ -71,13 +71,13 @@ record StatusSources(KvorumMember member, List<MemberInfo> members, StatusSource
             return failed("this member does not know it yet");
         }
         if (asked.get().id() == member.memberId()) {
-            return own.answer(question).toCompletableFuture();
+            return own.answer(query).toCompletableFuture();
         }
         return member.cluster()
-                .query(asked.get().id(), StatusSource.TOPIC, question, StatusSource.TIMEOUT)
+                .query(asked.get().id(), StatusSource.TOPIC, query, StatusSource.TIMEOUT)
                 .exceptionallyCompose(failure ->
                         failed("no response at " + String.join(", ", asked.get().peerUrls())))
-                .thenCompose(answer -> answer.map(CompletableFuture::completedFuture)
+                .thenCompose(response -> response.map(CompletableFuture::completedFuture)
                         .orElseGet(() -> CompletableFuture.failedFuture(
                                 new Doctor.NotAskedException("it runs etcd, or its console has not started"))));
     }

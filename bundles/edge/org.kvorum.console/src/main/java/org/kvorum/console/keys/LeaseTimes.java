@@ -17,7 +17,7 @@ final class LeaseTimes {
 
     private final KvorumMember member;
     private final Json whole;
-    private final List<CompletableFuture<?>> questions = new ArrayList<>();
+    private final List<CompletableFuture<?>> queries = new ArrayList<>();
 
     LeaseTimes(KvorumMember member, Json whole) {
         this.member = member;
@@ -34,13 +34,13 @@ final class LeaseTimes {
             return;
         }
         // The request was admitted as a whole, and must not count once more for each lease.
-        var question = member.leases().leaseTimeToLive(lease.id(), false, Caller.process());
-        questions.add(question.handle((answer, failure) -> {
+        var query = member.leases().leaseTimeToLive(lease.id(), false, Caller.process());
+        queries.add(query.handle((response, failure) -> {
             if (failure != null) {
                 LOG.atDebug().setCause(failure).log("the leader did not return the remaining TTL of a lease");
             } else {
                 // The leader may know already that it has ended.
-                shown.put("remaining", Math.max(0, answer.remainingSeconds()));
+                shown.put("remaining", Math.max(0, response.remainingSeconds()));
             }
             return shown;
         }));
@@ -48,7 +48,7 @@ final class LeaseTimes {
 
     /** Completes with the response when the leader has returned all times, or has failed to. */
     CompletableFuture<Json> answer() {
-        return CompletableFuture.allOf(questions.toArray(CompletableFuture<?>[]::new))
+        return CompletableFuture.allOf(queries.toArray(CompletableFuture<?>[]::new))
                 .thenApply(all -> whole);
     }
 }

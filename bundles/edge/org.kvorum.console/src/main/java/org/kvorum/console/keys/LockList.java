@@ -67,8 +67,8 @@ public record LockList(KvorumMember member) {
     }
 
     private LeaseTimes first(KeyIndex store, SortedMap<Bytes, List<Bytes>> locks, boolean partly) {
-        var answer = new Json();
-        var times = new LeaseTimes(member, answer);
+        var response = new Json();
+        var times = new LeaseTimes(member, response);
         var list = new ArrayList<Object>();
         var rest = locks.entrySet().iterator();
         for (int count = 0, keys = 0; rest.hasNext() && count < LOCKS_MAX && keys < KEYS_MAX; count++) {
@@ -84,9 +84,9 @@ public record LockList(KvorumMember member) {
                 member.leases().lessor().lookup(queue.get(0).lease()).ifPresent(lease -> times.addTo(shown, lease));
             }
         }
-        answer.put("locks", list);
-        answer.put("partly", partly);
-        answer.put("more", rest.hasNext());
+        response.put("locks", list);
+        response.put("partly", partly);
+        response.put("more", rest.hasNext());
         return times;
     }
 

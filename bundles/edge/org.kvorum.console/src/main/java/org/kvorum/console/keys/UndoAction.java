@@ -138,7 +138,7 @@ public final class UndoAction implements AutoCloseable {
         });
         calls.cancelOnStop();
         steps.add(stop);
-        return CompletableFuture.supplyAsync(() -> step.apply(calls), worker).whenComplete((answer, failure) -> {
+        return CompletableFuture.supplyAsync(() -> step.apply(calls), worker).whenComplete((response, failure) -> {
             client.scheduler().close();
             ended(stop);
         });
@@ -155,9 +155,9 @@ public final class UndoAction implements AutoCloseable {
                 Undo.requirePast(at.time(), environment.clock().instant());
             }
             var undo = new UndoPreview(calls, prefix, target, planBytesMax);
-            var answer = report(undo.planned());
-            answer.put("plan", plans.keep(prefix, undo, undo.heapBytes()));
-            return answer;
+            var response = report(undo.planned());
+            response.put("plan", plans.keep(prefix, undo, undo.heapBytes()));
+            return response;
         } catch (AdminException failure) {
             return refused(ConsoleException.sentence(failure.getMessage()));
         } catch (KvorumException error) {
@@ -189,21 +189,21 @@ public final class UndoAction implements AutoCloseable {
     }
 
     private static Json report(UndoPreview.Report report) {
-        var answer = report.stopped()
+        var response = report.stopped()
                 .map(error ->
                         refused("The undo was interrupted; a new preview shows what is left. " + sentences(error)))
                 .orElseGet(Json::new);
-        answer.put("revision", report.revision());
-        answer.put("source", report.fromBackup() ? "backup" : "history");
-        answer.put("restored", report.counts().getOrDefault(UndoPreview.Action.RESTORE, 0L));
-        answer.put("reverted", report.counts().getOrDefault(UndoPreview.Action.REVERT, 0L));
-        answer.put("deleted", report.counts().getOrDefault(UndoPreview.Action.DELETE, 0L));
-        answer.put("skipped", report.counts().getOrDefault(UndoPreview.Action.SKIP, 0L));
+        response.put("revision", report.revision());
+        response.put("source", report.fromBackup() ? "backup" : "history");
+        response.put("restored", report.counts().getOrDefault(UndoPreview.Action.RESTORE, 0L));
+        response.put("reverted", report.counts().getOrDefault(UndoPreview.Action.REVERT, 0L));
+        response.put("deleted", report.counts().getOrDefault(UndoPreview.Action.DELETE, 0L));
+        response.put("skipped", report.counts().getOrDefault(UndoPreview.Action.SKIP, 0L));
         var changes = report.changes().stream().map(change -> change(change)).toList();
-        answer.put("changes", changes);
+        response.put("changes", changes);
         var notes = report.notes();
-        answer.put("notes", notes);
-        return answer;
+        response.put("notes", notes);
+        return response;
     }
 
     private static Json change(UndoPreview.Change change) {

@@ -65,8 +65,8 @@ public record ConsoleRoute(String path, MethodAccess access, Place place, boolea
     }
 
     /** Returns a handler that responds immediately. */
-    public static Handler atOnce(Function<Query, Json> answer) {
-        return query -> CompletableFuture.completedFuture(answer.apply(query));
+    public static Handler atOnce(Function<Query, Json> response) {
+        return query -> CompletableFuture.completedFuture(response.apply(query));
     }
 
     boolean writes() {

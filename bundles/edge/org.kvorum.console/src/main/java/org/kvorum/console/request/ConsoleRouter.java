@@ -61,13 +61,13 @@ public final class ConsoleRouter {
     }
 
     /** Responds to a request that the console of another member has forwarded, after admitting it here too. */
-    public CompletionStage<Bytes> answerForwarded(String question) {
-        var request = JsonParser.parseString(question).getAsJsonObject();
+    public CompletionStage<Bytes> answerForwarded(String forwarded) {
+        var request = JsonParser.parseString(forwarded).getAsJsonObject();
         var route = routes.get(Forwarding.path(request));
-        CompletableFuture<String> answer = route == null || route.place() == ConsoleRoute.Place.HERE
+        CompletableFuture<String> response = route == null || route.place() == ConsoleRoute.Place.HERE
                 ? CompletableFuture.failedFuture(unknown())
                 : admitted(route, forwarding.query(request, route.method()), query -> here(route, query));
-        return answer.handle(Forwarding::reply).thenApply(Bytes::utf8);
+        return response.handle(Forwarding::reply).thenApply(Bytes::utf8);
     }
 
     private static ConsoleException unknown() {
@@ -111,9 +111,9 @@ public final class ConsoleRouter {
     }
 
     private static CompletionStage<?> here(ConsoleRoute route, Query query) {
-        var answer = route.handler().answer(query);
+        var response = route.handler().answer(query);
         return route.place() == ConsoleRoute.Place.NAMED && !route.writes()
-                ? answer.thenApply(json -> Forwarding.answers(true, json))
-                : answer;
+                ? response.thenApply(json -> Forwarding.answers(true, json))
+                : response;
     }
 }

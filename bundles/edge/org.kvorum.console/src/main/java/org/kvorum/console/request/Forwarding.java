@@ -29,9 +29,9 @@ public record Forwarding(KvorumMember member) {
 
     /** Has another member carry out a request that was admitted here. */
     CompletableFuture<Object> send(long target, ConsoleRoute route, Query query) {
-        var question = request(route, query).toString();
+        var forwarded = request(route, query).toString();
         return member.cluster()
-                .query(target, TOPIC, question, route.writes() ? ACTION_TIMEOUT : DATA_TIMEOUT)
+                .query(target, TOPIC, forwarded, route.writes() ? ACTION_TIMEOUT : DATA_TIMEOUT)
                 .handle((reply, failure) -> {
                     if (failure == null && reply.isPresent()) {
                         return answerIn(JsonParser.parseString(reply.get().toStringUtf8())
@@ -66,8 +66,8 @@ public record Forwarding(KvorumMember member) {
     }
 
     /** Adds to data whether their member has responded. */
-    static Json answers(boolean answers, Json data) {
-        return data.put("reachable", answers);
+    static Json answers(boolean responses, Json data) {
+        return data.put("reachable", responses);
     }
 
     /** The token stays here: a member that has restarted would not know it. */

@@ -182,13 +182,13 @@ public final class AuthService extends MemberRpcService {
             Predicate<Caller> own,
             RpcContext context,
             UnaryReply reply,
-            Supplier<WireWriter> answer) {
+            Supplier<WireWriter> response) {
         var caller = context.caller();
         var admitted = member.linearizableRead()
                 .thenCompose(read -> member.admit(
                         AdmissionRequest.withoutKeys(own.test(caller) ? method.forAnyUser() : method, text),
                         caller,
-                        () -> CompletableFuture.completedFuture(answer.get())));
+                        () -> CompletableFuture.completedFuture(response.get())));
         UnaryReplies.answer(admitted, reply, WireWriter::toBytes);
     }
 

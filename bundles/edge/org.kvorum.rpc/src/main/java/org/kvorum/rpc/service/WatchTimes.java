@@ -49,15 +49,15 @@ public final class WatchTimes {
      * Records that messages were sent together.
      *
      * @param eventCount the number of events in them
-     * @param answers whether one of them responds to a request to create or cancel a watch
+     * @param responses whether one of them responds to a request to create or cancel a watch
      */
-    void sent(long begunNanos, int eventCount, boolean answers) {
+    void sent(long begunNanos, int eventCount, boolean responses) {
         double seconds = (ticker.nanos() - begunNanos) / 1e9;
         if (0 < eventCount) {
             events.observe(seconds);
             event.observe(seconds / eventCount);
         } else {
-            (answers ? control : progress).observe(seconds);
+            (responses ? control : progress).observe(seconds);
         }
     }
 }

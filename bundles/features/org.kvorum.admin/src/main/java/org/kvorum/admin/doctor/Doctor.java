@@ -138,8 +138,8 @@ public final class Doctor implements AutoCloseable {
                 })
                 .toList();
         for (var each : running) {
-            var answer = ProbeResult.of(each);
-            var visit = answer.value().orElseThrow(() -> new AdminException(answer.error()));
+            var reply = ProbeResult.of(each);
+            var visit = reply.value().orElseThrow(() -> new AdminException(reply.error()));
             visits.put(visit.endpoint(), visit);
         }
     }
@@ -186,10 +186,10 @@ public final class Doctor implements AutoCloseable {
                         got -> BlockingRpc.parse(HashKVResponse.parser(), got))));
         var hashes = new HashMap<Long, KvHash.Value>();
         running.forEach((seen, response) -> {
-            var answer = ProbeResult.of(response);
-            var hash = answer.value()
+            var reply = ProbeResult.of(response);
+            var hash = reply.value()
                     .orElseThrow(() ->
-                            new AdminException("cannot get the hash of " + seen.endpoint() + ": " + answer.error()));
+                            new AdminException("cannot get the hash of " + seen.endpoint() + ": " + reply.error()));
             hashes.put(
                     seen.id(),
                     new KvHash.Value(

@@ -13,22 +13,22 @@ final class LeaseLookup {
     private static final int ANSWERS_MAX = 100_000;
 
     private final BlockingRpc client;
-    private final Map<Long, Boolean> answers = new HashMap<>();
+    private final Map<Long, Boolean> responses = new HashMap<>();
 
     LeaseLookup(BlockingRpc client) {
         this.client = client;
     }
 
     boolean lives(long lease) {
-        if (ANSWERS_MAX <= answers.size()) {
-            answers.clear();
+        if (ANSWERS_MAX <= responses.size()) {
+            responses.clear();
         }
-        return answers.computeIfAbsent(lease, this::ask);
+        return responses.computeIfAbsent(lease, this::ask);
     }
 
     /** Forgets that a lease exists, so that it is queried again. */
     void doubt(long lease) {
-        answers.remove(lease, true);
+        responses.remove(lease, true);
     }
 
     private boolean ask(long lease) {

@@ -200,8 +200,8 @@ final class S3Objects implements ObjectStore {
 
     /** Returns the error code of the store; empty if it has sent none. */
     private static String code(Exception failure) {
-        return failure instanceof AwsServiceException answer && answer.awsErrorDetails() != null
-                ? Objects.requireNonNullElse(answer.awsErrorDetails().errorCode(), "")
+        return failure instanceof AwsServiceException response && response.awsErrorDetails() != null
+                ? Objects.requireNonNullElse(response.awsErrorDetails().errorCode(), "")
                 : "";
     }
 

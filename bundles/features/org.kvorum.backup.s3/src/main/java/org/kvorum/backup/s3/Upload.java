@@ -100,14 +100,15 @@ final class Upload extends OutputStream {
                     .uploadId();
         }
         int number = parts.size() + 1;
-        var answer = client.uploadPart(
+        var response = client.uploadPart(
                 part -> part.bucket(bucket)
                         .key(key)
                         .uploadId(unfinished)
                         .partNumber(number)
                         .contentMD5(md5()),
                 body());
-        parts.add(CompletedPart.builder().partNumber(number).eTag(answer.eTag()).build());
+        parts.add(
+                CompletedPart.builder().partNumber(number).eTag(response.eTag()).build());
         size = 0;
     }
 

@@ -63,7 +63,7 @@ public record BackupOptions(
     }
 
     /** Returns the time between two polls of the target while there are new entries, in nanoseconds. */
-    long lookNanos() {
+    long pollNanos() {
         return Math.min(
                 5 * logInterval.toNanos(),
                 logInterval.toNanos() + Duration.ofSeconds(30).toNanos());
@@ -71,11 +71,11 @@ public record BackupOptions(
 
     /** Returns how long a member watches a timeline to see whether it is still being written, in nanoseconds. */
     long observationNanos() {
-        return Math.min(lookNanos(), Duration.ofSeconds(5).toNanos());
+        return Math.min(pollNanos(), Duration.ofSeconds(5).toNanos());
     }
 
     /** Returns the time between two checks of the chain since the last snapshot, in nanoseconds. */
     long checkNanos() {
-        return Math.min(12 * lookNanos(), Duration.ofMinutes(1).toNanos());
+        return Math.min(12 * pollNanos(), Duration.ofMinutes(1).toNanos());
     }
 }

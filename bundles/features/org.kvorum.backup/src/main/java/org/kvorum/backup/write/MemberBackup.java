@@ -169,7 +169,7 @@ public final class MemberBackup implements MemberExtension {
     /** A member that stands by learns only at its next poll that the target has an entry. */
     private long lagNanos() {
         boolean writing = shipper().filter(Shipper::isWriting).isPresent();
-        return Math.max(0, backlog.lagNanos() - (writing ? 0 : options.lookNanos()));
+        return Math.max(0, backlog.lagNanos() - (writing ? 0 : options.pollNanos()));
     }
 
     @Override

@@ -113,7 +113,7 @@ final class OwnTimeline {
      * @param thorough whether to list all chunks since the last snapshot again, to find a gap
      * @param wary whether to poll the timelines of other histories too
      */
-    Poll look(boolean thorough, boolean wary) throws IOException {
+    Poll poll(boolean thorough, boolean wary) throws IOException {
         var from = ancestry();
         all = catalog.timelines();
         if (from.origin() == Origin.RESTORED) {

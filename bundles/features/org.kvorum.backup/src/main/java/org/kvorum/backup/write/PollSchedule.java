@@ -54,7 +54,7 @@ final class PollSchedule {
     boolean isDue(boolean leads, long intervalNanos) {
         requested |= leads && !led;
         led = leads;
-        return requested || (wrote ? Math.min(intervalNanos, options.lookNanos()) : intervalNanos) <= ageNanos();
+        return requested || (wrote ? Math.min(intervalNanos, options.pollNanos()) : intervalNanos) <= ageNanos();
     }
 
     boolean isThorough() {
@@ -79,7 +79,7 @@ final class PollSchedule {
     void failed() {
         // The object may have arrived although the call has failed.
         requested = true;
-        var backoff = new Backoff(Duration.ofNanos(tickNanos()), Duration.ofNanos(options.lookNanos()));
+        var backoff = new Backoff(Duration.ofNanos(tickNanos()), Duration.ofNanos(options.pollNanos()));
         retryNanos = ticker.nanos() + backoff.delay(failures++).toNanos();
     }
 }

@@ -38,13 +38,13 @@ final class Shipper {
      *
      * @param sinceNanos when it was entered
      * @param writer see {@link WriterPolicy}
-     * @param look the last poll; {@code null} before the first one
+     * @param poll the last poll; {@code null} before the first one
      */
     private record Phase(
             ShipperState state,
             long sinceNanos,
             boolean writer,
-            @Nullable Poll look) {}
+            @Nullable Poll poll) {}
 
     private final BackupContext context;
     private final Catalog catalog;
@@ -145,7 +145,7 @@ final class Shipper {
         try {
             boolean polls = polling.isDue(context.member().isLeader(), pollNanos());
             if (polls) {
-                look();
+                poll();
             }
             boolean wrote =
                     switch (phase.state) {
@@ -173,19 +173,19 @@ final class Shipper {
 
     /** An old host that boots after a restore has no quorum. Its last entries would make the two histories overlap. */
     private boolean isLeftBehind() {
-        var look = phase.look;
-        return look != null
-                && look.seemsReplaced()
+        var poll = phase.poll;
+        return poll != null
+                && poll.seemsReplaced()
                 && !context.member().joined().isDone();
     }
 
     private long pollNanos() {
         var options = context.options();
         if (phase.state.isBlocked()) {
-            return Math.min(options.lookNanos(), options.checkNanos() / 2);
+            return Math.min(options.pollNanos(), options.checkNanos() / 2);
         }
-        var look = phase.look;
-        if (phase.writer && look != null && look.behind()) {
+        var poll = phase.poll;
+        if (phase.writer && poll != null && poll.behind()) {
             return 2 * polling.tickNanos();
         }
         if (timeline.recent().filter(recent -> !recent.usable().isEmpty()).isEmpty()) {
@@ -193,17 +193,17 @@ final class Shipper {
         }
         // An idle writer must notice a restore test soon, which looks like its successor until then.
         boolean busy = phase.state == ShipperState.WRITING || context.backlog().hasUnsaved() || !findings.isEmpty();
-        return Math.min(busy ? options.lookNanos() : Long.MAX_VALUE, options.checkNanos());
+        return Math.min(busy ? options.pollNanos() : Long.MAX_VALUE, options.checkNanos());
     }
 
-    private void look() throws IOException {
+    private void poll() throws IOException {
         boolean thorough = polling.isThorough();
         var before = timeline.recent().map(Contents::name);
         // Another cluster may have begun a timeline at the same time as this one.
         boolean wary = phase.state.isBlocked()
                 || (phase.state != ShipperState.STANDING_BY
                         && nanosInState() < context.options().checkNanos());
-        var look = timeline.look(thorough, wary);
+        var poll = timeline.poll(thorough, wary);
         if (!timeline.recent().map(Contents::name).equals(before)) {
             snapshotWriter.dropEarly();
         }
@@ -212,19 +212,19 @@ final class Shipper {
         backlog.dropBefore(Math.min(comparedIndex, timeline.head().index()));
         comparedIndex = timeline.canContinue() ? timeline.head().index() : 0;
         var member = context.member();
-        boolean writer = new WriterPolicy(member.memberId(), member.leader(), look.writers(), backlog.lagNanos())
+        boolean writer = new WriterPolicy(member.memberId(), member.leader(), poll.writers(), backlog.lagNanos())
                 .writes(phase.writer, context.options());
         boolean overdue = phase.state == ShipperState.SEARCHING
                 && backlog.hasUnsaved()
                 && 3 * context.options().observationNanos() <= nanosInState();
-        var facts = new ShipperState.Facts(look.verdict(), writer, look.behind(), timeline.canContinue(), overdue);
-        enter(phase.state.next(facts), writer, look);
-        if (phase.state == ShipperState.WRITING && look.seemsReplaced() && !backlog.hasUnsaved()) {
+        var facts = new ShipperState.Facts(poll.verdict(), writer, poll.behind(), timeline.canContinue(), overdue);
+        enter(phase.state.next(facts), writer, poll);
+        if (phase.state == ShipperState.WRITING && poll.seemsReplaced() && !backlog.hasUnsaved()) {
             // An entry that changes nothing shows a restore, and the copy, that this idle cluster still runs.
             var unused = member.propose(LIST_ALARMS, Caller.process());
         }
         if (phase.state == ShipperState.WRITING) {
-            noteMerged(look.rivals());
+            noteMerged(poll.rivals());
         }
         if (thorough) {
             checkKey();
@@ -250,14 +250,14 @@ final class Shipper {
         }
     }
 
-    private void enter(ShipperState state, boolean writer, Poll look) {
+    private void enter(ShipperState state, boolean writer, Poll poll) {
         var before = phase;
-        phase = new Phase(state, state == before.state ? before.sinceNanos : context.nanos(), writer, look);
+        phase = new Phase(state, state == before.state ? before.sinceNanos : context.nanos(), writer, poll);
         if (state != ShipperState.BEGINNING) {
             readyNanos = OptionalLong.empty();
         }
         if (state.isBlocked()) {
-            context.problems().blocked(problem(look.verdict()));
+            context.problems().blocked(problem(poll.verdict()));
         } else {
             context.problems().succeeded(Step.LINEAGE);
         }
@@ -281,11 +281,11 @@ final class Shipper {
 
     private List<String> find() {
         var recent = timeline.recent();
-        var look = phase.look;
+        var poll = phase.poll;
         if (phase.state.isBlocked()) {
             return List.of();
         }
-        if (recent.isEmpty() || look == null) {
+        if (recent.isEmpty() || poll == null) {
             // A member that was just sent a snapshot has no entry to compare until the next write.
             return context.backlog().hasUnsaved() ? List.of(NOT_FOUND) : List.of();
         }
@@ -293,7 +293,7 @@ final class Shipper {
         SnapshotPolicy.defect(
                         recent.get(), timeline.head().index(), context.keys().fingerprint())
                 .ifPresent(defect -> found.add(defect + ", so a restore would fail until the next snapshot"));
-        look.rivals().stream()
+        poll.rivals().stream()
                 .filter(rival -> rival.match() == Match.DIFFERENT || rival.match() == Match.GONE)
                 .reduce((older, newer) -> newer)
                 .ifPresent(rival -> found.add(Lineage.overlap(recent.get().name(), rival)));
@@ -303,9 +303,9 @@ final class Shipper {
     /** Begins a timeline if it is time for that. The next poll shows whether another cluster was faster. */
     private boolean begin(boolean looked) throws IOException {
         var backlog = context.backlog();
-        var look = phase.look;
-        if (look == null
-                || !(look.verdict() instanceof Lineage.Admitted admitted)
+        var poll = phase.poll;
+        if (poll == null
+                || !(poll.verdict() instanceof Lineage.Admitted admitted)
                 || !backlog.hasUnsaved()
                 || !mayBegin(admitted.origin())) {
             return false;
@@ -340,7 +340,7 @@ final class Shipper {
                 member.memberId(), member.leader(), member.cluster().members());
         var options = context.options();
         long observation = origin == Origin.RESTORED || origin == Origin.FORKED ? options.observationNanos() : 0;
-        return observation + place * options.lookNanos() <= context.nanos() - readyNanos.getAsLong();
+        return observation + place * options.pollNanos() <= context.nanos() - readyNanos.getAsLong();
     }
 
     /** Writes a chunk if the oldest entry is due, or if the member stops. Returns whether it has written. */

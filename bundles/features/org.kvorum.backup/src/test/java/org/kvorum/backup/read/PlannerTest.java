@@ -31,11 +31,11 @@ final class PlannerTest {
     @Test
     void theAdviceNamesATimelineOnlyToCommandsThatTakeOne() {
         var timelines = List.of(timelineWithSnapshotAt(5), timelineWithSnapshotAt(9));
-        var moment = new RecoveryTarget.Revision(2);
+        var recoveryTarget = new RecoveryTarget.Revision(2);
 
-        assertThat(new Planner(timelines, true).nearest(moment))
+        assertThat(new Planner(timelines, true).nearest(recoveryTarget))
                 .contains("(--timeline 19700101T000005.000Z-", " --to-index 5)");
-        assertThat(new Planner(timelines, false).without("other").nearest(moment))
+        assertThat(new Planner(timelines, false).without("other").nearest(recoveryTarget))
                 .endsWith("(--to-revision 5)");
     }
 

@@ -23,7 +23,7 @@ import org.kvorum.env.sim.PowerFailure;
 /**
  * Cuts the power at random steps of a disk that loses and tears unsynced writes. Afterwards, the store has exactly the
  * batches that were acknowledged, and perhaps the one that was being written. Views are open all the time, so that
- * pages become free at different moments.
+ * pages become free at different times.
  */
 final class PowerFailureTest {
     private static final StoreOptions OPTIONS = new StoreOptions(Path.of("/data/snap"), 1 << 20, true);

@@ -70,7 +70,7 @@ abstract class Guarded {
         get(member.propose(command, Caller.process()));
     }
 
-    /** Returns a user in a new call; a stranger for the empty name. */
+    /** Returns a user in a new call; an unauthenticated client for the empty name. */
     Caller as(String user) {
         return member.users().auth().identify("", user).in(new ClientCall("test/Call", false, "", () -> REMOTE));
     }

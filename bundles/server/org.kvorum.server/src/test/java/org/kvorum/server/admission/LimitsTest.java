@@ -202,11 +202,11 @@ final class LimitsTest extends Guarded {
     }
 
     @Test
-    void aStrangerDoesNotUseUpTheLoginsOfOthers() throws Exception {
+    void anUnauthenticatedClientDoesNotUseUpTheLoginsOfOthers() throws Exception {
         start("{\"users\": [\"*\"], \"bytesPerSecond\": 1}");
-        var stranger = as("");
-        error(member.users().authenticate("nobody", "", stranger));
-        Objects.requireNonNull(stranger.call()).responded(1_000_000);
+        var anonymous = as("");
+        error(member.users().authenticate("nobody", "", anonymous));
+        Objects.requireNonNull(anonymous.call()).responded(1_000_000);
         var other = Caller.unknown().in(new ClientCall("test/Call", false, "", () -> "192.0.2.2:5"));
 
         assertThat(error(member.users().authenticate("nobody", "", as("")))).startsWith(REACHED);

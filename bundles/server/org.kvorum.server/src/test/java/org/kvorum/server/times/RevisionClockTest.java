@@ -20,7 +20,7 @@ import org.kvorum.env.sim.Simulation;
 
 final class RevisionClockTest {
     private static final Path DIRECTORY = Path.of("/own");
-    private static final Duration MOMENT = Duration.ofMillis(1);
+    private static final Duration MILLISECOND = Duration.ofMillis(1);
 
     private final Simulation simulation = new Simulation(1);
     private final SimEnvironment environment = simulation.newEnvironment("m");
@@ -69,19 +69,19 @@ final class RevisionClockTest {
             revision = upTo;
             clock.applied();
         });
-        return pass(MOMENT);
+        return pass(MILLISECOND);
     }
 
     private Instant pass(Duration time) {
         simulation.runFor(time);
         var now = environment.clock().instant();
-        simulation.runFor(MOMENT);
+        simulation.runFor(MILLISECOND);
         return now;
     }
 
     private Bounds at(Instant time) {
         var times = clock.times();
-        pass(MOMENT);
+        pass(MILLISECOND);
         return times.join().at(time);
     }
 

@@ -23,7 +23,7 @@ import org.kvorum.cli.text.GoQuote;
 public final class Invocation implements AutoCloseable {
     private static final int REQUEST_BYTES_MAX = 2 * 1024 * 1024;
 
-    private final String program;
+    private final String executable;
     private final Execution execution;
     private final ParsedWords words;
     private final List<String> raw;
@@ -37,14 +37,15 @@ public final class Invocation implements AutoCloseable {
     /**
      * Creates a run.
      *
-     * @param program its name; empty for a shell
+     * @param executable its name; empty for a shell
      * @param execution its environment
      * @param words the parsed flags and arguments
      * @param raw the words after the name of the command, not parsed
      * @param inherited the flags that environment variables may set
      */
-    public Invocation(String program, Execution execution, ParsedWords words, List<String> raw, List<Flag> inherited) {
-        this.program = program;
+    public Invocation(
+            String executable, Execution execution, ParsedWords words, List<String> raw, List<Flag> inherited) {
+        this.executable = executable;
         this.execution = execution;
         this.words = words;
         this.raw = List.copyOf(raw);
@@ -57,8 +58,8 @@ public final class Invocation implements AutoCloseable {
     /** The connections, and the flags after environment variables were applied. */
     private record Opened(BlockingClient client, Values values) {}
 
-    public String program() {
-        return program;
+    public String executable() {
+        return executable;
     }
 
     public List<Flag> inherited() {
@@ -102,7 +103,7 @@ public final class Invocation implements AutoCloseable {
 
     /** Returns whether the command runs in a shell inside a member. */
     public boolean isInShell() {
-        return program.isEmpty();
+        return executable.isEmpty();
     }
 
     /**

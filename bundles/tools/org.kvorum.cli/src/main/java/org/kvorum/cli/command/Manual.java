@@ -10,12 +10,12 @@ import java.util.List;
  * @param arguments what follows the name, {@code KEY [RANGE_END]}; empty if it takes none
  * @param summary one line without a full stop
  * @param details paragraphs with everything that the other fields do not say; may be empty
- * @param examples command lines of {@link #PROGRAM} for a POSIX shell, each with an optional comment; a test runs all
- *     of them
+ * @param examples command lines of {@link #EXECUTABLE} for a POSIX shell, each with an optional comment; a test runs
+ *     all of them
  */
 public record Manual(String name, String arguments, String summary, String details, List<String> examples) {
     /** The name of the executable in the examples. */
-    public static final String PROGRAM = "kvorumctl";
+    public static final String EXECUTABLE = "kvorumctl";
 
     /** Copies the list. */
     public Manual {

@@ -21,7 +21,7 @@ public final class GlobalFlags {
     }
 
     /** Returns the flags of the executable, sorted by topic. */
-    public static List<Flag> ofProgram() {
+    public static List<Flag> ofExecutable() {
         return List.of(
                 Flag.of("endpoints", Kind.LIST, "127.0.0.1:2379", "server endpoints, HOST:PORT or URL"),
                 WRITE_OUT,

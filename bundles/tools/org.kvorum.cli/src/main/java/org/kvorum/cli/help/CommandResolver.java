@@ -24,13 +24,13 @@ public record CommandResolver(List<Subcommand> path, List<String> rest) {
     }
 
     /** Returns the longest path of commands that the words name. */
-    public static CommandResolver of(Program program, List<String> words, List<Flag> global) {
+    public static CommandResolver of(CommandTree tree, List<String> words, List<Flag> global) {
         List<Subcommand> path = new ArrayList<>();
         List<Flag> flags = new ArrayList<>(global);
         List<String> rest = new ArrayList<>(words);
         for (int at = naming(rest, flags); at >= 0; at = naming(rest, flags)) {
             Optional<Subcommand> next =
-                    path.isEmpty() ? first(program, rest.get(at)) : below(path.get(path.size() - 1), rest.get(at));
+                    path.isEmpty() ? first(tree, rest.get(at)) : below(path.get(path.size() - 1), rest.get(at));
             if (next.isEmpty()) {
                 break;
             }
@@ -48,8 +48,8 @@ public record CommandResolver(List<Subcommand> path, List<String> rest) {
                 .collect(Collectors.joining(" "));
     }
 
-    private static Optional<Subcommand> first(Program program, String word) {
-        return only(word, program.names()).flatMap(program::named);
+    private static Optional<Subcommand> first(CommandTree tree, String word) {
+        return only(word, tree.names()).flatMap(tree::named);
     }
 
     private static Optional<Subcommand> below(Subcommand family, String word) {

@@ -16,7 +16,7 @@ import org.kvorum.cli.flags.Flag;
 import org.kvorum.cli.flags.Kind;
 
 /** {@code completion}: a script for shells. */
-record CompletionCommand(Program commands) implements CommandHandler {
+record CompletionCommand(CommandTree commands) implements CommandHandler {
     /**
      * The arguments are the executable, the pattern of all commands, and their cases. Without a match, files follow.
      */
@@ -47,7 +47,7 @@ record CompletionCommand(Program commands) implements CommandHandler {
             complete -F _complete_%1$s -o default %1$s
             """;
 
-    static Subcommand command(Program commands) {
+    static Subcommand command(CommandTree commands) {
         return Subcommand.of(
                 Manual.of("completion", "bash|zsh", "Print a shell completion script")
                         .details("""
@@ -72,7 +72,7 @@ record CompletionCommand(Program commands) implements CommandHandler {
         add(cases, "", all.toList(), call.inherited(), List.of());
         var named = String.join("|", cases.keySet());
         call.output()
-                .text(String.format(Locale.ROOT, SCRIPT, call.program(), named, String.join("", cases.values())))
+                .text(String.format(Locale.ROOT, SCRIPT, call.executable(), named, String.join("", cases.values())))
                 .flush();
         return 0;
     }

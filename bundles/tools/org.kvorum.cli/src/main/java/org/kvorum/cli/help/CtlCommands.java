@@ -43,12 +43,12 @@ public final class CtlCommands {
     private CtlCommands() {}
 
     /** Returns them. */
-    public static Program program() {
-        var sections = new ArrayList<Program.Section>();
+    public static CommandTree tree() {
+        var sections = new ArrayList<CommandTree.Section>();
         for (var group : Group.values()) {
-            sections.add(new Program.Section(group.title(), group.names()));
+            sections.add(new CommandTree.Section(group.title(), group.names()));
         }
-        return new Program(
+        return new CommandTree(
                 "Reads, writes and watches keys, and manages the cluster. Works with Kvorum and etcd.",
                 EXAMPLES,
                 sections,

@@ -23,19 +23,19 @@ public final class Help {
 
     private static final Pattern COMMENT = Pattern.compile(" +# ");
 
-    private final String program;
-    private final Program commands;
+    private final String executable;
+    private final CommandTree commands;
     private final List<Flag> global;
 
     /**
      * Creates the help of an executable.
      *
-     * @param program its name, which begins every command line; empty for a shell
+     * @param executable its name, which begins every command line; empty for a shell
      * @param global the flags that every command takes
      */
-    public Help(String program, Program commands, List<Flag> global) {
+    public Help(String executable, CommandTree commands, List<Flag> global) {
         this.commands = commands;
-        this.program = program;
+        this.executable = executable;
         this.global = List.copyOf(global);
     }
 
@@ -44,7 +44,7 @@ public final class Help {
         return Flag.flag("help", "show this help").or('h');
     }
 
-    private String ofProgram() {
+    private String ofExecutable() {
         var text = new StringBuilder(commands.about()).append('\n');
         section(text, "Usage", List.of(usage(List.of())));
         section(text, "Examples", examples(commands.examples()));
@@ -59,7 +59,7 @@ public final class Help {
 
     /** Returns the help of the last command of the path, or that of the executable if the path is empty. */
     public String of(List<Subcommand> path) {
-        return path.isEmpty() ? ofProgram() : ofCommand(path);
+        return path.isEmpty() ? ofExecutable() : ofCommand(path);
     }
 
     private String ofCommand(List<Subcommand> path) {
@@ -112,7 +112,7 @@ public final class Help {
 
     /** Returns a command line: the executable, the commands of the path, and more words. */
     private String line(List<Subcommand> path, String words) {
-        return Stream.of(Stream.of(program), path.stream().map(Subcommand::name), Stream.of(words))
+        return Stream.of(Stream.of(executable), path.stream().map(Subcommand::name), Stream.of(words))
                 .flatMap(parts -> parts)
                 .filter(part -> !part.isEmpty())
                 .collect(Collectors.joining(" "))
@@ -127,9 +127,9 @@ public final class Help {
         if (global.isEmpty()) {
             return "";
         }
-        return program.isEmpty() || !commands.names().contains("options")
+        return executable.isEmpty() || !commands.names().contains("options")
                 ? "Global flags:\n" + FlagTable.of(global).stream().collect(Collectors.joining("\n  ", "  ", "\n"))
-                : "Run '" + program + " options' for the global flags, such as --endpoints and -w.\n";
+                : "Run '" + executable + " options' for the global flags, such as --endpoints and -w.\n";
     }
 
     private static List<String> examplesOf(Subcommand command) {
@@ -143,9 +143,10 @@ public final class Help {
     private List<String> examples(List<String> lines) {
         return Columns.of(
                 lines.stream()
-                        .filter(line -> !program.isEmpty()
+                        .filter(line -> !executable.isEmpty()
                                 || !NOT_FOR_SHELLS.matcher(line).find())
-                        .map(line -> line.replace(Manual.PROGRAM + " ", program.isEmpty() ? "" : program + " "))
+                        .map(line ->
+                                line.replace(Manual.EXECUTABLE + " ", executable.isEmpty() ? "" : executable + " "))
                         .map(line -> COMMENT.split(line, 2))
                         .map(parts -> Map.entry(parts[0], parts.length == 1 ? "" : "# " + parts[1]))
                         .toList(),

@@ -7,8 +7,8 @@ import org.kvorum.cli.command.Manual;
 import org.kvorum.cli.command.Subcommand;
 
 /** {@code help}: shows what {@code COMMAND --help} shows. */
-record HelpCommand(Program commands) implements CommandHandler {
-    static Subcommand command(Program commands) {
+record HelpCommand(CommandTree commands) implements CommandHandler {
+    static Subcommand command(CommandTree commands) {
         return Subcommand.of(
                 Manual.of("help", "[COMMAND]", "Show help for a command").examples("""
                         kvorumctl help defrag
@@ -19,7 +19,7 @@ record HelpCommand(Program commands) implements CommandHandler {
     @Override
     public int run(Invocation call) {
         CommandResolver route = CommandResolver.of(commands, call.arguments(), call.inherited());
-        var help = new Help(call.program(), commands, call.inherited());
+        var help = new Help(call.executable(), commands, call.inherited());
         if (!route.rest().isEmpty()) {
             throw help.unknown(route.path(), route.rest().get(0));
         }

@@ -65,7 +65,7 @@ public final class CommandRun {
 
     /** Returns the call for a command; the caller closes it. */
     public Invocation call(Subcommand command) {
-        List<Flag> global = GlobalFlags.ofProgram();
+        List<Flag> global = GlobalFlags.ofExecutable();
         List<Flag> all = new ArrayList<>(global);
         all.addAll(command.flags());
         var streams = new StandardStreams(InputStream.nullInputStream(), output, errors);

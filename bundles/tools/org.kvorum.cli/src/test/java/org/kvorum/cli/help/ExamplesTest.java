@@ -24,7 +24,7 @@ import org.kvorum.cli.BareHost;
 import org.kvorum.cli.CommandInfo;
 import org.kvorum.cli.Commands;
 import org.kvorum.cli.Execution;
-import org.kvorum.cli.Programs;
+import org.kvorum.cli.ProcessRunner;
 import org.kvorum.cli.StandardStreams;
 import org.kvorum.cli.Stop;
 import org.kvorum.cli.command.CommandHandler;
@@ -57,7 +57,7 @@ final class ExamplesTest {
     private static final String RECORDER =
             "kvorumctl() { { printf '%s\\0' \"$#\" \"$@\"; cat; printf '\\0'; } >> \"$CALLS\"; }\n";
 
-    private final Commands commands = Commands.ofProgram(Manual.PROGRAM);
+    private final Commands commands = Commands.ofExecutable(Manual.EXECUTABLE);
 
     @TempDir
     Path directory;
@@ -72,8 +72,7 @@ final class ExamplesTest {
                         .map(command ->
                                 DynamicTest.dynamicTest(command.name(), () -> run(command.name(), command.examples()))),
                 Stream.of(DynamicTest.dynamicTest(
-                        "the program itself",
-                        () -> run("", CtlCommands.program().examples()))));
+                        "the program itself", () -> run("", CtlCommands.tree().examples()))));
     }
 
     /** Each command gets a member of its own, so that revisions in the examples do not depend on other commands. */
@@ -155,7 +154,7 @@ final class ExamplesTest {
         }
 
         @Override
-        public Optional<Programs> programs() {
+        public Optional<ProcessRunner> processRunner() {
             return Optional.of((words, variables) -> 0);
         }
     }
@@ -167,7 +166,7 @@ final class ExamplesTest {
                     .as(command.name())
                     .isNotEmpty()
                     .allMatch(example -> example.contains(" " + command.name()))
-                    .allMatch(example -> example.contains(Manual.PROGRAM + " "));
+                    .allMatch(example -> example.contains(Manual.EXECUTABLE + " "));
         }
     }
 }

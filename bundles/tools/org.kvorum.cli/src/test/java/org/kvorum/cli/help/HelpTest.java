@@ -16,8 +16,8 @@ import org.kvorum.cli.subcommand.lease.LeaseCommand;
 final class HelpTest {
     private static final int COLUMNS = 110;
 
-    private final Help help = new Help("kvorumctl", CtlCommands.program(), GlobalFlags.ofProgram());
-    private final Help ofShell = new Help("", CtlCommands.program(), GlobalFlags.ofShell());
+    private final Help help = new Help("kvorumctl", CtlCommands.tree(), GlobalFlags.ofExecutable());
+    private final Help ofShell = new Help("", CtlCommands.tree(), GlobalFlags.ofShell());
 
     @Test
     void commandHasSummaryUsageExamplesAndFlags() {
@@ -74,8 +74,8 @@ final class HelpTest {
     private static Stream<List<Subcommand>> everything() {
         return Stream.concat(
                 Stream.of(List.of()),
-                CtlCommands.program().names().stream()
-                        .flatMap(name -> CtlCommands.program().named(name).stream())
+                CtlCommands.tree().names().stream()
+                        .flatMap(name -> CtlCommands.tree().named(name).stream())
                         .flatMap(command -> Stream.concat(
                                 Stream.of(List.of(command)),
                                 command.children().stream().map(child -> List.of(command, child)))));

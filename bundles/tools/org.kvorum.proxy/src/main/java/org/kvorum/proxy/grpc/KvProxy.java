@@ -36,7 +36,7 @@ final class KvProxy implements UpstreamCalls {
                 long revision = Protobuf.decode(CompactionRequest.getDefaultInstance(), request)
                         .getRevision();
                 var call = cluster.call(method, identity, request);
-                yield UpstreamCalls.linked(call, call.whenComplete((answer, failure) -> {
+                yield UpstreamCalls.linked(call, call.whenComplete((response, failure) -> {
                     if (failure == null) {
                         cache.compacted(revision);
                     }
@@ -58,9 +58,9 @@ final class KvProxy implements UpstreamCalls {
         long writes = cache.writes();
         var call = cluster.call(ApiMethod.RANGE, identity, request);
         // before the client gets the response, because its next serializable read must not find an older one
-        return UpstreamCalls.linked(call, call.thenApply(answer -> {
-            cache.add(key, answer, writes);
-            return answer;
+        return UpstreamCalls.linked(call, call.thenApply(response -> {
+            cache.add(key, response, writes);
+            return response;
         }));
     }
 
@@ -74,12 +74,12 @@ final class KvProxy implements UpstreamCalls {
                 .toList();
         // also after a failure: the write may have happened nevertheless
         var call = cluster.call(method, identity, request);
-        return UpstreamCalls.linked(call, call.whenComplete((answer, failure) -> written.forEach(cache::remove)));
+        return UpstreamCalls.linked(call, call.whenComplete((response, failure) -> written.forEach(cache::remove)));
     }
 
     /** Forwards a call that may change permissions, and forgets all responses. */
     CompletableFuture<Bytes> changePermissions(ApiMethod method, ClientMetadata identity, Bytes request) {
         var call = cluster.call(method, identity, request);
-        return UpstreamCalls.linked(call, call.whenComplete((answer, failure) -> cache.clear()));
+        return UpstreamCalls.linked(call, call.whenComplete((response, failure) -> cache.clear()));
     }
 }

@@ -41,7 +41,7 @@ final class LeasedValues {
         @Nullable
         ClientMetadata reader;
 
-        Bytes answer = Bytes.EMPTY;
+        Bytes response = Bytes.EMPTY;
 
         /** Running writes. The value is unknown while there are any. */
         int writers;
@@ -50,7 +50,7 @@ final class LeasedValues {
 
         void forget() {
             reader = null;
-            answer = Bytes.EMPTY;
+            response = Bytes.EMPTY;
             changes++;
         }
     }

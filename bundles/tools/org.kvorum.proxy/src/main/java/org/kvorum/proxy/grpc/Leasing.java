@@ -264,7 +264,7 @@ final class Leasing implements UpstreamCalls, AutoCloseable {
             owner = leaseId();
             held = plain && owner != 0 && monitored ? values.forReading(key) : null;
             if (held != null && identity.equals(held.reader)) {
-                return CompletableFuture.completedFuture(held.answer);
+                return CompletableFuture.completedFuture(held.response);
             }
             changes = held == null ? 0 : held.changes;
         }
@@ -273,8 +273,8 @@ final class Leasing implements UpstreamCalls, AutoCloseable {
         }
         return upstream.call(
                         ApiMethod.TXN, identity, leasingKeys.acquire(key, owner).encode())
-                .thenApply(answer -> acquired(
-                        Protobuf.decode(TxnResponse.getDefaultInstance(), answer), identity, owner, held, changes));
+                .thenApply(reply -> acquired(
+                        Protobuf.decode(TxnResponse.getDefaultInstance(), reply), identity, owner, held, changes));
     }
 
     private Bytes acquired(TxnResponse response, ClientMetadata identity, long owner, Held held, long changes) {
@@ -291,15 +291,15 @@ final class Leasing implements UpstreamCalls, AutoCloseable {
         RangeResponse value = response.getResponses(0).getResponseRange().toBuilder()
                 .setHeader(response.getHeader())
                 .build();
-        var answer = Protobuf.encode(value);
+        var reply = Protobuf.encode(value);
         synchronized (this) {
             if (owned != 0 && held.changes == changes && held.writers == 0) {
                 held.owned = owned;
-                held.answer = answer;
+                held.response = reply;
                 held.reader = identity;
             }
         }
-        return answer;
+        return reply;
     }
 
     // ------------------------------------------------------------ writes
@@ -387,12 +387,12 @@ final class Leasing implements UpstreamCalls, AutoCloseable {
             }
         }
         var unused = upstream.call(ApiMethod.TXN, write.identity, request.toBytes())
-                .whenComplete((answer, failure) -> {
+                .whenComplete((reply, failure) -> {
                     if (failure != null) {
                         result.completeExceptionally(failure);
                         return;
                     }
-                    var response = Protobuf.decode(TxnResponse.getDefaultInstance(), answer);
+                    var response = Protobuf.decode(TxnResponse.getDefaultInstance(), reply);
                     if (response.getSucceeded()) {
                         result.complete(response);
                         return;

@@ -20,11 +20,11 @@ final class Ordering implements UpstreamCalls {
     @Override
     public CompletableFuture<Bytes> call(ApiMethod method, ClientMetadata identity, Bytes request) {
         var call = cluster.call(method, identity, request);
-        return UpstreamCalls.linked(call, call.thenCompose(answer -> {
-            long revision = Messages.revision(answer);
+        return UpstreamCalls.linked(call, call.thenCompose(response -> {
+            long revision = Messages.revision(response);
             long known = newest.accumulateAndGet(revision, Math::max);
             if (revision == known || !method.equals(ApiMethod.RANGE)) {
-                return CompletableFuture.completedFuture(answer);
+                return CompletableFuture.completedFuture(response);
             }
             var range = Protobuf.decode(RangeRequest.getDefaultInstance(), request);
             return range.getSerializable()
@@ -33,7 +33,7 @@ final class Ordering implements UpstreamCalls {
                             identity,
                             Protobuf.encode(
                                     range.toBuilder().setSerializable(false).build()))
-                    : CompletableFuture.completedFuture(answer);
+                    : CompletableFuture.completedFuture(response);
         }));
     }
 }

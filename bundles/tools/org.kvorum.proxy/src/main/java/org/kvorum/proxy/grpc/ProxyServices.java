@@ -116,9 +116,9 @@ final class ProxyServices implements AutoCloseable {
                 : upstream;
     }
 
-    private static void answer(CompletableFuture<Bytes> answer, RpcContext context, UnaryReply reply) {
-        context.onCancel(() -> answer.cancel(false));
-        var unused = answer.whenComplete((response, failure) -> {
+    private static void answer(CompletableFuture<Bytes> result, RpcContext context, UnaryReply reply) {
+        context.onCancel(() -> result.cancel(false));
+        var unused = result.whenComplete((response, failure) -> {
             if (failure == null) {
                 reply.send(response);
             } else {

@@ -20,7 +20,7 @@ final class RangeCache {
     /** The same number as in etcd. */
     private static final int ENTRIES_MAX = 2048;
     /** Larger responses are not kept, so that the cache needs at most 64 MiB. */
-    private static final int ANSWER_BYTES_MAX = 32 * 1024;
+    private static final int RESPONSE_BYTES_MAX = 32 * 1024;
 
     /** Permissions can change without this proxy. */
     private static final long AGE_MAX_NANOS = TimeUnit.MINUTES.toNanos(1);
@@ -28,7 +28,7 @@ final class RangeCache {
     private final Ticker ticker;
     private final Metrics.Counter hits;
     private final Metrics.Counter misses;
-    private final Map<Key, Kept> answers = new LinkedHashMap<>(16, 0.75f, true) {
+    private final Map<Key, Kept> responses = new LinkedHashMap<>(16, 0.75f, true) {
         private static final long serialVersionUID = 1;
 
         @Override
@@ -49,7 +49,7 @@ final class RangeCache {
         }
     }
 
-    private record Kept(Bytes answer, long sinceNanos) {}
+    private record Kept(Bytes response, long sinceNanos) {}
 
     RangeCache(Ticker ticker, Metrics metrics) {
         this.ticker = ticker;
@@ -59,18 +59,18 @@ final class RangeCache {
     }
 
     private synchronized int size() {
-        return answers.size();
+        return responses.size();
     }
 
     /** Returns the response of an equal request, {@code null} if there is none. */
     synchronized @Nullable Bytes find(Key key) {
-        var kept = answers.get(key);
+        var kept = responses.get(key);
         if (kept == null || ticker.nanos() - kept.sinceNanos() >= AGE_MAX_NANOS) {
             misses.add(1);
             return null;
         }
         hits.add(1);
-        return kept.answer();
+        return kept.response();
     }
 
     /** Returns the number of writes so far. Pass it to {@link #add}. */
@@ -82,27 +82,28 @@ final class RangeCache {
      * Adds the response to a request that was sent when there were this many writes. Ignores it if there were more
      * since, because it may be older than those.
      */
-    synchronized void add(Key key, Bytes answer, long writesBefore) {
-        if (writes == writesBefore && answer.length() <= ANSWER_BYTES_MAX) {
-            answers.put(key, new Kept(answer, ticker.nanos()));
+    synchronized void add(Key key, Bytes response, long writesBefore) {
+        if (writes == writesBefore && response.length() <= RESPONSE_BYTES_MAX) {
+            responses.put(key, new Kept(response, ticker.nanos()));
         }
     }
 
     /** Removes all responses with keys of the span, after they were written. */
     synchronized void remove(KeyRange written) {
         writes++;
-        answers.keySet().removeIf(key -> key.keys().overlaps(written));
+        responses.keySet().removeIf(key -> key.keys().overlaps(written));
     }
 
     /** Removes all responses, after permissions were changed. */
     synchronized void clear() {
         writes++;
-        answers.clear();
+        responses.clear();
     }
 
     /** Removes the responses from revisions that were compacted. */
     synchronized void compacted(long revision) {
-        answers.keySet()
+        responses
+                .keySet()
                 .removeIf(
                         key -> key.request().getRevision() > 0 && key.request().getRevision() < revision);
     }

@@ -17,7 +17,7 @@ interface UpstreamCalls {
     /** Makes a call of the proxy itself, and decodes its response. */
     default <A extends Message> CompletableFuture<A> ask(Command request, A response) {
         return call(ApiMethod.of(request), ClientMetadata.PROXY, request.encode())
-                .thenApply(answer -> Protobuf.decode(response, answer));
+                .thenApply(reply -> Protobuf.decode(response, reply));
     }
 
     /** Passes the cancellation of the last of several dependent futures on to the first one. Returns the last one. */

@@ -76,7 +76,7 @@ final class RetryingCall implements ResponseStream {
         Cancellable timer = options.timeout().isZero()
                 ? () -> {}
                 : scheduler.schedule(options.timeout(), () -> serial.execute(this::expire));
-        var unused = result.whenComplete((answer, failure) -> {
+        var unused = result.whenComplete((reply, failure) -> {
             timer.cancel();
             serial.execute(() -> {
                 if (attempt != null) {

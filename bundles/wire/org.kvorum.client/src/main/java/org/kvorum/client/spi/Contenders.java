@@ -144,9 +144,9 @@ final class Contenders {
     }
 
     private <T> void retry(Supplier<CompletableFuture<T>> request, int failures, CompletableFuture<T> result) {
-        var unused = request.get().whenComplete((answer, failure) -> {
+        var unused = request.get().whenComplete((response, failure) -> {
             if (failure == null) {
-                result.complete(answer);
+                result.complete(response);
             } else if (Errors.isRetryable(failure)) {
                 scheduler.schedule(
                         scheduler.backoff(failures, BACKOFF_MAX), () -> retry(request, failures + 1, result));

@@ -177,7 +177,7 @@ public final class LeaseKeeper implements HeldLease {
     private void renew(int failures) {
         long askedNanos = scheduler.nanos();
         // A member that does not respond must leave time to try two others.
-        var unused = renewal.apply(rest(25, askedNanos)).whenComplete((answer, failure) -> {
+        var unused = renewal.apply(rest(25, askedNanos)).whenComplete((response, failure) -> {
             if (failure == null) {
                 renewed(askedNanos);
             } else if (Errors.is(failure, ErrorCode.LEASE_NOT_FOUND)) {

@@ -122,11 +122,11 @@ public final class LockQueue {
 
         CompletableFuture<Void> start() {
             var unused = come.whenComplete((done, failure) -> serial.execute(this::stopWatching));
-            look();
+            poll();
             return come;
         }
 
-        private void look() {
+        private void poll() {
             var before = first(contender.name())
                     .sorted(Get.SortBy.CREATE_REVISION, Get.Order.DESCENDING)
                     .createdUpTo(contender.createRevision() - 1)
@@ -164,7 +164,7 @@ public final class LockQueue {
                 ended(response.error());
             } else if (response.canceled() || !response.events().isEmpty()) {
                 stopWatching();
-                look();
+                poll();
             }
         }
 

@@ -15,7 +15,7 @@ final class ConnectionMemoryTest {
     private final ConnectionMemory memory = new ConnectionMemory(pool, new ServerErrors(""));
 
     @Test
-    void strangersLeaveRoomForKnownClients() {
+    void unauthenticatedClientsLeaveMemoryForKnownClients() {
         var connections = new ArrayList<EmbeddedChannel>();
         for (int i = 0; i < 2_000; i++) {
             var connection = new EmbeddedChannel();
@@ -52,7 +52,7 @@ final class ConnectionMemoryTest {
     }
 
     @Test
-    void aStrangerWhoLeavesItsCallsGetsNoMoreUntilTheyHaveEnded() {
+    void anUnauthenticatedClientThatLeavesItsCallsGetsNoMoreUntilTheyHaveEnded() {
         var part = memory.account(new EmbeddedChannel());
         var claims = new ArrayList<ConnectionMemory.Claim>();
         while (claims.size() < 10_000 && part.use(1_000)) {

@@ -9,7 +9,7 @@ import org.junit.jupiter.api.Test;
 /**
  * Runs {@code itests/process/chaos} for a minute. The files of a failure are in {@code target/chaos}.
  *
- * <p>{@code -Dkvorum.seed=N} repeats the same faults and requests, but not at the same moments.
+ * <p>{@code -Dkvorum.seed=N} repeats the same faults and requests, but not at the same times.
  */
 class ChaosTest {
     private static final Duration ROUND = Duration.ofSeconds(20);

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.itests.process.MemberProcess;
 
-/** Three members with {@code --auto-repair}. They always start with the same flags, and no test mends anything. */
+/** Three members with {@code --auto-repair}. They always start with the same flags, and no test repairs anything. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 class AutoRepairTest {

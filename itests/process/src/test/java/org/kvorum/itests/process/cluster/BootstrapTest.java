@@ -18,16 +18,16 @@ class BootstrapTest {
     @Test
     void memberWithAnotherTokenStaysApart() throws Exception {
         try (var cluster = KvorumCluster.prepare(directory, 3)) {
-            var stranger = cluster.member(2);
-            stranger.setUnit(stranger.unit().withToken("another-cluster"));
+            var foreign = cluster.member(2);
+            foreign.setUnit(foreign.unit().withToken("another-cluster"));
             cluster.members().forEach(ClusterMember::spawn);
             cluster.member(0).process().awaitReady();
             cluster.member(1).process().awaitReady();
             putSoon(cluster.member(0), "two", "are enough");
-            stranger.awaitLine("due to cluster ID mismatch", KvorumCluster.TIMEOUT);
+            foreign.awaitLine("due to cluster ID mismatch", KvorumCluster.TIMEOUT);
             cluster.member(0).awaitLine("\"msg\":\"request cluster ID mismatch\"", KvorumCluster.TIMEOUT);
             // After some seconds it serves clients, like etcd, but it never has a leader.
-            assertThat(stranger.process().log()).noneMatch(line -> line.contains("elected leader"));
+            assertThat(foreign.process().log()).noneMatch(line -> line.contains("elected leader"));
             assertThat(read(cluster.member(1), "two")).isEqualTo("are enough");
         }
     }

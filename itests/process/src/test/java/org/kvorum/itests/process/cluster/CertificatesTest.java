@@ -64,7 +64,7 @@ final class CertificatesTest {
         }
     }
 
-    /** Opens a new connection for each request, which makes a handshake with the certificates of that moment. */
+    /** Opens a new connection for each request, which makes a handshake with the certificates of that time. */
     private static final class Load implements AutoCloseable {
         private final List<Thread> threads = new ArrayList<>();
         private final List<Exception> failures = new ArrayList<>();

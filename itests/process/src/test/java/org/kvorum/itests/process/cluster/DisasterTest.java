@@ -177,12 +177,12 @@ class DisasterTest {
                 .isLessThanOrEqualTo(beforeChanges);
 
         var first = restore(cluster.member(0), List.of("--latest"));
-        var sameMoment = first.lines()
+        var sameTarget = first.lines()
                 .filter(line -> line.startsWith("  --timeline"))
                 .findFirst()
                 .orElseThrow();
         for (var member : cluster.members().subList(1, 3)) {
-            restore(member, List.of(sameMoment.strip().split(" ", -1)));
+            restore(member, List.of(sameTarget.strip().split(" ", -1)));
         }
         cluster.startAll();
         cluster.awaitHealthy();
@@ -220,7 +220,7 @@ class DisasterTest {
 
     @ParameterizedTest
     @EnumSource
-    void aSpoiledChunkGivesAnErrorWithTheLastMomentThatCanBeReached(Corruption corruption) throws Exception {
+    void aSpoiledChunkGivesAnErrorWithTheEndOfTheRecoveryWindow(Corruption corruption) throws Exception {
         var copy = s3.directory(corruption.name());
         for (var object : objects.entrySet()) {
             var file = copy.resolve(object.getKey());
@@ -292,7 +292,7 @@ class DisasterTest {
         }
     }
 
-    private String restore(ClusterMember member, List<String> moment) throws Exception {
+    private String restore(ClusterMember member, List<String> recoveryTarget) throws Exception {
         var unit = member.unit();
         var arguments = new ArrayList<>(List.of(
                 "restore",
@@ -301,7 +301,7 @@ class DisasterTest {
                 "--initial-cluster=" + unit.initialCluster(),
                 "--initial-cluster-token=" + unit.token(),
                 "--initial-advertise-peer-urls=" + unit.peerUrl()));
-        arguments.addAll(moment);
+        arguments.addAll(recoveryTarget);
         return utl(PREFIX, arguments).success();
     }
 

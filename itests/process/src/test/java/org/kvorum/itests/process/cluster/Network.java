@@ -17,7 +17,7 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class Network implements AutoCloseable {
     /** The name of an unidentified or unknown sender. */
-    static final String STRANGER = "?";
+    static final String UNKNOWN = "?";
 
     private record Direction(String from, String to) {}
 
@@ -77,7 +77,7 @@ public final class Network implements AutoCloseable {
     }
 
     String nameOf(String id) {
-        return namesById.getOrDefault(id, STRANGER);
+        return namesById.getOrDefault(id, UNKNOWN);
     }
 
     void forget(Connection connection) {
@@ -85,8 +85,8 @@ public final class Network implements AutoCloseable {
     }
 
     void pass(String from, String to) throws IOException, InterruptedException {
-        if (from.equals(STRANGER) || to.equals(STRANGER)) {
-            var known = from.equals(STRANGER) ? to : from;
+        if (from.equals(UNKNOWN) || to.equals(UNKNOWN)) {
+            var known = from.equals(UNKNOWN) ? to : from;
             if (isIsolated(known)) {
                 throw new IOException("connection lost");
             }

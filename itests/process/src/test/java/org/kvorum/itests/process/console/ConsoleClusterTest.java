@@ -89,7 +89,7 @@ final class ConsoleClusterTest {
 
     @Test
     @Order(2)
-    void noOtherSiteAndNoStrangerCanAct() {
+    void noOtherSiteAndNoUnauthenticatedClientCanAct() {
         var page = at(cluster.member(0));
         for (var path : List.of("/console/action/defragment", "/console/v3/maintenance/status")) {
             var refused = page.post(path, "{}", "Origin", "https://other.example");
@@ -102,7 +102,7 @@ final class ConsoleClusterTest {
                     .isEmpty();
         }
 
-        // The member that the stranger names has no question with this ticket.
+        // The member that the unauthenticated client names has no request with this ticket.
         var peerPort = new PageClient(
                 HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build(),
                 cluster.member(0).unit().peerUrl(),
@@ -242,10 +242,10 @@ final class ConsoleClusterTest {
         for (int i = 0; i < 17; i++) {
             get(other.client().getKVClient().put(bytes("/secret/acme/" + i), bytes("x".repeat(95_000))));
         }
-        var stranger = at(asking);
-        stranger.enableAuthentication();
-        var eve = stranger.as("eve", "eve");
-        var root = stranger.as("root", "root");
+        var anonymous = at(asking);
+        anonymous.enableAuthentication();
+        var eve = anonymous.as("eve", "eve");
+        var root = anonymous.as("root", "root");
         token = root.token();
 
         var health = await("the prefixes", () -> Optional.of(root.data("health"))
@@ -264,10 +264,10 @@ final class ConsoleClusterTest {
         assertThat(eve.data("session").get("permissions"))
                 .isEqualTo(JsonParser.parseString("[{key:YQ,end:'',read:true,write:false}]"));
 
-        assertThat(stranger.read("health").statusCode()).isEqualTo(401);
+        assertThat(anonymous.read("health").statusCode()).isEqualTo(401);
         assertThat(eve.read("slow?member=" + id(other)).statusCode()).isEqualTo(403);
         for (var action : List.of("defragment?member=", "engine?name=memory&member=", "lead?target=")) {
-            assertThat(stranger.act(action + id(other)).statusCode()).isEqualTo(401);
+            assertThat(anonymous.act(action + id(other)).statusCode()).isEqualTo(401);
             assertThat(eve.act(action + id(other)).body()).startsWith("Permission denied");
         }
         PageClient.json(root.act("lead?target=" + id(asking)));

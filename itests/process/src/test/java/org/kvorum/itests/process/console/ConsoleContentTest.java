@@ -514,9 +514,9 @@ final class ConsoleContentTest {
                         .map(span -> position(span.get("from")) + " " + fields(span.getAsJsonObject("to"), "revision"))
                         .toList());
         assertThat(objects(timeline, "snapshots"))
-                .map(image -> fields(image, "time", "revision", "bytes"))
+                .map(snapshot -> fields(snapshot, "time", "revision", "bytes"))
                 .isEqualTo(objects(source, "snapshots").stream()
-                        .map(image -> position(image.get("at")) + " " + fields(image, "sizeBytes"))
+                        .map(snapshot -> position(snapshot.get("at")) + " " + fields(snapshot, "sizeBytes"))
                         .toList());
         var oldest = undo("old/", "time=" + fields(backups.getAsJsonObject("history"), "from"));
         assertThat(fields(root.ask(oldest), "revision", "source")).isEqualTo(last + " history");

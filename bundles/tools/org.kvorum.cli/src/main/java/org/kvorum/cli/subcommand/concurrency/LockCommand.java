@@ -7,12 +7,12 @@ import java.util.List;
 import java.util.Map;
 import org.kvorum.api.client.KvorumException;
 import org.kvorum.cli.CommandFailure;
-import org.kvorum.cli.Programs;
+import org.kvorum.cli.ProcessRunner;
 import org.kvorum.cli.command.BlockingClient;
 import org.kvorum.cli.command.CommandHandler;
+import org.kvorum.cli.command.ExternalCommand;
 import org.kvorum.cli.command.Invocation;
 import org.kvorum.cli.command.Manual;
-import org.kvorum.cli.command.ProgramRun;
 import org.kvorum.cli.command.Subcommand;
 import org.kvorum.cli.reply.GetReply;
 import org.kvorum.proto.etcdserverpb.RangeResponse;
@@ -45,19 +45,19 @@ public final class LockCommand implements CommandHandler {
     @Override
     public int run(Invocation call) {
         call.requireAtLeast(List.of("LOCK"));
-        List<String> program = call.arguments().subList(1, call.arguments().size());
-        ProgramRun.check(program, call);
+        List<String> external = call.arguments().subList(1, call.arguments().size());
+        ExternalCommand.check(external, call);
         long ttl = call.values().number("ttl");
         try (var candidate = new QueueEntry(call, call.arguments().get(0), "", ttl > 0 ? ttl : DEFAULT_TTL)) {
             RangeResponse own = candidate.awaitTurn();
             if (own.getKvsCount() == 0) {
                 throw new CommandFailure(CommandFailure.ERROR, "the lease expired before the lock was acquired");
             }
-            if (program.isEmpty()) {
+            if (external.isEmpty()) {
                 call.show(new GetReply(own));
                 candidate.hold("session expired");
             } else {
-                runProgram(call, program, candidate, own);
+                runExternal(call, external, candidate, own);
             }
         } catch (KvorumException refusal) {
             throw BlockingClient.failure(CommandFailure.ERROR, "", refusal);
@@ -65,13 +65,13 @@ public final class LockCommand implements CommandHandler {
         return 0;
     }
 
-    private static void runProgram(Invocation call, List<String> program, QueueEntry candidate, RangeResponse own) {
-        Programs programs = call.execution().host().programs().orElseThrow();
+    private static void runExternal(Invocation call, List<String> external, QueueEntry candidate, RangeResponse own) {
+        ProcessRunner runner = call.execution().host().processRunner().orElseThrow();
         Map<String, String> variables = Map.of(
                 "ETCD_LOCK_KEY", candidate.key(),
                 "ETCD_LOCK_REV", Long.toString(own.getHeader().getRevision()));
         try {
-            ProgramRun.run(programs, program, variables);
+            ExternalCommand.run(runner, external, variables);
         } finally {
             candidate.leave();
         }

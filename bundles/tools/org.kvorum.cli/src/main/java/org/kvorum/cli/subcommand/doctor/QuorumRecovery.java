@@ -78,9 +78,9 @@ record QuorumRecovery(Invocation call, Doctor doctor) {
                         + " back: if they are only separated by a network partition, they may still serve clients,"
                         + " and there would be two clusters (split brain).");
         call.output().text("Type yes to continue: ").flush();
-        var answer = new Lines(call.input()).last().strip();
+        var response = new Lines(call.input()).last().strip();
         say("", "");
-        if (!answer.equals("yes")) {
+        if (!response.equals("yes")) {
             throw refusal("not confirmed with yes");
         }
     }

@@ -146,9 +146,9 @@ public final class UndoCommand {
             call.output()
                     .text("Type yes to write " + ValueFormatter.keys(report.writes()) + ": ")
                     .flush();
-            var answer = new Lines(call.input()).last().strip();
+            var response = new Lines(call.input()).last().strip();
             report.say("");
-            if (!answer.equals("yes")) {
+            if (!response.equals("yes")) {
                 throw new CommandFailure(CommandFailure.ERROR, "nothing was written: not confirmed with yes");
             }
         }

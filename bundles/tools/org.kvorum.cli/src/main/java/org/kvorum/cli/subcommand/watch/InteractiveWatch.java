@@ -7,9 +7,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.admin.BlockingWatch;
 import org.kvorum.cli.CommandFailure;
+import org.kvorum.cli.command.ExternalCommand;
 import org.kvorum.cli.command.Invocation;
 import org.kvorum.cli.command.Lines;
-import org.kvorum.cli.command.ProgramRun;
 import org.kvorum.cli.flags.FlagException;
 import org.kvorum.cli.flags.ParsedWords;
 import org.kvorum.cli.flags.WordReader;
@@ -61,9 +61,9 @@ final class InteractiveWatch {
         return failure;
     }
 
-    private void print(BlockingWatch stream, List<String> program) {
+    private void print(BlockingWatch stream, List<String> external) {
         try {
-            new WatchPrinter(call, program).print(stream);
+            new WatchPrinter(call, external).print(stream);
         } catch (CommandFailure failed) {
             end(failed);
         }
@@ -107,7 +107,7 @@ final class InteractiveWatch {
         if (words.arguments().isEmpty() && variables.key().isEmpty()) {
             throw CommandFailure.badArguments(WatchWords.NO_KEY);
         }
-        ProgramRun.check(keys.program(), call);
+        ExternalCommand.check(keys.external(), call);
         WatchCreateRequest request;
         try {
             request = WatchCommand.request(keys.keys(), words.values());
@@ -117,7 +117,7 @@ final class InteractiveWatch {
         }
         var stream = call.client().watch(request);
         streams.add(stream);
-        var printer = new Thread(() -> print(stream, keys.program()), "watch");
+        var printer = new Thread(() -> print(stream, keys.external()), "watch");
         printer.setDaemon(true);
         printer.start();
     }

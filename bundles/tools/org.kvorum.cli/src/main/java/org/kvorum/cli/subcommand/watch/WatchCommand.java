@@ -9,9 +9,9 @@ import java.util.List;
 import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.Values;
 import org.kvorum.cli.command.CommandHandler;
+import org.kvorum.cli.command.ExternalCommand;
 import org.kvorum.cli.command.Invocation;
 import org.kvorum.cli.command.Manual;
-import org.kvorum.cli.command.ProgramRun;
 import org.kvorum.cli.command.Subcommand;
 import org.kvorum.cli.flags.Flag;
 import org.kvorum.cli.flags.KeySpan;
@@ -55,11 +55,11 @@ public final class WatchCommand implements CommandHandler {
             return new InteractiveWatch(call, variables).run();
         }
         WatchWords words = WatchWords.of(call.arguments(), call.raw(), variables);
-        ProgramRun.check(words.program(), call);
+        ExternalCommand.check(words.external(), call);
         call.client();
         WatchCreateRequest request = request(words.keys(), call.values());
         try (var stream = call.client().watch(request)) {
-            if (!new WatchPrinter(call, words.program()).print(stream)) {
+            if (!new WatchPrinter(call, words.external()).print(stream)) {
                 return INTERRUPTED_BY_SIGNAL;
             }
         }

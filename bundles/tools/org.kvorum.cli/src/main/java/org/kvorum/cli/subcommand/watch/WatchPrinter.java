@@ -7,9 +7,9 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 import org.kvorum.admin.BlockingWatch;
 import org.kvorum.cli.CommandFailure;
-import org.kvorum.cli.Programs;
+import org.kvorum.cli.ProcessRunner;
+import org.kvorum.cli.command.ExternalCommand;
 import org.kvorum.cli.command.Invocation;
-import org.kvorum.cli.command.ProgramRun;
 import org.kvorum.cli.reply.WatchReply;
 import org.kvorum.cli.text.GoQuote;
 import org.kvorum.proto.etcdserverpb.WatchResponse;
@@ -18,11 +18,11 @@ import org.kvorum.proto.mvccpb.Event;
 /** Prints the events of a watch, and runs an executable for each. */
 final class WatchPrinter {
     private final Invocation call;
-    private final List<String> program;
+    private final List<String> external;
 
-    WatchPrinter(Invocation call, List<String> program) {
+    WatchPrinter(Invocation call, List<String> external) {
         this.call = call;
-        this.program = program;
+        this.external = external;
     }
 
     /** Prints events until the watch ends; returns false if the command was stopped. */
@@ -48,18 +48,18 @@ final class WatchPrinter {
     }
 
     private void run(WatchResponse response, Event event) {
-        if (program.isEmpty()) {
+        if (external.isEmpty()) {
             return;
         }
-        Programs programs = call.execution().host().programs().orElseThrow();
+        ProcessRunner runner = call.execution().host().processRunner().orElseThrow();
         Map<String, String> variables = Map.of(
                 "ETCD_WATCH_REVISION", Long.toString(response.getHeader().getRevision()),
                 "ETCD_WATCH_EVENT_TYPE", GoQuote.quote(event.getType().name()),
                 "ETCD_WATCH_KEY", GoQuote.quote(event.getKv().getKey()),
                 "ETCD_WATCH_VALUE", GoQuote.quote(event.getKv().getValue()));
-        String failure = ProgramRun.failure(programs, program, variables);
+        String failure = ExternalCommand.failure(runner, external, variables);
         if (!failure.isEmpty()) {
-            String words = program.stream().map(GoQuote::quote).collect(Collectors.joining(" ", "[", "]"));
+            String words = external.stream().map(GoQuote::quote).collect(Collectors.joining(" ", "[", "]"));
             call.errors().line("command " + words + " error (" + failure + ")").flush();
             throw new CommandFailure(CommandFailure.ERROR, "");
         }

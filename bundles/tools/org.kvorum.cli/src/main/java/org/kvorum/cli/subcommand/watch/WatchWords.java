@@ -11,9 +11,9 @@ import org.kvorum.cli.CommandFailure;
  * The arguments of a watch: keys, which may come from environment variables, and an executable behind {@code --}.
  *
  * @param keys one key, or the two ends of a range
- * @param program the executable to run for each event, with its arguments; may be empty
+ * @param external the executable to run for each event, with its arguments; may be empty
  */
-record WatchWords(List<String> keys, List<String> program) {
+record WatchWords(List<String> keys, List<String> external) {
     static final String NO_KEY = "KEY is missing";
     private static final String SEPARATOR = "--";
 
@@ -41,14 +41,14 @@ record WatchWords(List<String> keys, List<String> program) {
      */
     static WatchWords of(List<String> arguments, List<String> raw, Variables variables) {
         int separator = raw.indexOf(SEPARATOR);
-        List<String> program = separator < 0 ? List.of() : raw.subList(separator + 1, raw.size());
-        if (separator >= 0 && program.isEmpty()) {
+        List<String> external = separator < 0 ? List.of() : raw.subList(separator + 1, raw.size());
+        if (separator >= 0 && external.isEmpty()) {
             throw CommandFailure.badArguments("COMMAND is missing after --");
         }
         if (raw.isEmpty() && variables.key().isEmpty()) {
             throw CommandFailure.badArguments(NO_KEY);
         }
-        List<String> keys = new ArrayList<>(arguments.subList(0, arguments.size() - program.size()));
+        List<String> keys = new ArrayList<>(arguments.subList(0, arguments.size() - external.size()));
         if (!variables.key().isEmpty()) {
             if (!keys.isEmpty()) {
                 throw CommandFailure.badArguments("KEY and ETCDCTL_WATCH_KEY are mutually exclusive");
@@ -58,6 +58,6 @@ record WatchWords(List<String> keys, List<String> program) {
                 keys.add(variables.end());
             }
         }
-        return new WatchWords(List.copyOf(keys), List.copyOf(program));
+        return new WatchWords(List.copyOf(keys), List.copyOf(external));
     }
 }

@@ -55,7 +55,8 @@ final class Ctl {
                 return Instant.now();
             }
         };
-        return Commands.ofProgram("kvorumctl").run(List.of(words), new Execution(connector, streams, host, new Stop()));
+        return Commands.ofExecutable("kvorumctl")
+                .run(List.of(words), new Execution(connector, streams, host, new Stop()));
     }
 
     Inspection inspect() throws Exception {

@@ -61,7 +61,7 @@ final class Ctl {
                 return answer.read();
             }
         };
-        return Commands.ofProgram("kvorumctl")
+        return Commands.ofExecutable("kvorumctl")
                 .run(
                         List.of((line + " --command-timeout=1m").split(" ", -1)),
                         new Execution(

@@ -126,7 +126,7 @@ final class HistoryOfMemberTest extends HistoryContract {
             assertThat(ctl.ok("diff 2 3 --brief")).endsWith("\nchanged k/0 (1 B -> 7 B)\n");
             assertThat(ctl.ok("undo --prefix k/ --dry-run --to " + time))
                     .contains("Revision 2 is compacted.", "To restore: 100.");
-            anotherMomentWaitsForTheLastPage(first);
+            anotherTargetWaitsForTheLastPage(first);
         }
         Files.delete(directory.resolve("data/member/kvorum/times"));
         try (var second = KvorumServer.start(config)) {
@@ -141,7 +141,7 @@ final class HistoryOfMemberTest extends HistoryContract {
         }
     }
 
-    private static void anotherMomentWaitsForTheLastPage(KvorumServer server) throws Exception {
+    private static void anotherTargetWaitsForTheLastPage(KvorumServer server) throws Exception {
         assertThat(page(server, 2, 1).get().more()).isTrue();
         var other = page(server, 3, 0);
         assertThat(page(server, 2, 1).get().more()).isTrue();

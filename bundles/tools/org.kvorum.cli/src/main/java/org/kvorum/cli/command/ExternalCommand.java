@@ -5,25 +5,25 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Map;
 import org.kvorum.cli.CommandFailure;
-import org.kvorum.cli.Programs;
+import org.kvorum.cli.ProcessRunner;
 
 /** Runs an external command, and reports failures with Go's error messages. */
-public final class ProgramRun {
-    private ProgramRun() {}
+public final class ExternalCommand {
+    private ExternalCommand() {}
 
     /** Fails if there is an executable and the host runs none. */
-    public static void check(List<String> program, Invocation call) {
-        if (!program.isEmpty() && call.execution().host().programs().isEmpty()) {
+    public static void check(List<String> external, Invocation call) {
+        if (!external.isEmpty() && call.execution().host().processRunner().isEmpty()) {
             throw new CommandFailure(
                     CommandFailure.BAD_FEATURE, "a shell inside a member cannot run external commands");
         }
     }
 
     /** Runs an executable, and fails with its exit status unless that is 0. */
-    public static void run(Programs programs, List<String> words, Map<String, String> variables) {
+    public static void run(ProcessRunner runner, List<String> words, Map<String, String> variables) {
         int status;
         try {
-            status = programs.run(words, variables);
+            status = runner.run(words, variables);
         } catch (IOException failure) {
             throw new CommandFailure(CommandFailure.ERROR, String.valueOf(failure.getMessage()));
         } catch (InterruptedException interrupted) {
@@ -36,9 +36,9 @@ public final class ProgramRun {
     }
 
     /** Runs an executable, and returns the text of its failure; empty if it succeeds. */
-    public static String failure(Programs programs, List<String> words, Map<String, String> variables) {
+    public static String failure(ProcessRunner runner, List<String> words, Map<String, String> variables) {
         try {
-            run(programs, words, variables);
+            run(runner, words, variables);
             return "";
         } catch (CommandFailure failure) {
             return failure.text();

@@ -9,7 +9,7 @@ import org.osgi.annotation.versioning.ConsumerType;
 /** Runs external commands, for {@code watch} and {@code lock}. A shell inside a member runs none. */
 @ConsumerType
 @FunctionalInterface
-public interface Programs {
+public interface ProcessRunner {
     /**
      * Runs an executable with the standard output and error of this process, and waits until it has ended.
      *

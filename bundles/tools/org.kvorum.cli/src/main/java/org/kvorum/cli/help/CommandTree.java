@@ -20,13 +20,13 @@ import org.kvorum.cli.command.Subcommand;
  * @param elsewhere for a command that another executable has, such as {@code snapshot restore}, the name of that
  *     executable
  */
-public record Program(
+public record CommandTree(
         String about,
         List<String> examples,
         List<Section> sections,
         Function<String, Subcommand> factory,
         Map<String, String> elsewhere) {
-    public Program {
+    public CommandTree {
         examples = List.copyOf(examples);
         sections = List.copyOf(sections);
         elsewhere = Map.copyOf(elsewhere);
