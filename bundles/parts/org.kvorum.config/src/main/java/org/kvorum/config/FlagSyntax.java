@@ -2,7 +2,6 @@
 package org.kvorum.config;
 
 import java.lang.reflect.Array;
-import java.math.BigInteger;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashSet;
@@ -13,12 +12,11 @@ import java.util.stream.IntStream;
 import org.kvorum.settings.MemberSettings;
 import org.kvorum.settings.Setting;
 import org.kvorum.text.GoDuration;
+import org.kvorum.text.GoInteger;
 import org.kvorum.text.Url;
 
 /** Converts between the values that operators write and the normalized text of {@link MemberSettings}. */
 public final class FlagSyntax {
-    private static final BigInteger LONG_MAX = BigInteger.valueOf(Long.MAX_VALUE);
-    private static final BigInteger UNSIGNED_MAX = BigInteger.ONE.shiftLeft(64).subtract(BigInteger.ONE);
 
     /** Stands for a secret. */
     public static final String HIDDEN = "***";
@@ -89,10 +87,11 @@ public final class FlagSyntax {
             case V2_STAGE -> v2Stage(text);
             case BOOL -> bool(text);
             case INT -> signed(text);
-            case UINT ->
-                whole(text, BigInteger.ZERO, UNSIGNED_MAX).min(LONG_MAX).toString();
-            case UINT32 ->
-                whole(text, BigInteger.ZERO, BigInteger.valueOf(0xFFFF_FFFFL)).toString();
+            case UINT -> {
+                long number = GoInteger.unsigned(text, Long.SIZE);
+                yield Long.toString(number < 0 ? Long.MAX_VALUE : number);
+            }
+            case UINT32 -> Long.toString(GoInteger.unsigned(text, Integer.SIZE));
             case DURATION -> duration(text);
             case LIST -> list(text);
             // Templates contain empty URLs for unset values.
@@ -111,19 +110,7 @@ public final class FlagSyntax {
     }
 
     static String signed(String text) {
-        return whole(text, BigInteger.valueOf(Long.MIN_VALUE), LONG_MAX).toString();
-    }
-
-    private static BigInteger whole(String text, BigInteger min, BigInteger max) {
-        var number = GoInteger.parse(text).orElseThrow(() -> new IllegalArgumentException("parse error"));
-        // For unsigned numbers, Go accepts no sign, not even a plus.
-        if (min.signum() == 0 && !Character.isDigit(text.charAt(0))) {
-            throw new IllegalArgumentException("parse error");
-        }
-        if (number.compareTo(min) < 0 || number.compareTo(max) > 0) {
-            throw new IllegalArgumentException("value out of range");
-        }
-        return number;
+        return Long.toString(GoInteger.signed(text));
     }
 
     private static String duration(String text) {

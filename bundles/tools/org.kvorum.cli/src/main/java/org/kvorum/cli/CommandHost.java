@@ -6,24 +6,40 @@ import java.util.Map;
 import java.util.Optional;
 import org.osgi.annotation.versioning.ConsumerType;
 
-/** The operating system as commands see it, without streams and connections. */
+/**
+ * The operating system as commands see it, without streams and connections. The default methods use the clock and the
+ * terminal of the process, and have no variables, external commands or passwords.
+ */
 @ConsumerType
 public interface CommandHost {
     /** Returns the environment variables; empty for a shell, which takes no {@code ETCDCTL_*}. */
-    Map<String, String> variables();
+    default Map<String, String> variables() {
+        return Map.of();
+    }
 
     /** Returns the wall-clock time, for log lines. */
-    Instant now();
+    default Instant now() {
+        return Instant.now();
+    }
 
     /** Returns a monotonic time in nanoseconds. */
-    long nanoTime();
+    default long nanoTime() {
+        return System.nanoTime();
+    }
 
     /** Returns the runner of external commands; empty if commands must not run any. */
-    Optional<ProcessRunner> processRunner();
+    default Optional<ProcessRunner> processRunner() {
+        return Optional.empty();
+    }
 
     /** Returns whether the output is a terminal, which can show a progress bar. */
-    boolean isTerminal();
+    @SuppressWarnings("SystemConsoleNull")
+    default boolean isTerminal() {
+        return System.console() != null;
+    }
 
     /** Asks for a password at the terminal without echo; empty if there is no terminal. */
-    Optional<String> askPassword(String prompt);
+    default Optional<String> askPassword(String prompt) {
+        return Optional.empty();
+    }
 }

@@ -7,9 +7,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.kvorum.admin.GoStatus;
+import org.kvorum.api.client.KvorumException;
+import org.kvorum.cli.command.BlockingClient;
 import org.kvorum.cli.command.CommandHandler;
 import org.kvorum.cli.command.Invocation;
-import org.kvorum.cli.command.Manual;
 import org.kvorum.cli.command.Subcommand;
 import org.kvorum.cli.flags.Flag;
 import org.kvorum.cli.flags.FlagException;
@@ -104,6 +105,8 @@ public final class Commands {
         }
         try (var call = new Invocation(executable, execution, words, route.rest(), inherited)) {
             return subcommand.get().run(call);
+        } catch (KvorumException refusal) {
+            throw BlockingClient.failure(CommandFailure.ERROR, "", refusal);
         }
     }
 
@@ -130,30 +133,6 @@ public final class Commands {
     /** Returns {@code ", did you mean X?"} with the names that are nearest to a word; empty if none is near. */
     public static String suggestion(String word, Collection<String> names) {
         return Suggestions.of(word, names, "");
-    }
-
-    /** Returns every command that can be run, sorted by name. */
-    public List<CommandInfo> list() {
-        return commands.names().stream()
-                .flatMap(name -> commands.named(name).stream())
-                .flatMap(command -> infos(command, ""))
-                .toList();
-    }
-
-    private static Stream<CommandInfo> infos(Subcommand command, String before) {
-        if (command.subcommand().isEmpty()) {
-            return command.children().stream().flatMap(child -> infos(child, before + command.name() + " "));
-        }
-        List<OptionInfo> options = Stream.concat(command.flags().stream(), command.shared().stream())
-                .map(flag -> new OptionInfo(flag.names(), flag.value(), flag.usage()))
-                .toList();
-        Manual manual = command.manual();
-        return Stream.of(new CommandInfo(
-                before + command.name(),
-                (before + command.name() + " " + manual.arguments()).strip(),
-                manual.summary(),
-                manual.examples(),
-                options));
     }
 
     /**

@@ -2,7 +2,6 @@
 package org.kvorum.cli;
 
 import java.time.Instant;
-import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import org.kvorum.api.env.Environment;
@@ -14,10 +13,6 @@ import org.kvorum.api.env.Environment;
  * @param passwords prompts for a password; returns empty if there is no terminal
  */
 public record MemberHost(Environment environment, Function<String, Optional<String>> passwords) implements CommandHost {
-    @Override
-    public Map<String, String> variables() {
-        return Map.of();
-    }
 
     @Override
     public Instant now() {
@@ -27,11 +22,6 @@ public record MemberHost(Environment environment, Function<String, Optional<Stri
     @Override
     public long nanoTime() {
         return environment.ticker().nanos();
-    }
-
-    @Override
-    public Optional<ProcessRunner> processRunner() {
-        return Optional.empty();
     }
 
     @Override

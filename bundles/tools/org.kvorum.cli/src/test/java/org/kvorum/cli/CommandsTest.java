@@ -105,13 +105,6 @@ class CommandsTest {
     }
 
     @Test
-    void everyCommandIsListedWithItsUsage() {
-        assertThat(commands.list())
-                .extracting(CommandInfo::name)
-                .contains("get", "lease grant", "endpoint status", "role grant-permission");
-    }
-
-    @Test
     void completionOffersSubcommandsAndFlags() {
         assertThat(commands.candidates(List.of("lease", "r"))).containsExactly("revoke");
         assertThat(commands.candidates(List.of("get", "--min"))).containsExactly("--min-create-rev", "--min-mod-rev");

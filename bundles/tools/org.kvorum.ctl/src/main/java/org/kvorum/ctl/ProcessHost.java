@@ -4,7 +4,6 @@ package org.kvorum.ctl;
 import java.io.Console;
 import java.io.File;
 import java.io.IOException;
-import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -24,16 +23,6 @@ final class ProcessHost implements CommandHost {
     }
 
     @Override
-    public Instant now() {
-        return Instant.now();
-    }
-
-    @Override
-    public long nanoTime() {
-        return System.nanoTime();
-    }
-
-    @Override
     public Optional<ProcessRunner> processRunner() {
         return Optional.of(ProcessHost::run);
     }
@@ -45,13 +34,6 @@ final class ProcessHost implements CommandHost {
                 .redirectError(ProcessBuilder.Redirect.INHERIT);
         builder.environment().putAll(variables);
         return builder.start().waitFor();
-    }
-
-    /** The script sets {@code jdk.console=java.base}, so that newer JDKs also return a console only at a terminal. */
-    @Override
-    @SuppressWarnings("SystemConsoleNull")
-    public boolean isTerminal() {
-        return System.console() != null;
     }
 
     @Override

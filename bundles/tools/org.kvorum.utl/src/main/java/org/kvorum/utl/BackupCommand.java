@@ -76,7 +76,7 @@ final class BackupCommand {
         try (var backup = tools.backup(words.get(0))) {
             backup.exclude(words.get(1));
         }
-        call.output().line("No restore will use " + words.get(1) + ".").flush();
+        call.output().print("No restore will use " + words.get(1) + ".");
         return 0;
     }
 

@@ -29,9 +29,7 @@ final class ProgressBar implements BackupRepository.Progress, AutoCloseable {
     @Override
     public void skipped(String corruption) {
         close();
-        call.errors()
-                .line("Warning: " + corruption + ". Trying other objects for the same recovery target.")
-                .flush();
+        call.errors().print("Warning: " + corruption + ". Trying other objects for the same recovery target.");
     }
 
     @Override

@@ -81,7 +81,7 @@ final class RestoreCommand {
             long bump = flags.isGiven("bump-revision") ? flags.number("bump-revision") : plan.defaultBump();
             describe(plan, bump, now).forEach(call.output()::line);
             if (flags.is("dry-run")) {
-                call.output().line("Dry run: nothing was written.").flush();
+                call.output().print("Dry run: nothing was written.");
                 return 0;
             }
             call.output().flush();

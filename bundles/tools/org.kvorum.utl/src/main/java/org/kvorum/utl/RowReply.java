@@ -5,7 +5,6 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import org.kvorum.cli.reply.Fields;
 import org.kvorum.cli.reply.Reply;
-import org.kvorum.cli.reply.SimplePrinter;
 import org.kvorum.cli.text.Table;
 
 /** A reply of one row, in the four formats of etcdutl. */
@@ -19,11 +18,6 @@ record RowReply(List<Figure> all) implements Reply {
         Figure(String column, String field, String property, Object value) {
             this(column, field, property, value, String.valueOf(value));
         }
-    }
-
-    @Override
-    public void simple(SimplePrinter simple) {
-        table().lines().forEach(simple::line);
     }
 
     @Override

@@ -67,8 +67,7 @@ final class UtlCommands {
         var version = KvorumMember.ETCD_VERSION;
         call.output()
                 .line("etcdutl version: " + version)
-                .line("API version: " + version.substring(0, version.lastIndexOf('.')))
-                .flush();
+                .print("API version: " + version.substring(0, version.lastIndexOf('.')));
         return 0;
     }
 }

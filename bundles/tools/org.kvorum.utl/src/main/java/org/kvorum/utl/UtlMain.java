@@ -4,13 +4,9 @@ package org.kvorum.utl;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.InputStream;
-import java.time.Instant;
 import java.util.List;
-import java.util.Map;
-import java.util.Optional;
 import org.kvorum.cli.CommandHost;
 import org.kvorum.cli.Execution;
-import org.kvorum.cli.ProcessRunner;
 import org.kvorum.cli.StandardStreams;
 import org.kvorum.cli.Stop;
 
@@ -33,44 +29,8 @@ public final class UtlMain {
                     throw new IllegalStateException("kvorumutl does not connect to members");
                 },
                 streams,
-                new SystemHost(),
+                new CommandHost() {},
                 new Stop());
         return UtlCommands.commands().run(words, execution);
-    }
-
-    private static final class SystemHost implements CommandHost {
-        @Override
-        public Map<String, String> variables() {
-            return Map.of();
-        }
-
-        @Override
-        public Instant now() {
-            return Instant.now();
-        }
-
-        @Override
-        public long nanoTime() {
-            return System.nanoTime();
-        }
-
-        @Override
-        public Optional<ProcessRunner> processRunner() {
-            return Optional.empty();
-        }
-
-        /**
-         * The script sets {@code jdk.console=java.base}, so that newer JDKs also return a console only at a terminal.
-         */
-        @Override
-        @SuppressWarnings("SystemConsoleNull")
-        public boolean isTerminal() {
-            return System.console() != null;
-        }
-
-        @Override
-        public Optional<String> askPassword(String prompt) {
-            return Optional.empty();
-        }
     }
 }

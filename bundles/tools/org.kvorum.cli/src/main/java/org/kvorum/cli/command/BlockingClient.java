@@ -100,11 +100,6 @@ public final class BlockingClient implements AutoCloseable {
         calls.cancelOnStop();
     }
 
-    /** Calls any server, with a deadline. An error becomes a failure with the exit code 1. */
-    public <A> A ask(ApiMethod method, Parser<A> parser, MessageLite request) {
-        return ask(timeout, CommandFailure.ERROR, "", method, parser, request);
-    }
-
     /** Calls any server, without a deadline. An error becomes a failure with this exit code. */
     public <A> A askPatiently(int code, ApiMethod method, Parser<A> parser, MessageLite request) {
         return ask(PATIENT, code, "", method, parser, request);

@@ -40,6 +40,6 @@ public final class ClientLog {
         for (int i = 0; i < fields.length; i += 2) {
             line.put(String.valueOf(fields[i]), fields[i + 1]);
         }
-        output.line(GoJson.of(line)).flush();
+        output.print(GoJson.of(line));
     }
 }

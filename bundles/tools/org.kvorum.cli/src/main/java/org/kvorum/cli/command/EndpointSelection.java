@@ -24,11 +24,7 @@ public final class EndpointSelection {
         }
         var request = MemberListRequest.newBuilder().setLinearizable(true).build();
         try {
-            return call
-                    .client()
-                    .ask(ApiMethod.MEMBER_LIST, MemberListResponse.parser(), request)
-                    .getMembersList()
-                    .stream()
+            return call.ask(ApiMethod.MEMBER_LIST, MemberListResponse.parser(), request).getMembersList().stream()
                     .flatMap(member -> member.getClientURLsList().stream())
                     .toList();
         } catch (CommandFailure failure) {
@@ -48,9 +44,7 @@ public final class EndpointSelection {
                 action.accept(call.client(), endpoint);
             } catch (KvorumException refusal) {
                 failure = GoStatus.told(refusal);
-                call.errors()
-                        .line("Failed to get the " + what + " of endpoint " + endpoint + " (" + failure + ")")
-                        .flush();
+                call.errors().print("Failed to get the " + what + " of endpoint " + endpoint + " (" + failure + ")");
             }
         }
         return failure;

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.cli.command;
 
+import com.google.protobuf.Message;
+import com.google.protobuf.MessageLite;
+import com.google.protobuf.Parser;
 import java.io.InputStream;
 import java.time.Duration;
 import java.util.List;
@@ -8,16 +11,19 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.Execution;
 import org.kvorum.cli.Values;
 import org.kvorum.cli.flags.Flag;
 import org.kvorum.cli.flags.ParsedWords;
+import org.kvorum.cli.reply.ConfirmationReply;
 import org.kvorum.cli.reply.OutputFormat;
 import org.kvorum.cli.reply.Reply;
 import org.kvorum.cli.reply.Style;
 import org.kvorum.cli.text.BufferedOutput;
 import org.kvorum.cli.text.GoQuote;
+import org.kvorum.text.GoDuration;
 
 /** One run of a command: its arguments and flags, the streams and the connections. Not thread-safe. */
 public final class Invocation implements AutoCloseable {
@@ -155,6 +161,11 @@ public final class Invocation implements AutoCloseable {
         return execution.host().nanoTime();
     }
 
+    /** Returns the time since a value of {@link #nanoTime}, in Go's notation. */
+    public String elapsed(long startNanos) {
+        return GoDuration.format(Duration.ofNanos(nanoTime() - startNanos));
+    }
+
     /** Returns whether the command was stopped or interrupted. */
     public boolean stopped() {
         return execution.stop().told() || Thread.currentThread().isInterrupted();
@@ -179,6 +190,25 @@ public final class Invocation implements AutoCloseable {
      */
     public BlockingClient client() {
         return opened().client();
+    }
+
+    /**
+     * Sends a request to any endpoint, and returns the response. Throws a {@link CommandFailure} if it fails, or if
+     * {@code --command-timeout} expires.
+     */
+    public <A> A ask(ApiMethod method, Parser<A> parser, MessageLite request) {
+        return client().ask(client().timeout(), CommandFailure.ERROR, "", method, parser, request);
+    }
+
+    /** Like {@link #ask}, for the requests that etcdctl sends without a timeout. */
+    public <A> A askWithoutTimeout(ApiMethod method, Parser<A> parser, MessageLite request) {
+        return client().askPatiently(CommandFailure.ERROR, method, parser, request);
+    }
+
+    /** Sends a request without a timeout, and shows the text as its result. Returns the exit code 0. */
+    public int confirm(ApiMethod method, Parser<? extends Message> parser, MessageLite request, String text) {
+        show(ConfirmationReply.of(askWithoutTimeout(method, parser, request), text));
+        return 0;
     }
 
     private Opened opened() {

@@ -10,7 +10,6 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.kvorum.cli.CommandFailure;
-import org.kvorum.cli.text.GoSyntaxException;
 import org.kvorum.cli.text.GoUnquote;
 import org.kvorum.cli.text.Utf8;
 
@@ -72,8 +71,8 @@ public final class Lines {
         }
         try {
             return GoUnquote.unquote(word);
-        } catch (GoSyntaxException wrong) {
-            throw new CommandFailure(CommandFailure.INVALID_INPUT, wrong.text());
+        } catch (IllegalArgumentException wrong) {
+            throw new CommandFailure(CommandFailure.INVALID_INPUT, String.valueOf(wrong.getMessage()));
         }
     }
 }

@@ -3,10 +3,9 @@ package org.kvorum.cli.flags;
 
 import java.util.List;
 import java.util.Set;
-import org.kvorum.cli.text.GoNumber;
 import org.kvorum.cli.text.GoQuote;
-import org.kvorum.cli.text.GoSyntaxException;
 import org.kvorum.text.GoDuration;
+import org.kvorum.text.GoInteger;
 
 /** Parses the values of flags. */
 public final class FlagValue {
@@ -19,18 +18,18 @@ public final class FlagValue {
     public static Object read(Flag flag, String text) throws FlagException {
         try {
             return read(flag.kind(), text);
-        } catch (GoSyntaxException | IllegalArgumentException invalid) {
+        } catch (IllegalArgumentException invalid) {
             throw new FlagException(
                     "--" + flag.name() + " must be " + flag.kind().description() + ", not " + GoQuote.quote(text));
         }
     }
 
-    private static Object read(Kind kind, String text) throws GoSyntaxException {
+    private static Object read(Kind kind, String text) {
         return switch (kind) {
             case SWITCH -> truth(text);
             case TEXT -> text;
-            case NUMBER -> GoNumber.parseInt(text, 0);
-            case COUNT -> GoNumber.parseUint(text, 0);
+            case NUMBER -> GoInteger.signed(text);
+            case COUNT -> GoInteger.unsigned(text, Long.SIZE);
             case DURATION -> GoDuration.parse(text);
             case LIST -> text.isEmpty() ? List.of() : List.of(text.split(",", -1));
         };

@@ -2,9 +2,7 @@
 package org.kvorum.cli.flags;
 
 import org.kvorum.cli.CommandFailure;
-import org.kvorum.cli.text.GoNumber;
 import org.kvorum.cli.text.GoQuote;
-import org.kvorum.cli.text.GoSyntaxException;
 
 /** Reads IDs from arguments and flags: hexadecimal numbers. */
 public final class Ids {
@@ -12,16 +10,19 @@ public final class Ids {
 
     public static long lease(String text) {
         try {
-            return GoNumber.parseInt(text, 16);
-        } catch (GoSyntaxException wrong) {
+            return Long.parseLong(text, 16);
+        } catch (IllegalArgumentException wrong) {
             throw invalid("lease", text);
         }
     }
 
     public static long member(String text) {
         try {
-            return GoNumber.parseUint(text, 16);
-        } catch (GoSyntaxException wrong) {
+            if (text.startsWith("+")) {
+                throw invalid("member", text);
+            }
+            return Long.parseUnsignedLong(text, 16);
+        } catch (IllegalArgumentException wrong) {
             throw invalid("member", text);
         }
     }

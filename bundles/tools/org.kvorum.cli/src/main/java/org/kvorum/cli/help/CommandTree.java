@@ -37,6 +37,10 @@ public record CommandTree(
         public Section {
             names = List.copyOf(names);
         }
+
+        static Section of(String title, String names) {
+            return new Section(title, List.of(names.split(" ", -1)));
+        }
     }
 
     /** Returns the names of the commands of the first level, sorted. */

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.cli.help;
 
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.kvorum.cli.command.Subcommand;
@@ -44,10 +43,13 @@ public final class CtlCommands {
 
     /** Returns them. */
     public static CommandTree tree() {
-        var sections = new ArrayList<CommandTree.Section>();
-        for (var group : Group.values()) {
-            sections.add(new CommandTree.Section(group.title(), group.names()));
-        }
+        var sections = List.of(
+                CommandTree.Section.of("Keys", "put get del txn watch lease compaction"),
+                CommandTree.Section.of("History and undo", "history diff undo"),
+                CommandTree.Section.of("Locks and elections", "lock elect"),
+                CommandTree.Section.of("Cluster", "doctor member endpoint move-leader snapshot defrag alarm downgrade"),
+                CommandTree.Section.of("Authentication and RBAC", "user role auth"),
+                CommandTree.Section.of("Tools", "make-mirror check completion options version help"));
         return new CommandTree(
                 "Reads, writes and watches keys, and manages the cluster. Works with Kvorum and etcd.",
                 EXAMPLES,

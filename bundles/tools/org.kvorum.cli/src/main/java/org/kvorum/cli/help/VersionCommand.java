@@ -18,7 +18,7 @@ final class VersionCommand implements CommandHandler {
 
     @Override
     public int run(Invocation call) {
-        call.output().line("etcdctl version: 3.7.5").line("API version: 3.7").flush();
+        call.output().line("etcdctl version: 3.7.5").print("API version: 3.7");
         return 0;
     }
 }

@@ -1,15 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.cli.reply;
 
-import com.google.protobuf.Message;
 import org.kvorum.proto.etcdserverpb.AlarmMember;
 import org.kvorum.proto.etcdserverpb.AlarmResponse;
 import org.kvorum.proto.etcdserverpb.AlarmType;
 
-public record AlarmReply(AlarmResponse response) implements Reply {
+public record AlarmReply(AlarmResponse protobuf) implements Reply {
     @Override
     public void simple(SimplePrinter simple) {
-        response.getAlarmsList().forEach(alarm -> simple.line(text(alarm)));
+        protobuf.getAlarmsList().forEach(alarm -> simple.line(text(alarm)));
     }
 
     private static String text(AlarmMember alarm) {
@@ -20,14 +19,9 @@ public record AlarmReply(AlarmResponse response) implements Reply {
 
     @Override
     public void fields(Fields fields) {
-        fields.header(response.getHeader());
-        response.getAlarmsList().forEach(alarm -> fields.id("MemberID", alarm.getMemberID())
+        fields.header(protobuf.getHeader());
+        protobuf.getAlarmsList().forEach(alarm -> fields.id("MemberID", alarm.getMemberID())
                 .plain("AlarmType", alarm.getAlarm())
                 .blank());
-    }
-
-    @Override
-    public Message protobuf() {
-        return response;
     }
 }

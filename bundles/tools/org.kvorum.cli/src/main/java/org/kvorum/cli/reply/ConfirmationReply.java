@@ -1,9 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.cli.reply;
 
-import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
-import java.util.Optional;
 import org.kvorum.proto.etcdserverpb.ResponseHeader;
 
 /**
@@ -29,11 +27,7 @@ public record ConfirmationReply(Message protobuf, boolean hasFields, String text
         if (!hasFields) {
             Reply.super.fields(fields);
         }
-        fields.header(header(protobuf));
-    }
-
-    private static ResponseHeader header(Message message) {
-        FieldDescriptor header = message.getDescriptorForType().findFieldByName("header");
-        return (ResponseHeader) Optional.ofNullable(message.getField(header)).orElseThrow();
+        fields.header((ResponseHeader)
+                protobuf.getField(protobuf.getDescriptorForType().findFieldByName("header")));
     }
 }

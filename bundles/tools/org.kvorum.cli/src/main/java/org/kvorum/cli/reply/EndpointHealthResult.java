@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.cli.reply;
 
-import java.util.LinkedHashMap;
-import java.util.Map;
+import org.kvorum.text.Json;
 
 /**
  * The health of a server.
@@ -13,14 +12,11 @@ import java.util.Map;
  * @param error the reason if it is not healthy; otherwise empty
  */
 public record EndpointHealthResult(String endpoint, boolean health, String took, String error) {
-    Map<String, Object> json() {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("endpoint", endpoint);
-        json.put("health", health);
-        json.put("took", took);
-        if (!error.isEmpty()) {
-            json.put("error", error);
-        }
-        return json;
+    Json json() {
+        return new Json()
+                .put("endpoint", endpoint)
+                .put("health", health)
+                .put("took", took)
+                .putNonEmpty("error", error);
     }
 }

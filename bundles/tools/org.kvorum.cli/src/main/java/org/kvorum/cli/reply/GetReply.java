@@ -1,24 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.cli.reply;
 
-import com.google.protobuf.Message;
 import org.kvorum.proto.etcdserverpb.RangeResponse;
 
-public record GetReply(RangeResponse response) implements Reply {
+public record GetReply(RangeResponse protobuf) implements Reply {
     @Override
     public void simple(SimplePrinter simple) {
-        simple.pairs(response.getKvsList());
+        simple.pairs(protobuf.getKvsList());
     }
 
     @Override
     public void fields(Fields fields) {
-        fields.header(response.getHeader());
-        response.getKvsList().forEach(pair -> fields.pair("", pair));
-        fields.plain("More", response.getMore()).plain("Count", response.getCount());
-    }
-
-    @Override
-    public Message protobuf() {
-        return response;
+        fields.header(protobuf.getHeader());
+        protobuf.getKvsList().forEach(pair -> fields.pair("", pair));
+        fields.plain("More", protobuf.getMore()).plain("Count", protobuf.getCount());
     }
 }

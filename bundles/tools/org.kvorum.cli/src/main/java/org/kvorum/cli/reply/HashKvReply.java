@@ -1,21 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.cli.reply;
 
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.kvorum.cli.text.GoJson;
 import org.kvorum.cli.text.Table;
 import org.kvorum.proto.etcdserverpb.HashKVResponse;
-import org.kvorum.text.Json.Raw;
 
 public record HashKvReply(List<Map.Entry<String, HashKVResponse>> all) implements Reply {
     public HashKvReply {
         all = List.copyOf(all);
-    }
-
-    @Override
-    public void simple(SimplePrinter simple) {
-        table().lines().forEach(simple::line);
     }
 
     @Override
@@ -45,16 +39,6 @@ public record HashKvReply(List<Map.Entry<String, HashKVResponse>> all) implement
 
     @Override
     public Object json(boolean hex) {
-        if (all.isEmpty()) {
-            return new Raw("null");
-        }
-        return all.stream()
-                .map(entry -> {
-                    Map<String, Object> json = new LinkedHashMap<>();
-                    json.put("Endpoint", entry.getKey());
-                    json.put("HashKV", entry.getValue());
-                    return json;
-                })
-                .toList();
+        return GoJson.ofEndpoints("HashKV", all);
     }
 }

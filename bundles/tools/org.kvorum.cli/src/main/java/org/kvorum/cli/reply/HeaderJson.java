@@ -2,7 +2,6 @@
 package org.kvorum.cli.reply;
 
 import java.util.LinkedHashMap;
-import java.util.List;
 import java.util.Map;
 import org.kvorum.cli.text.Hex;
 import org.kvorum.proto.etcdserverpb.Member;
@@ -24,39 +23,27 @@ final class HeaderJson {
     }
 
     /** Returns a header with hexadecimal IDs. */
-    static Map<String, Object> hex(ResponseHeader header) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("cluster_id", Hex.id(header.getClusterId()));
-        json.put("member_id", Hex.id(header.getMemberId()));
-        unsigned(json, "revision", header.getRevision());
-        unsigned(json, "raft_term", header.getRaftTerm());
-        return json;
+    static Json hex(ResponseHeader header) {
+        return new Json()
+                .put("cluster_id", Hex.id(header.getClusterId()))
+                .put("member_id", Hex.id(header.getMemberId()))
+                .putNonEmpty("revision", header.getRevision())
+                .putNonEmpty("raft_term", header.getRaftTerm());
     }
 
     /** Returns a member with a hexadecimal ID. */
-    static Map<String, Object> hex(Member member) {
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("ID", Hex.id(member.getID()));
-        if (!member.getName().isEmpty()) {
-            json.put("name", member.getName());
-        }
-        list(json, "peerURLs", member.getPeerURLsList());
-        list(json, "clientURLs", member.getClientURLsList());
-        if (member.getIsLearner()) {
-            json.put("isLearner", true);
-        }
-        return json;
+    static Json hex(Member member) {
+        return new Json()
+                .put("ID", Hex.id(member.getID()))
+                .putNonEmpty("name", member.getName())
+                .putNonEmpty("peerURLs", member.getPeerURLsList())
+                .putNonEmpty("clientURLs", member.getClientURLsList())
+                .putNonEmpty("isLearner", member.getIsLearner());
     }
 
     private static void unsigned(Map<String, Object> json, String name, long value) {
         if (value != 0) {
             json.put(name, Json.unsigned(value));
-        }
-    }
-
-    private static void list(Map<String, Object> json, String name, List<String> values) {
-        if (!values.isEmpty()) {
-            json.put(name, List.copyOf(values));
         }
     }
 }

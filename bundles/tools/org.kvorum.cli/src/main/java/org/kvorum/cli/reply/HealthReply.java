@@ -22,8 +22,7 @@ public record HealthReply(List<EndpointHealthResult> all, BufferedOutput errors)
             if (one.error().isEmpty()) {
                 simple.line(one.endpoint() + " is healthy: successfully committed proposal: took = " + one.took());
             } else {
-                errors.line(one.endpoint() + " is unhealthy: failed to commit proposal: " + one.error())
-                        .flush();
+                errors.print(one.endpoint() + " is unhealthy: failed to commit proposal: " + one.error());
             }
         }
     }

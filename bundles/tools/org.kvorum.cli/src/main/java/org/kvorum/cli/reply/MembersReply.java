@@ -2,12 +2,11 @@
 package org.kvorum.cli.reply;
 
 import com.google.protobuf.Message;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.kvorum.proto.etcdserverpb.Member;
 import org.kvorum.proto.etcdserverpb.ResponseHeader;
+import org.kvorum.text.Json;
 
 /**
  * The response to a change of the members.
@@ -25,6 +24,11 @@ public record MembersReply(
         members = List.copyOf(members);
     }
 
+    /** Returns the reply to a request that adds no member. */
+    public static MembersReply of(Message protobuf, ResponseHeader header, List<Member> members, String text) {
+        return new MembersReply(protobuf, header, Optional.empty(), members, text);
+    }
+
     @Override
     public void simple(SimplePrinter simple) {
         simple.line(text);
@@ -35,10 +39,9 @@ public record MembersReply(
         if (!hex) {
             return protobuf;
         }
-        Map<String, Object> json = new LinkedHashMap<>();
-        json.put("header", HeaderJson.hex(header));
-        added.ifPresent(member -> json.put("member", HeaderJson.hex(member)));
-        json.put("members", members.stream().map(HeaderJson::hex).toList());
-        return json;
+        return new Json()
+                .put("header", HeaderJson.hex(header))
+                .put("member", added.map(HeaderJson::hex))
+                .put("members", members.stream().map(HeaderJson::hex).toList());
     }
 }

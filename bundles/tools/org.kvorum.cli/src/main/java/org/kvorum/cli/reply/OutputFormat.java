@@ -10,47 +10,26 @@ import org.kvorum.cli.text.GoQuote;
 /** The output formats. */
 public enum OutputFormat {
     /** For humans; the default. */
-    SIMPLE {
-        @Override
-        void print(Reply reply, Style style, BufferedOutput output) {
-            reply.simple(new SimplePrinter(output, style));
-        }
-    },
+    SIMPLE,
     /** One field on each line. */
-    FIELDS {
-        @Override
-        void print(Reply reply, Style style, BufferedOutput output) {
-            reply.fields(new Fields(output, style.hex()));
-        }
-    },
+    FIELDS,
     /** One line of JSON. */
-    JSON {
-        @Override
-        void print(Reply reply, Style style, BufferedOutput output) {
-            output.line(GoJson.of(reply.json(style.hex())));
-        }
-    },
+    JSON,
     /** The encoded protobuf message. */
-    PROTOBUF {
-        @Override
-        void print(Reply reply, Style style, BufferedOutput output) {
-            output.bytes(reply.protobuf().toByteString());
-        }
-    },
+    PROTOBUF,
     /** A table with a frame. */
-    TABLE {
-        @Override
-        void print(Reply reply, Style style, BufferedOutput output) {
-            output.text(reply.table().framed());
-        }
-    };
-
-    abstract void print(Reply reply, Style style, BufferedOutput output);
+    TABLE;
 
     /** Prints a reply and flushes it. Holds the lock of the output, so that replies of several threads do not mix. */
     public final void show(Reply reply, Style style, BufferedOutput output) {
         synchronized (output) {
-            print(reply, style, output);
+            switch (this) {
+                case SIMPLE -> reply.simple(new SimplePrinter(output, style));
+                case FIELDS -> reply.fields(new Fields(output, style.hex()));
+                case JSON -> output.line(GoJson.of(reply.json(style.hex())));
+                case PROTOBUF -> output.bytes(reply.protobuf().toByteString());
+                case TABLE -> output.text(reply.table().framed());
+            }
             output.flush();
         }
     }

@@ -1,28 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.cli.reply;
 
-import com.google.protobuf.Message;
 import org.kvorum.proto.etcdserverpb.PutResponse;
 
-public record PutReply(PutResponse response) implements Reply {
+public record PutReply(PutResponse protobuf) implements Reply {
     @Override
     public void simple(SimplePrinter simple) {
         simple.line("OK");
-        if (response.hasPrevKv()) {
-            simple.pair(response.getPrevKv());
+        if (protobuf.hasPrevKv()) {
+            simple.pair(protobuf.getPrevKv());
         }
     }
 
     @Override
     public void fields(Fields fields) {
-        fields.header(response.getHeader());
-        if (response.hasPrevKv()) {
-            fields.pair("Prev", response.getPrevKv());
+        fields.header(protobuf.getHeader());
+        if (protobuf.hasPrevKv()) {
+            fields.pair("Prev", protobuf.getPrevKv());
         }
-    }
-
-    @Override
-    public Message protobuf() {
-        return response;
     }
 }

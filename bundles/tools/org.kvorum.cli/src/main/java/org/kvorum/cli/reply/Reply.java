@@ -8,8 +8,10 @@ import org.osgi.annotation.versioning.ConsumerType;
 /** The output of a command in each format. Not every reply supports all of them. */
 @ConsumerType
 public interface Reply {
-    /** Prints the simple format. */
-    void simple(SimplePrinter simple);
+    /** Prints the simple format. The default is the rows of the table. */
+    default void simple(SimplePrinter simple) {
+        table().lines().forEach(simple::line);
+    }
 
     /** Prints one field on each line. */
     default void fields(Fields fields) {

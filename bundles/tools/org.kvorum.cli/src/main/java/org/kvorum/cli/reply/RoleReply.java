@@ -2,7 +2,6 @@
 package org.kvorum.cli.reply;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.Message;
 import org.kvorum.cli.flags.KeySpan;
 import org.kvorum.proto.authpb.Permission;
 import org.kvorum.proto.etcdserverpb.AuthRoleGetResponse;
@@ -11,15 +10,15 @@ import org.kvorum.proto.etcdserverpb.AuthRoleGetResponse;
  * The permissions of a role.
  *
  * @param role its name
- * @param response the message
+ * @param protobuf the message
  */
-public record RoleReply(String role, AuthRoleGetResponse response) implements Reply {
+public record RoleReply(String role, AuthRoleGetResponse protobuf) implements Reply {
     private static final String ALL = "\t[, <open ended>";
 
     @Override
     public void simple(SimplePrinter simple) {
         simple.line("Role " + role);
-        if (role.equals("root") && response.getPermCount() == 0) {
+        if (role.equals("root") && protobuf.getPermCount() == 0) {
             simple.line("KV Read:").line(ALL).line("KV Write:").line(ALL);
             return;
         }
@@ -30,7 +29,7 @@ public record RoleReply(String role, AuthRoleGetResponse response) implements Re
     }
 
     private void permissions(SimplePrinter simple, Permission.Type type) {
-        for (Permission permission : response.getPermList()) {
+        for (Permission permission : protobuf.getPermList()) {
             if (permission.getPermType() == type || permission.getPermType() == Permission.Type.READWRITE) {
                 permission(simple, permission);
             }
@@ -58,16 +57,11 @@ public record RoleReply(String role, AuthRoleGetResponse response) implements Re
 
     @Override
     public void fields(Fields fields) {
-        fields.header(response.getHeader());
-        for (Permission permission : response.getPermList()) {
+        fields.header(protobuf.getHeader());
+        for (Permission permission : protobuf.getPermList()) {
             fields.plain("PermType", " " + permission.getPermType())
                     .quoted("Key", permission.getKey())
                     .quoted("RangeEnd", permission.getRangeEnd());
         }
-    }
-
-    @Override
-    public Message protobuf() {
-        return response;
     }
 }

@@ -1,14 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.cli.reply;
 
-import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import org.kvorum.cli.text.GoJson;
 import org.kvorum.cli.text.Hex;
 import org.kvorum.cli.text.Table;
 import org.kvorum.proto.etcdserverpb.StatusResponse;
 import org.kvorum.text.HumanSize;
-import org.kvorum.text.Json.Raw;
 
 public record StatusReply(List<Map.Entry<String, StatusResponse>> all) implements Reply {
     private static final List<String> HEAD = List.of(
@@ -31,11 +30,6 @@ public record StatusReply(List<Map.Entry<String, StatusResponse>> all) implement
 
     public StatusReply {
         all = List.copyOf(all);
-    }
-
-    @Override
-    public void simple(SimplePrinter simple) {
-        table().lines().forEach(simple::line);
     }
 
     @Override
@@ -94,16 +88,6 @@ public record StatusReply(List<Map.Entry<String, StatusResponse>> all) implement
 
     @Override
     public Object json(boolean hex) {
-        if (all.isEmpty()) {
-            return new Raw("null");
-        }
-        return all.stream()
-                .map(entry -> {
-                    Map<String, Object> json = new LinkedHashMap<>();
-                    json.put("Endpoint", entry.getKey());
-                    json.put("Status", entry.getValue());
-                    return json;
-                })
-                .toList();
+        return GoJson.ofEndpoints("Status", all);
     }
 }

@@ -1,15 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.cli.reply;
 
-import com.google.protobuf.Message;
 import org.kvorum.proto.etcdserverpb.ResponseOp;
 import org.kvorum.proto.etcdserverpb.TxnResponse;
 
-public record TxnReply(TxnResponse response) implements Reply {
+public record TxnReply(TxnResponse protobuf) implements Reply {
     @Override
     public void simple(SimplePrinter simple) {
-        simple.line(response.getSucceeded() ? "SUCCESS" : "FAILURE");
-        for (ResponseOp op : response.getResponsesList()) {
+        simple.line(protobuf.getSucceeded() ? "SUCCESS" : "FAILURE");
+        for (ResponseOp op : protobuf.getResponsesList()) {
             simple.line("");
             reply(op).simple(simple);
         }
@@ -17,8 +16,8 @@ public record TxnReply(TxnResponse response) implements Reply {
 
     @Override
     public void fields(Fields fields) {
-        fields.header(response.getHeader()).plain("Succeeded", response.getSucceeded());
-        response.getResponsesList().forEach(op -> reply(op).fields(fields));
+        fields.header(protobuf.getHeader()).plain("Succeeded", protobuf.getSucceeded());
+        protobuf.getResponsesList().forEach(op -> reply(op).fields(fields));
     }
 
     private static Reply reply(ResponseOp op) {
@@ -29,10 +28,5 @@ public record TxnReply(TxnResponse response) implements Reply {
             case RESPONSE_TXN -> new TxnReply(op.getResponseTxn());
             case RESPONSE_NOT_SET -> throw new IllegalArgumentException("an operation has no response");
         };
-    }
-
-    @Override
-    public Message protobuf() {
-        return response;
     }
 }

@@ -24,6 +24,11 @@ public final class BufferedOutput {
         return text(text).text("\n");
     }
 
+    /** Appends a line, and flushes. */
+    public synchronized void print(String line) {
+        line(line).flush();
+    }
+
     public synchronized BufferedOutput line(ByteString bytes) {
         return bytes(bytes).text("\n");
     }

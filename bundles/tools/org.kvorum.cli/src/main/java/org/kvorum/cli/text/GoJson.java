@@ -22,6 +22,13 @@ public final class GoJson {
         return Json.encodeHtmlSafe(convert(value));
     }
 
+    /** Returns the value for the responses of endpoints. Like Go's nil slice, it is {@code null} without any. */
+    public static Object ofEndpoints(String name, List<? extends Map.Entry<String, ? extends Message>> responses) {
+        var objects = responses.stream()
+                .map(each -> new Json().put("Endpoint", each.getKey()).put(name, message(each.getValue())));
+        return responses.isEmpty() ? new Json.Raw("null") : objects.toList();
+    }
+
     private static Object convert(Object value) {
         if (value instanceof Message message) {
             return message(message);

@@ -2,10 +2,10 @@
 package org.kvorum.cli.text;
 
 import com.google.protobuf.ByteString;
+import java.util.HexFormat;
 
 /** Quotes strings like Go's {@code %q}. */
 public final class GoQuote {
-    private static final String HEX = "0123456789abcdef";
 
     private GoQuote() {}
 
@@ -20,7 +20,7 @@ public final class GoQuote {
         for (int at = 0; at < bytes.size(); ) {
             int length = Utf8.length(bytes, at);
             if (length == 0) {
-                hex(quoted.append("\\x"), bytes.byteAt(at) & 0xff, 2);
+                quoted.append("\\x").append(HexFormat.of().toHexDigits(bytes.byteAt(at)));
                 at++;
             } else {
                 append(quoted, Utf8.rune(bytes, at, length));
@@ -49,11 +49,11 @@ public final class GoQuote {
         if (printable(rune)) {
             quoted.appendCodePoint(rune);
         } else if (rune < ' ' || rune == 0x7f) {
-            hex(quoted.append("\\x"), rune, 2);
+            quoted.append("\\x").append(HexFormat.of().toHexDigits(rune, 2));
         } else if (rune < 0x10000) {
-            hex(quoted.append("\\u"), rune, 4);
+            quoted.append("\\u").append(HexFormat.of().toHexDigits(rune, 4));
         } else {
-            hex(quoted.append("\\U"), rune, 8);
+            quoted.append("\\U").append(HexFormat.of().toHexDigits(rune, 8));
         }
     }
 
@@ -73,11 +73,5 @@ public final class GoQuote {
             case Character.SPACE_SEPARATOR -> rune == ' ';
             default -> true;
         };
-    }
-
-    private static void hex(StringBuilder quoted, int value, int digits) {
-        for (int shift = 4 * (digits - 1); shift >= 0; shift -= 4) {
-            quoted.append(HEX.charAt((value >> shift) & 0xf));
-        }
     }
 }

@@ -17,7 +17,7 @@ public final class GoUnquote {
     }
 
     /** Returns the text inside of double quotes or back quotes. */
-    public static String unquote(String quoted) throws GoSyntaxException {
+    public static String unquote(String quoted) {
         if (quoted.length() < 2 || quoted.charAt(0) != quoted.charAt(quoted.length() - 1)) {
             throw invalid();
         }
@@ -27,20 +27,7 @@ public final class GoUnquote {
         return new GoUnquote(quoted.substring(0, quoted.length() - 1)).read();
     }
 
-    /** Returns the index after the quoted text that begins at {@code from}; -1 if the closing quote is missing. */
-    public static int end(String text, int from) {
-        char quote = text.charAt(from);
-        for (int i = from + 1; i < text.length(); i++) {
-            char c = text.charAt(i);
-            if (c == quote) {
-                return i + 1;
-            }
-            i += c == '\\' && quote == '"' ? 1 : 0;
-        }
-        return -1;
-    }
-
-    private String read() throws GoSyntaxException {
+    private String read() {
         while (at < text.length()) {
             int rune = text.codePointAt(at);
             at += Character.charCount(rune);
@@ -53,7 +40,7 @@ public final class GoUnquote {
         return Utf8.text(bytes.toByteString());
     }
 
-    private void escape() throws GoSyntaxException {
+    private void escape() {
         if (at >= text.length()) {
             throw invalid();
         }
@@ -79,7 +66,7 @@ public final class GoUnquote {
         }
     }
 
-    private int number(int digits, int radix) throws GoSyntaxException {
+    private int number(int digits, int radix) {
         if (at + digits > text.length() || text.charAt(at) == '+') {
             throw invalid();
         }
@@ -92,14 +79,14 @@ public final class GoUnquote {
         }
     }
 
-    private void rune(int rune) throws GoSyntaxException {
+    private void rune(int rune) {
         if (!Character.isValidCodePoint(rune) || Character.getType(rune) == Character.SURROGATE) {
             throw invalid();
         }
         Utf8.write(Character.toString(rune), bytes);
     }
 
-    private static GoSyntaxException invalid() {
-        return new GoSyntaxException("invalid syntax");
+    private static IllegalArgumentException invalid() {
+        return new IllegalArgumentException("invalid syntax");
     }
 }

@@ -2,21 +2,16 @@
 package org.kvorum.cli.text;
 
 import com.google.protobuf.ByteString;
+import java.util.HexFormat;
 
 /** Formats bytes and IDs in hexadecimal. */
 public final class Hex {
-    private static final String DIGITS = "0123456789abcdef";
 
     private Hex() {}
 
     /** Returns bytes as {@code \x61\x62}. */
     public static String escaped(ByteString bytes) {
-        var text = new StringBuilder(bytes.size() * 4);
-        for (int i = 0; i < bytes.size(); i++) {
-            int value = bytes.byteAt(i) & 0xff;
-            text.append("\\x").append(DIGITS.charAt(value >> 4)).append(DIGITS.charAt(value & 0xf));
-        }
-        return text.toString();
+        return HexFormat.of().withPrefix("\\x").formatHex(bytes.toByteArray());
     }
 
     /** Returns an ID without leading zeros, like Go's {@code %x}. */
@@ -26,16 +21,11 @@ public final class Hex {
 
     /** Returns an ID with 16 digits. */
     public static String wide(long id) {
-        return padded(id, '0');
+        return HexFormat.of().toHexDigits(id);
     }
 
     /** Returns an ID padded with spaces to 16 characters. */
     public static String blank(long id) {
-        return padded(id, ' ');
-    }
-
-    private static String padded(long id, char fill) {
-        String digits = Long.toHexString(id);
-        return String.valueOf(fill).repeat(16 - digits.length()) + digits;
+        return " ".repeat(16 - id(id).length()) + id(id);
     }
 }

@@ -21,7 +21,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.cli.BareHost;
-import org.kvorum.cli.CommandInfo;
 import org.kvorum.cli.Commands;
 import org.kvorum.cli.Execution;
 import org.kvorum.cli.ProcessRunner;
@@ -30,6 +29,7 @@ import org.kvorum.cli.Stop;
 import org.kvorum.cli.command.CommandHandler;
 import org.kvorum.cli.command.Manual;
 import org.kvorum.cli.command.PlainConnections;
+import org.kvorum.cli.command.Subcommand;
 import org.kvorum.cli.command.TestMember;
 
 /**
@@ -68,7 +68,7 @@ final class ExamplesTest {
     @TestFactory
     Stream<DynamicTest> everyExampleRuns() {
         return Stream.concat(
-                commands.list().stream()
+                all().stream()
                         .map(command ->
                                 DynamicTest.dynamicTest(command.name(), () -> run(command.name(), command.examples()))),
                 Stream.of(DynamicTest.dynamicTest(
@@ -161,12 +161,34 @@ final class ExamplesTest {
 
     @Test
     void everyCommandHasExamplesOfItself() {
-        for (CommandInfo command : commands.list()) {
+        for (Examples command : all()) {
             assertThat(command.examples())
                     .as(command.name())
                     .isNotEmpty()
                     .allMatch(example -> example.contains(" " + command.name()))
                     .allMatch(example -> example.contains(Manual.EXECUTABLE + " "));
         }
+    }
+
+    @Test
+    void nestedCommandsAreIncluded() {
+        assertThat(all())
+                .extracting(Examples::name)
+                .contains("get", "lease grant", "endpoint status", "role grant-permission");
+    }
+
+    private record Examples(String name, List<String> examples) {}
+
+    private static List<Examples> all() {
+        var tree = CtlCommands.tree();
+        return tree.names().stream()
+                .flatMap(name -> below("", tree.named(name).orElseThrow()))
+                .toList();
+    }
+
+    private static Stream<Examples> below(String path, Subcommand command) {
+        return command.children().isEmpty()
+                ? Stream.of(new Examples(path + command.name(), command.manual().examples()))
+                : command.children().stream().flatMap(child -> below(path + command.name() + " ", child));
     }
 }

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.protobuf.ByteString;
 import org.junit.jupiter.api.Test;
+import org.kvorum.cli.flags.Flag;
+import org.kvorum.cli.flags.FlagValue;
 import org.kvorum.text.HumanSize;
 
 class GoStringsTest {
@@ -16,7 +18,7 @@ class GoStringsTest {
     }
 
     @Test
-    void quotedTextIsUnquotedToTheSame() throws GoSyntaxException {
+    void quotedTextIsUnquotedToTheSame() {
         String text = "a\"\\\t\u0007\u2028é😀";
         assertThat(GoUnquote.unquote(GoQuote.quote(text))).isEqualTo(text);
     }
@@ -31,7 +33,7 @@ class GoStringsTest {
 
     @Test
     void numbersBeyond64BitsAreRefused() {
-        assertThatThrownBy(() -> GoNumber.parseInt("99999999999999999999", 10))
-                .hasMessage("strconv.ParseInt: parsing \"99999999999999999999\": value out of range");
+        assertThatThrownBy(() -> FlagValue.read(Flag.number("limit", 0, ""), "99999999999999999999"))
+                .hasMessage("--limit must be a 64-bit integer, not \"99999999999999999999\"");
     }
 }

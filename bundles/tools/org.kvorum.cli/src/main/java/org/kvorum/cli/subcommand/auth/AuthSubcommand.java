@@ -54,8 +54,8 @@ public final class AuthSubcommand {
 
     private static int status(Invocation call) {
         call.refuseArguments();
-        AuthStatusResponse status = call.client()
-                .ask(ApiMethod.AUTH_STATUS, AuthStatusResponse.parser(), AuthStatusRequest.getDefaultInstance());
+        AuthStatusResponse status =
+                call.ask(ApiMethod.AUTH_STATUS, AuthStatusResponse.parser(), AuthStatusRequest.getDefaultInstance());
         call.show(new LinesReply(
                 status,
                 List.of(
@@ -66,9 +66,8 @@ public final class AuthSubcommand {
 
     private static int disable(Invocation call) {
         call.refuseArguments();
-        call.client()
-                .ask(ApiMethod.AUTH_DISABLE, AuthDisableResponse.parser(), AuthDisableRequest.getDefaultInstance());
-        call.output().line("Authentication Disabled").flush();
+        call.ask(ApiMethod.AUTH_DISABLE, AuthDisableResponse.parser(), AuthDisableRequest.getDefaultInstance());
+        call.output().print("Authentication Disabled");
         return 0;
     }
 
@@ -79,29 +78,25 @@ public final class AuthSubcommand {
     private static int enable(Invocation call) {
         call.refuseArguments();
         try {
-            call.client()
-                    .ask(ApiMethod.AUTH_ENABLE, AuthEnableResponse.parser(), AuthEnableRequest.getDefaultInstance());
+            call.ask(ApiMethod.AUTH_ENABLE, AuthEnableResponse.parser(), AuthEnableRequest.getDefaultInstance());
         } catch (CommandFailure refused) {
             if (!refused.text().equals("etcdserver: root user does not have root role")) {
                 throw refused;
             }
-            call.client()
-                    .ask(
-                            ApiMethod.ROLE_ADD,
-                            AuthRoleAddResponse.parser(),
-                            AuthRoleAddRequest.newBuilder().setName(ROOT).build());
-            call.client()
-                    .ask(
-                            ApiMethod.USER_GRANT_ROLE,
-                            AuthUserGrantRoleResponse.parser(),
-                            AuthUserGrantRoleRequest.newBuilder()
-                                    .setUser(ROOT)
-                                    .setRole(ROOT)
-                                    .build());
-            call.client()
-                    .ask(ApiMethod.AUTH_ENABLE, AuthEnableResponse.parser(), AuthEnableRequest.getDefaultInstance());
+            call.ask(
+                    ApiMethod.ROLE_ADD,
+                    AuthRoleAddResponse.parser(),
+                    AuthRoleAddRequest.newBuilder().setName(ROOT).build());
+            call.ask(
+                    ApiMethod.USER_GRANT_ROLE,
+                    AuthUserGrantRoleResponse.parser(),
+                    AuthUserGrantRoleRequest.newBuilder()
+                            .setUser(ROOT)
+                            .setRole(ROOT)
+                            .build());
+            call.ask(ApiMethod.AUTH_ENABLE, AuthEnableResponse.parser(), AuthEnableRequest.getDefaultInstance());
         }
-        call.output().line("Authentication Enabled").flush();
+        call.output().print("Authentication Enabled");
         return 0;
     }
 }

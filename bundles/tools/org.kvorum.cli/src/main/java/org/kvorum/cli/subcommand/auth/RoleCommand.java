@@ -14,7 +14,6 @@ import org.kvorum.cli.command.Manual;
 import org.kvorum.cli.command.Subcommand;
 import org.kvorum.cli.flags.Flag;
 import org.kvorum.cli.flags.KeySpan;
-import org.kvorum.cli.reply.ConfirmationReply;
 import org.kvorum.cli.reply.RoleListReply;
 import org.kvorum.cli.reply.RoleReply;
 import org.kvorum.cli.text.GoQuote;
@@ -82,22 +81,14 @@ public final class RoleCommand {
     private static int add(Invocation call) {
         String name = call.only("ROLE");
         var request = AuthRoleAddRequest.newBuilder().setName(name).build();
-        call.show(ConfirmationReply.of(
-                call.client()
-                        .askPatiently(CommandFailure.ERROR, ApiMethod.ROLE_ADD, AuthRoleAddResponse.parser(), request),
-                "Role " + name + " created"));
-        return 0;
+        return call.confirm(ApiMethod.ROLE_ADD, AuthRoleAddResponse.parser(), request, "Role " + name + " created");
     }
 
     private static int delete(Invocation call) {
         String name = call.only("ROLE");
         var request = AuthRoleDeleteRequest.newBuilder().setRole(name).build();
-        call.show(ConfirmationReply.of(
-                call.client()
-                        .askPatiently(
-                                CommandFailure.ERROR, ApiMethod.ROLE_DELETE, AuthRoleDeleteResponse.parser(), request),
-                "Role " + name + " deleted"));
-        return 0;
+        return call.confirm(
+                ApiMethod.ROLE_DELETE, AuthRoleDeleteResponse.parser(), request, "Role " + name + " deleted");
     }
 
     private static int get(Invocation call) {
@@ -108,21 +99,14 @@ public final class RoleCommand {
     /** Prints the permissions of a role. */
     static void show(Invocation call, String name) {
         var request = AuthRoleGetRequest.newBuilder().setRole(name).build();
-        call.show(new RoleReply(
-                name,
-                call.client()
-                        .askPatiently(
-                                CommandFailure.ERROR, ApiMethod.ROLE_GET, AuthRoleGetResponse.parser(), request)));
+        call.show(
+                new RoleReply(name, call.askWithoutTimeout(ApiMethod.ROLE_GET, AuthRoleGetResponse.parser(), request)));
     }
 
     private static int list(Invocation call) {
         call.refuseArguments();
-        call.show(new RoleListReply(call.client()
-                .askPatiently(
-                        CommandFailure.ERROR,
-                        ApiMethod.ROLE_LIST,
-                        AuthRoleListResponse.parser(),
-                        AuthRoleListRequest.getDefaultInstance())));
+        call.show(new RoleListReply(call.askWithoutTimeout(
+                ApiMethod.ROLE_LIST, AuthRoleListResponse.parser(), AuthRoleListRequest.getDefaultInstance())));
         return 0;
     }
 
@@ -136,15 +120,11 @@ public final class RoleCommand {
                 .setName(words.get(0))
                 .setPerm(permission)
                 .build();
-        call.show(ConfirmationReply.of(
-                call.client()
-                        .askPatiently(
-                                CommandFailure.ERROR,
-                                ApiMethod.ROLE_GRANT_PERMISSION,
-                                AuthRoleGrantPermissionResponse.parser(),
-                                request),
-                "Role " + words.get(0) + " updated"));
-        return 0;
+        return call.confirm(
+                ApiMethod.ROLE_GRANT_PERMISSION,
+                AuthRoleGrantPermissionResponse.parser(),
+                request,
+                "Role " + words.get(0) + " updated");
     }
 
     private static Permission.Type type(String word) {
@@ -167,15 +147,11 @@ public final class RoleCommand {
                 .setKey(span.key())
                 .setRangeEnd(span.end())
                 .build();
-        call.show(ConfirmationReply.of(
-                call.client()
-                        .askPatiently(
-                                CommandFailure.ERROR,
-                                ApiMethod.ROLE_REVOKE_PERMISSION,
-                                AuthRoleRevokePermissionResponse.parser(),
-                                request),
-                revoked(words.get(0), words.get(1), span.end())));
-        return 0;
+        return call.confirm(
+                ApiMethod.ROLE_REVOKE_PERMISSION,
+                AuthRoleRevokePermissionResponse.parser(),
+                request,
+                revoked(words.get(0), words.get(1), span.end()));
     }
 
     private static String revoked(String role, String key, ByteString end) {
@@ -197,16 +173,6 @@ public final class RoleCommand {
         if (key.isEmpty()) {
             return new KeySpan(KeySpan.ZERO, prefix || fromKey ? KeySpan.ZERO : ByteString.EMPTY);
         }
-        if (words.size() > 1) {
-            if (prefix || fromKey) {
-                throw CommandFailure.badArguments(
-                        "RANGE_END and --" + (prefix ? "prefix" : "from-key") + " are mutually exclusive");
-            }
-            return new KeySpan(key, Utf8.bytes(words.get(1)));
-        }
-        if (prefix) {
-            return KeySpan.below(key);
-        }
-        return new KeySpan(key, fromKey ? KeySpan.ZERO : ByteString.EMPTY);
+        return KeySpan.of(words, flags);
     }
 }

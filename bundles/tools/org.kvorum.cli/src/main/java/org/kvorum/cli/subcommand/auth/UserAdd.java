@@ -8,7 +8,6 @@ import org.kvorum.cli.Values;
 import org.kvorum.cli.command.CommandHandler;
 import org.kvorum.cli.command.Invocation;
 import org.kvorum.cli.command.Lines;
-import org.kvorum.cli.reply.ConfirmationReply;
 import org.kvorum.proto.authpb.UserAddOptions;
 import org.kvorum.proto.etcdserverpb.AuthUserAddRequest;
 import org.kvorum.proto.etcdserverpb.AuthUserAddResponse;
@@ -17,11 +16,8 @@ final class UserAdd implements CommandHandler {
     @Override
     public int run(Invocation call) {
         AuthUserAddRequest request = request(call, call.only("NAME"), call.values());
-        call.show(ConfirmationReply.of(
-                call.client()
-                        .askPatiently(CommandFailure.ERROR, ApiMethod.USER_ADD, AuthUserAddResponse.parser(), request),
-                "User " + request.getName() + " created"));
-        return 0;
+        return call.confirm(
+                ApiMethod.USER_ADD, AuthUserAddResponse.parser(), request, "User " + request.getName() + " created");
     }
 
     private static AuthUserAddRequest request(Invocation call, String word, Values flags) {

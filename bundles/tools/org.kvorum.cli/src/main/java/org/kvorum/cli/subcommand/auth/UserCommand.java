@@ -6,13 +6,11 @@ import static org.kvorum.cli.flags.Flag.text;
 
 import java.util.List;
 import org.kvorum.api.client.rpc.ApiMethod;
-import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.command.Invocation;
 import org.kvorum.cli.command.Manual;
 import org.kvorum.cli.command.Subcommand;
 import org.kvorum.cli.flags.Flag;
 import org.kvorum.cli.flags.Kind;
-import org.kvorum.cli.reply.ConfirmationReply;
 import org.kvorum.cli.reply.LinesReply;
 import org.kvorum.proto.etcdserverpb.AuthUserChangePasswordRequest;
 import org.kvorum.proto.etcdserverpb.AuthUserChangePasswordResponse;
@@ -81,22 +79,16 @@ public final class UserCommand {
     private static int delete(Invocation call) {
         String name = call.only("USER");
         var request = AuthUserDeleteRequest.newBuilder().setName(name).build();
-        call.show(ConfirmationReply.of(
-                call.client()
-                        .askPatiently(
-                                CommandFailure.ERROR, ApiMethod.USER_DELETE, AuthUserDeleteResponse.parser(), request),
-                "User " + name + " deleted"));
-        return 0;
+        return call.confirm(
+                ApiMethod.USER_DELETE, AuthUserDeleteResponse.parser(), request, "User " + name + " deleted");
     }
 
     private static int get(Invocation call) {
         String name = call.only("USER");
-        AuthUserGetResponse user = call.client()
-                .askPatiently(
-                        CommandFailure.ERROR,
-                        ApiMethod.USER_GET,
-                        AuthUserGetResponse.parser(),
-                        AuthUserGetRequest.newBuilder().setName(name).build());
+        AuthUserGetResponse user = call.askWithoutTimeout(
+                ApiMethod.USER_GET,
+                AuthUserGetResponse.parser(),
+                AuthUserGetRequest.newBuilder().setName(name).build());
         if (!call.values().is("detail")) {
             String roles = String.join(" ", user.getRolesList());
             call.show(new LinesReply(user, List.of("User: " + name, "Roles:" + (roles.isEmpty() ? "" : " " + roles))));
@@ -104,7 +96,7 @@ public final class UserCommand {
         }
         call.output().line("User: " + name);
         for (String role : user.getRolesList()) {
-            call.output().line("").flush();
+            call.output().print("");
             RoleCommand.show(call, role);
         }
         call.output().flush();
@@ -113,12 +105,8 @@ public final class UserCommand {
 
     private static int list(Invocation call) {
         call.refuseArguments();
-        AuthUserListResponse users = call.client()
-                .askPatiently(
-                        CommandFailure.ERROR,
-                        ApiMethod.USER_LIST,
-                        AuthUserListResponse.parser(),
-                        AuthUserListRequest.getDefaultInstance());
+        AuthUserListResponse users = call.askWithoutTimeout(
+                ApiMethod.USER_LIST, AuthUserListResponse.parser(), AuthUserListRequest.getDefaultInstance());
         call.show(new LinesReply(users, users.getUsersList()));
         return 0;
     }
@@ -129,15 +117,8 @@ public final class UserCommand {
                 .setName(name)
                 .setPassword(UserAdd.askPassword(call, name))
                 .build();
-        call.show(ConfirmationReply.of(
-                call.client()
-                        .askPatiently(
-                                CommandFailure.ERROR,
-                                ApiMethod.USER_CHANGE_PASSWORD,
-                                AuthUserChangePasswordResponse.parser(),
-                                request),
-                "Password updated"));
-        return 0;
+        return call.confirm(
+                ApiMethod.USER_CHANGE_PASSWORD, AuthUserChangePasswordResponse.parser(), request, "Password updated");
     }
 
     private static int grant(Invocation call) {
@@ -148,15 +129,11 @@ public final class UserCommand {
                 .setUser(user)
                 .setRole(role)
                 .build();
-        call.show(ConfirmationReply.of(
-                call.client()
-                        .askPatiently(
-                                CommandFailure.ERROR,
-                                ApiMethod.USER_GRANT_ROLE,
-                                AuthUserGrantRoleResponse.parser(),
-                                request),
-                "Role " + role + " is granted to user " + user));
-        return 0;
+        return call.confirm(
+                ApiMethod.USER_GRANT_ROLE,
+                AuthUserGrantRoleResponse.parser(),
+                request,
+                "Role " + role + " is granted to user " + user);
     }
 
     private static int revoke(Invocation call) {
@@ -167,15 +144,11 @@ public final class UserCommand {
                 .setName(user)
                 .setRole(role)
                 .build();
-        call.show(ConfirmationReply.of(
-                call.client()
-                        .askPatiently(
-                                CommandFailure.ERROR,
-                                ApiMethod.USER_REVOKE_ROLE,
-                                AuthUserRevokeRoleResponse.parser(),
-                                request),
-                "Role " + role + " is revoked from user " + user));
-        return 0;
+        return call.confirm(
+                ApiMethod.USER_REVOKE_ROLE,
+                AuthUserRevokeRoleResponse.parser(),
+                request,
+                "Role " + role + " is revoked from user " + user);
     }
 
     private static void requireUserAndRole(Invocation call) {

@@ -7,7 +7,6 @@ import static org.kvorum.cli.flags.Flag.text;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.stream.Stream;
 import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.command.Invocation;
 import org.kvorum.cli.command.Manual;
@@ -36,13 +35,13 @@ public final class CheckCommand {
      * @param prefix the default of {@code --prefix}
      */
     static Flag[] flags(String prefix) {
-        return Stream.of(
-                        text("load", "s", "small, medium, large or extra large").taking("s|m|l|xl"),
-                        text("prefix", prefix, "key prefix for the test data; must contain no keys")
-                                .taking("KEY"),
-                        flag("auto-compact", "compact the history afterwards"),
-                        flag("auto-defrag", "defragment the endpoints afterwards"))
-                .toArray(Flag[]::new);
+        return new Flag[] {
+            text("load", "s", "small, medium, large or extra large").taking("s|m|l|xl"),
+            text("prefix", prefix, "key prefix for the test data; must contain no keys")
+                    .taking("KEY"),
+            flag("auto-compact", "compact the history afterwards"),
+            flag("auto-defrag", "defragment the endpoints afterwards")
+        };
     }
 
     static <T> T load(Invocation call, Map<String, T> loads) {

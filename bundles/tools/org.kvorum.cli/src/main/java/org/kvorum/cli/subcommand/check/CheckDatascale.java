@@ -62,9 +62,8 @@ final class CheckDatascale implements CommandHandler {
         keys.requireNone();
         double before = residentBytes(call, "before");
         call.output()
-                .line("Start data scale check for work load [" + load.pairs() + " key-value pairs, " + SIZES.sum()
-                        + " bytes per key-value, " + load.clients() + " concurrent clients].")
-                .flush();
+                .print("Start data scale check for work load [" + load.pairs() + " key-value pairs, " + SIZES.sum()
+                        + " bytes per key-value, " + load.clients() + " concurrent clients].");
         var latencies = new Latencies();
         try (var writers = new Writers(call, load.clients(), latencies)) {
             write(call, load, keys, writers);
@@ -100,9 +99,7 @@ final class CheckDatascale implements CommandHandler {
     private static double residentBytes(Invocation call, String when) {
         OptionalDouble bytes = ResidentMemory.of(call, call.client().endpoints().get(0));
         if (bytes.isEmpty()) {
-            call.output()
-                    .line("FAIL: Could not read " + ResidentMemory.NAME + " " + when + " the put operations.")
-                    .flush();
+            call.output().print("FAIL: Could not read " + ResidentMemory.NAME + " " + when + " the put operations.");
             throw new CommandFailure(CommandFailure.ERROR, "");
         }
         return bytes.getAsDouble();

@@ -2,16 +2,12 @@
 package org.kvorum.cli.subcommand.check;
 
 import com.google.protobuf.ByteString;
-import com.google.protobuf.MessageLite;
-import com.google.protobuf.Parser;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.SplittableRandom;
 import java.util.random.RandomGenerator;
-import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.cli.CommandFailure;
-import org.kvorum.cli.command.BlockingClient;
 import org.kvorum.cli.command.Invocation;
 import org.kvorum.cli.flags.KeySpan;
 import org.kvorum.cli.text.GoQuote;
@@ -70,15 +66,14 @@ final class CheckKeys {
 
     /** Fails if there are keys below the prefix. */
     void requireNone() {
-        RangeResponse found = call.client()
-                .ask(
-                        ApiMethod.RANGE,
-                        RangeResponse.parser(),
-                        RangeRequest.newBuilder()
-                                .setKey(span.key())
-                                .setRangeEnd(span.end())
-                                .setLimit(1)
-                                .build());
+        RangeResponse found = call.ask(
+                ApiMethod.RANGE,
+                RangeResponse.parser(),
+                RangeRequest.newBuilder()
+                        .setKey(span.key())
+                        .setRangeEnd(span.end())
+                        .setLimit(1)
+                        .build());
         if (found.getKvsCount() > 0) {
             throw new CommandFailure(
                     CommandFailure.INVALID_INPUT,
@@ -101,18 +96,14 @@ final class CheckKeys {
         Duration time = call.stopped() ? AFTERWARDS : deletion;
         boolean interrupted = Thread.interrupted();
         try {
-            long revision = ask(
-                            ApiMethod.DELETE_RANGE,
-                            DeleteRangeResponse.parser(),
-                            DeleteRangeRequest.newBuilder()
-                                    .setKey(span.key())
-                                    .setRangeEnd(span.end())
-                                    .build(),
-                            time)
-                    .getHeader()
-                    .getRevision();
+            var request = DeleteRangeRequest.newBuilder()
+                    .setKey(span.key())
+                    .setRangeEnd(span.end())
+                    .build();
+            var deleted = call.client()
+                    .ask(time, CommandFailure.ERROR, "", ApiMethod.DELETE_RANGE, DeleteRangeResponse.parser(), request);
             if (call.values().is("auto-compact")) {
-                compact(revision);
+                compact(deleted.getHeader().getRevision());
             }
             if (call.values().is("auto-defrag")) {
                 call.client().endpoints().forEach(this::defragment);
@@ -125,35 +116,27 @@ final class CheckKeys {
     }
 
     private void compact(long revision) {
-        call.output().line("Compacting with revision " + revision).flush();
-        ask(
-                ApiMethod.COMPACT,
-                CompactionResponse.parser(),
-                CompactionRequest.newBuilder()
-                        .setRevision(revision)
-                        .setPhysical(true)
-                        .build(),
-                AFTERWARDS);
-        call.output().line("Compacted with revision " + revision).flush();
+        call.output().print("Compacting with revision " + revision);
+        var request = CompactionRequest.newBuilder()
+                .setRevision(revision)
+                .setPhysical(true)
+                .build();
+        call.client()
+                .ask(AFTERWARDS, CommandFailure.ERROR, "", ApiMethod.COMPACT, CompactionResponse.parser(), request);
+        call.output().print("Compacted with revision " + revision);
     }
 
     private void defragment(String endpoint) {
-        call.output().line("Defragmenting " + GoQuote.quote(endpoint)).flush();
-        try {
-            call.client()
-                    .askOne(
-                            endpoint,
-                            AFTERWARDS,
-                            ApiMethod.DEFRAGMENT,
-                            DefragmentResponse.parser(),
-                            DefragmentRequest.getDefaultInstance());
-        } catch (KvorumException refusal) {
-            throw BlockingClient.failure(CommandFailure.ERROR, "", refusal);
-        }
-        call.output().line("Defragmented " + GoQuote.quote(endpoint)).flush();
-    }
+        call.output().print("Defragmenting " + GoQuote.quote(endpoint));
 
-    private <A> A ask(ApiMethod method, Parser<A> parser, MessageLite request, Duration time) {
-        return call.client().ask(time, CommandFailure.ERROR, "", method, parser, request);
+        call.client()
+                .askOne(
+                        endpoint,
+                        AFTERWARDS,
+                        ApiMethod.DEFRAGMENT,
+                        DefragmentResponse.parser(),
+                        DefragmentRequest.getDefaultInstance());
+
+        call.output().print("Defragmented " + GoQuote.quote(endpoint));
     }
 }

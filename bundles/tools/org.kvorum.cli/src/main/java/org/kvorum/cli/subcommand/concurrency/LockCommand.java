@@ -5,10 +5,8 @@ import static org.kvorum.cli.flags.Flag.number;
 
 import java.util.List;
 import java.util.Map;
-import org.kvorum.api.client.KvorumException;
 import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.ProcessRunner;
-import org.kvorum.cli.command.BlockingClient;
 import org.kvorum.cli.command.CommandHandler;
 import org.kvorum.cli.command.ExternalCommand;
 import org.kvorum.cli.command.Invocation;
@@ -59,8 +57,6 @@ public final class LockCommand implements CommandHandler {
             } else {
                 runExternal(call, external, candidate, own);
             }
-        } catch (KvorumException refusal) {
-            throw BlockingClient.failure(CommandFailure.ERROR, "", refusal);
         }
         return 0;
     }

@@ -64,7 +64,7 @@ final class QueueEntry implements AutoCloseable {
         }
         var own = RangeRequest.newBuilder()
                 .setKey(ByteString.copyFrom(contender.key().asByteBuffer()));
-        return call.client().askPatiently(CommandFailure.ERROR, ApiMethod.RANGE, RangeResponse.parser(), own.build());
+        return call.askWithoutTimeout(ApiMethod.RANGE, RangeResponse.parser(), own.build());
     }
 
     /**

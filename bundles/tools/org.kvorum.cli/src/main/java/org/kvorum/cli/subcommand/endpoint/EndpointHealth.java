@@ -2,7 +2,6 @@
 package org.kvorum.cli.subcommand.endpoint;
 
 import java.io.IOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -23,7 +22,6 @@ import org.kvorum.proto.etcdserverpb.AlarmRequest;
 import org.kvorum.proto.etcdserverpb.AlarmResponse;
 import org.kvorum.proto.etcdserverpb.RangeRequest;
 import org.kvorum.proto.etcdserverpb.RangeResponse;
-import org.kvorum.text.GoDuration;
 
 /** {@code endpoint health}: checks all endpoints concurrently, since one that is down takes until the timeout. */
 final class EndpointHealth implements CommandHandler {
@@ -73,7 +71,7 @@ final class EndpointHealth implements CommandHandler {
         } catch (CommandFailure unconnected) {
             return new EndpointHealthResult(endpoint, false, "", unconnected.text());
         }
-        String took = GoDuration.format(Duration.ofNanos(call.nanoTime() - start));
+        String took = call.elapsed(start);
         if (error.isEmpty()) {
             error = alarms(call, endpoint);
         }
@@ -88,8 +86,7 @@ final class EndpointHealth implements CommandHandler {
         } catch (IOException failure) {
             error = String.valueOf(failure.getMessage());
         }
-        return new EndpointHealthResult(
-                endpoint, error.isEmpty(), GoDuration.format(Duration.ofNanos(call.nanoTime() - start)), error);
+        return new EndpointHealthResult(endpoint, error.isEmpty(), call.elapsed(start), error);
     }
 
     private static String alarms(Invocation call, String endpoint) {

@@ -68,7 +68,7 @@ public final class HistoryCommand {
             }
         });
         if (!found && call.format() == OutputFormat.SIMPLE) {
-            call.output().line("The key has no history.").flush();
+            call.output().print("The key has no history.");
         }
         return 0;
     }

@@ -3,10 +3,8 @@ package org.kvorum.cli.subcommand.history;
 
 import org.kvorum.admin.AdminException;
 import org.kvorum.admin.history.HistoryReader;
-import org.kvorum.api.client.KvorumException;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.cli.CommandFailure;
-import org.kvorum.cli.command.BlockingClient;
 import org.kvorum.cli.command.CommandHandler;
 import org.kvorum.cli.command.Invocation;
 import org.kvorum.cli.text.Utf8;
@@ -21,8 +19,6 @@ final class HistorySupport {
         return call -> {
             try {
                 return subcommand.run(call);
-            } catch (KvorumException refusal) {
-                throw BlockingClient.failure(CommandFailure.ERROR, "", refusal);
             } catch (AdminException e) {
                 throw new CommandFailure(
                         e.isCanceled() ? CommandHandler.INTERRUPTED_BY_SIGNAL : CommandFailure.ERROR, e.getMessage());
@@ -33,7 +29,7 @@ final class HistorySupport {
     /** Returns the history of a range, which says on stderr when it reads the backup. */
     static HistoryReader history(Invocation call, KeyRange keys) {
         return new HistoryReader(
-                call.client().quiet(), keys, note -> call.errors().line(note).flush());
+                call.client().quiet(), keys, note -> call.errors().print(note));
     }
 
     /** Returns the range of {@code --prefix}. */

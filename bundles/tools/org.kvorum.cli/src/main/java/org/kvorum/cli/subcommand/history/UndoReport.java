@@ -30,7 +30,7 @@ final class UndoReport {
     }
 
     void say(String text) {
-        call.output().line(text).flush();
+        call.output().print(text);
     }
 
     /** Prints a step of the plan. */

@@ -9,9 +9,7 @@ import org.kvorum.cli.command.CommandHandler;
 import org.kvorum.cli.command.Invocation;
 import org.kvorum.cli.command.Manual;
 import org.kvorum.cli.command.Subcommand;
-import org.kvorum.cli.text.GoNumber;
 import org.kvorum.cli.text.GoQuote;
-import org.kvorum.cli.text.GoSyntaxException;
 import org.kvorum.proto.etcdserverpb.CompactionRequest;
 import org.kvorum.proto.etcdserverpb.CompactionResponse;
 
@@ -36,22 +34,21 @@ public final class CompactionCommand implements CommandHandler {
     @Override
     public int run(Invocation call) {
         long revision = revision(call.only("REVISION"));
-        call.client()
-                .ask(
-                        ApiMethod.COMPACT,
-                        CompactionResponse.parser(),
-                        CompactionRequest.newBuilder()
-                                .setRevision(revision)
-                                .setPhysical(call.values().is("physical"))
-                                .build());
-        call.output().line("compacted revision " + revision).flush();
+        call.ask(
+                ApiMethod.COMPACT,
+                CompactionResponse.parser(),
+                CompactionRequest.newBuilder()
+                        .setRevision(revision)
+                        .setPhysical(call.values().is("physical"))
+                        .build());
+        call.output().print("compacted revision " + revision);
         return 0;
     }
 
     private static long revision(String text) {
         try {
-            return GoNumber.parseInt(text, 10);
-        } catch (GoSyntaxException wrong) {
+            return Long.parseLong(text);
+        } catch (IllegalArgumentException wrong) {
             throw new CommandFailure(CommandFailure.ERROR, "REVISION must be an integer, not " + GoQuote.quote(text));
         }
     }

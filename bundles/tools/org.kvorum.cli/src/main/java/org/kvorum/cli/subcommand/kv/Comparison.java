@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.cli.subcommand.kv;
 
+import java.util.regex.Pattern;
 import org.kvorum.cli.CommandFailure;
-import org.kvorum.cli.text.GoNumber;
 import org.kvorum.cli.text.GoQuote;
-import org.kvorum.cli.text.GoSyntaxException;
 import org.kvorum.cli.text.GoUnquote;
 import org.kvorum.cli.text.Utf8;
 import org.kvorum.proto.etcdserverpb.Compare;
@@ -13,75 +12,38 @@ import org.kvorum.proto.etcdserverpb.Compare;
 final class Comparison {
     private static final String SYNTAX = "expected a condition such as value(\"key\") = \"text\"";
 
+    private static final String QUOTED = "(\"(?:[^\"\\\\]|\\\\.)*+\"|`[^`]*+`)";
+
+    /** Target, key, operator and value. As in etcdctl, the text after the value is ignored. */
+    private static final Pattern FORM = Pattern.compile(
+            "([^(]*+)\\(\\p{javaWhitespace}*+" + QUOTED + "\\)\\p{javaWhitespace}++(\\P{javaWhitespace}++)"
+                    + "\\p{javaWhitespace}*+" + QUOTED,
+            Pattern.DOTALL);
+
     private final String line;
     private final String target;
-    private final String rest;
-    private String key = "";
-    private String operator = "";
-    private String value = "";
+    private final String key;
+    private final String operator;
+    private final String value;
 
-    private Comparison(String line, String target, String rest) {
+    private Comparison(String line) {
+        var form = FORM.matcher(line);
+        if (!form.lookingAt()) {
+            throw invalid(line, SYNTAX);
+        }
         this.line = line;
-        this.target = target;
-        this.rest = rest;
+        this.target = form.group(1);
+        this.operator = form.group(3);
+        try {
+            this.key = GoUnquote.unquote(form.group(2));
+            this.value = GoUnquote.unquote(form.group(4));
+        } catch (IllegalArgumentException wrong) {
+            throw invalid(line, SYNTAX);
+        }
     }
 
     static Compare parse(String line) {
-        int bracket = line.indexOf('(');
-        if (bracket < 0) {
-            throw invalid(line, SYNTAX);
-        }
-        var comparison = new Comparison(line, line.substring(0, bracket), line.substring(bracket + 1));
-        if (!comparison.scan()) {
-            throw invalid(line, SYNTAX);
-        }
-        return comparison.compare();
-    }
-
-    /** Parses {@code "key") op "value"}; returns false if a part is missing. */
-    private boolean scan() {
-        try {
-            int at = skipSpaces(0);
-            int end = quotedEnd(at);
-            if (end < 0) {
-                return false;
-            }
-            key = GoUnquote.unquote(rest.substring(at, end));
-            if (end >= rest.length() || rest.charAt(end) != ')') {
-                return false;
-            }
-            at = skipSpaces(end + 1);
-            if (at == end + 1) {
-                return false;
-            }
-            end = at;
-            while (end < rest.length() && !Character.isWhitespace(rest.charAt(end))) {
-                end++;
-            }
-            operator = rest.substring(at, end);
-            at = skipSpaces(end);
-            end = quotedEnd(at);
-            if (end < 0) {
-                return false;
-            }
-            value = GoUnquote.unquote(rest.substring(at, end));
-            return true;
-        } catch (GoSyntaxException wrong) {
-            return false;
-        }
-    }
-
-    private int skipSpaces(int from) {
-        int at = from;
-        while (at < rest.length() && Character.isWhitespace(rest.charAt(at))) {
-            at++;
-        }
-        return at;
-    }
-
-    private int quotedEnd(int at) {
-        boolean quoted = at < rest.length() && (rest.charAt(at) == '"' || rest.charAt(at) == '`');
-        return quoted ? GoUnquote.end(rest, at) : -1;
+        return new Comparison(line).compare();
     }
 
     private Compare compare() {
@@ -112,8 +74,8 @@ final class Comparison {
 
     private long number(int base) {
         try {
-            return GoNumber.parseInt(value, base);
-        } catch (GoSyntaxException wrong) {
+            return Long.parseLong(value, base);
+        } catch (IllegalArgumentException wrong) {
             throw invalid(line, GoQuote.quote(value) + " is not a number");
         }
     }

@@ -43,7 +43,7 @@ public final class DelCommand implements CommandHandler {
     public int run(Invocation call) {
         call.refuseSurplus(call.arguments());
         DeleteRangeRequest request = request(call, call.arguments(), call.values());
-        call.show(new DelReply(call.client().ask(ApiMethod.DELETE_RANGE, DeleteRangeResponse.parser(), request)));
+        call.show(new DelReply(call.ask(ApiMethod.DELETE_RANGE, DeleteRangeResponse.parser(), request)));
         return 0;
     }
 

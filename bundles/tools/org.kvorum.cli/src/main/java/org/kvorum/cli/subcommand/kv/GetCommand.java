@@ -8,7 +8,6 @@ import static org.kvorum.cli.flags.Flag.text;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.Values;
@@ -68,7 +67,7 @@ public final class GetCommand implements CommandHandler {
         RangeRequest request = request(call.arguments(), flags);
         RangeResponse response = flags.is("stream")
                 ? inParts(call.client(), request)
-                : call.client().ask(ApiMethod.RANGE, RangeResponse.parser(), request);
+                : call.ask(ApiMethod.RANGE, RangeResponse.parser(), request);
         if (flags.is("count-only") && call.format() != OutputFormat.FIELDS) {
             throw CommandFailure.badArguments("--count-only requires -w fields");
         }
@@ -87,8 +86,6 @@ public final class GetCommand implements CommandHandler {
             for (var part = parts.next(); part.isPresent(); part = parts.next()) {
                 whole.mergeFrom(part.get().getRangeResponse());
             }
-        } catch (KvorumException refusal) {
-            throw BlockingClient.failure(CommandFailure.ERROR, "", refusal);
         }
         return whole.build();
     }

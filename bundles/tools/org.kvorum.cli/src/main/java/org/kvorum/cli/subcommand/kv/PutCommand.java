@@ -46,7 +46,7 @@ public final class PutCommand implements CommandHandler {
     public int run(Invocation call) {
         call.refuseSurplus(call.arguments());
         PutRequest request = request(call.arguments(), call.values(), call.input());
-        call.show(new PutReply(call.client().ask(ApiMethod.PUT, PutResponse.parser(), request)));
+        call.show(new PutReply(call.ask(ApiMethod.PUT, PutResponse.parser(), request)));
         return 0;
     }
 

@@ -4,7 +4,6 @@ package org.kvorum.cli.subcommand.kv;
 import static org.kvorum.cli.flags.Flag.flag;
 
 import org.kvorum.api.client.rpc.ApiMethod;
-import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.command.CommandHandler;
 import org.kvorum.cli.command.Invocation;
 import org.kvorum.cli.command.Manual;
@@ -41,8 +40,7 @@ public final class TxnCommand implements CommandHandler {
         call.refuseArguments();
         call.client();
         TxnRequest request = new TxnScript(call).read();
-        call.show(new TxnReply(
-                call.client().askPatiently(CommandFailure.ERROR, ApiMethod.TXN, TxnResponse.parser(), request)));
+        call.show(new TxnReply(call.askWithoutTimeout(ApiMethod.TXN, TxnResponse.parser(), request)));
         return 0;
     }
 }

@@ -38,7 +38,7 @@ final class TxnScript {
 
     private void section(String prompt, Consumer<String> reader) {
         if (call.values().is("interactive")) {
-            call.output().line(prompt).flush();
+            call.output().print(prompt);
         }
         for (String line = line(); !line.isEmpty(); line = line()) {
             reader.accept(line);

@@ -13,9 +13,7 @@ import org.kvorum.cli.reply.ConfirmationReply;
 import org.kvorum.cli.reply.LeaseGrantReply;
 import org.kvorum.cli.reply.LeasesReply;
 import org.kvorum.cli.reply.TimeToLiveReply;
-import org.kvorum.cli.text.GoNumber;
 import org.kvorum.cli.text.GoQuote;
-import org.kvorum.cli.text.GoSyntaxException;
 import org.kvorum.cli.text.Hex;
 import org.kvorum.proto.etcdserverpb.LeaseGrantRequest;
 import org.kvorum.proto.etcdserverpb.LeaseGrantResponse;
@@ -78,8 +76,8 @@ public final class LeaseCommand {
 
     private static long ttl(String text) {
         try {
-            return GoNumber.parseInt(text, 10);
-        } catch (GoSyntaxException wrong) {
+            return Long.parseLong(text);
+        } catch (IllegalArgumentException wrong) {
             throw CommandFailure.badArguments("SECONDS must be an integer, not " + GoQuote.quote(text));
         }
     }

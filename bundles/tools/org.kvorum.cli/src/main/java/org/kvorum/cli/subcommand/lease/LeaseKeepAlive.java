@@ -76,7 +76,7 @@ final class LeaseKeepAlive implements CommandHandler {
             return INTERRUPTED_BY_SIGNAL;
         }
         if (call.format() == OutputFormat.SIMPLE) {
-            call.output().line("lease " + Hex.wide(id) + " expired or revoked.").flush();
+            call.output().print("lease " + Hex.wide(id) + " expired or revoked.");
         }
         return 0;
     }

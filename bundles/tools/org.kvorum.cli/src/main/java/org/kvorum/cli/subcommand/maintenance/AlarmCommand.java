@@ -58,6 +58,6 @@ public final class AlarmCommand {
     }
 
     private static AlarmResponse ask(Invocation call, AlarmRequest request) {
-        return call.client().ask(ApiMethod.ALARM, AlarmResponse.parser(), request);
+        return call.ask(ApiMethod.ALARM, AlarmResponse.parser(), request);
     }
 }

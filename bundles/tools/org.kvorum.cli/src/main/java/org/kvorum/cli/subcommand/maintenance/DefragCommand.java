@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.cli.subcommand.maintenance;
 
-import java.time.Duration;
 import org.kvorum.admin.GoStatus;
 import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.client.rpc.ApiMethod;
@@ -13,7 +12,6 @@ import org.kvorum.cli.command.Manual;
 import org.kvorum.cli.command.Subcommand;
 import org.kvorum.proto.etcdserverpb.DefragmentRequest;
 import org.kvorum.proto.etcdserverpb.DefragmentResponse;
-import org.kvorum.text.GoDuration;
 
 /** {@code defrag}. */
 public final class DefragCommand implements CommandHandler {
@@ -46,20 +44,14 @@ public final class DefragCommand implements CommandHandler {
                                 DefragmentResponse.parser(),
                                 DefragmentRequest.getDefaultInstance());
                 call.output()
-                        .line("Finished defragmenting etcd member[" + endpoint + "]. took " + took(call, start))
-                        .flush();
+                        .print("Finished defragmenting etcd member[" + endpoint + "]. took " + call.elapsed(start));
             } catch (KvorumException refusal) {
                 code = CommandFailure.ERROR;
                 call.errors()
-                        .line("Failed to defragment etcd member[" + endpoint + "]. took " + took(call, start) + ". ("
-                                + GoStatus.told(refusal) + ")")
-                        .flush();
+                        .print("Failed to defragment etcd member[" + endpoint + "]. took " + call.elapsed(start) + ". ("
+                                + GoStatus.told(refusal) + ")");
             }
         }
         return code;
-    }
-
-    private static String took(Invocation call, long start) {
-        return GoDuration.format(Duration.ofNanos(call.nanoTime() - start));
     }
 }

@@ -54,14 +54,13 @@ public final class DowngradeCommand {
     }
 
     private static int run(Invocation call, DowngradeAction action, String version) {
-        DowngradeResponse response = call.client()
-                .ask(
-                        ApiMethod.DOWNGRADE,
-                        DowngradeResponse.parser(),
-                        DowngradeRequest.newBuilder()
-                                .setAction(action)
-                                .setVersion(version)
-                                .build());
+        DowngradeResponse response = call.ask(
+                ApiMethod.DOWNGRADE,
+                DowngradeResponse.parser(),
+                DowngradeRequest.newBuilder()
+                        .setAction(action)
+                        .setVersion(version)
+                        .build());
         String what =
                 switch (action) {
                     case ENABLE -> "enable";

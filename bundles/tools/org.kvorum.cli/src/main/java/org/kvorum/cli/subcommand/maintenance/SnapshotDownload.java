@@ -27,7 +27,6 @@ import org.kvorum.cli.command.Invocation;
 import org.kvorum.cli.command.TerminalProgress;
 import org.kvorum.proto.etcdserverpb.SnapshotRequest;
 import org.kvorum.proto.etcdserverpb.SnapshotResponse;
-import org.kvorum.text.GoDuration;
 import org.kvorum.text.HumanSize;
 
 /** Downloads the database of one server into a file, which appears only when it is complete and synced to disk. */
@@ -96,7 +95,7 @@ public final class SnapshotDownload {
                     "size",
                     HumanSize.of(size),
                     "took",
-                    GoDuration.format(Duration.ofNanos(call.nanoTime() - start)),
+                    call.elapsed(start),
                     "etcd-version",
                     version);
         }

@@ -21,14 +21,13 @@ final class MemberAdd implements CommandHandler {
         String name = name(call.arguments());
         List<String> urls = MemberCommand.peerUrls(call);
         boolean learner = call.values().is("learner");
-        MemberAddResponse response = call.client()
-                .ask(
-                        ApiMethod.MEMBER_ADD,
-                        MemberAddResponse.parser(),
-                        MemberAddRequest.newBuilder()
-                                .addAllPeerURLs(urls)
-                                .setIsLearner(learner)
-                                .build());
+        MemberAddResponse response = call.ask(
+                ApiMethod.MEMBER_ADD,
+                MemberAddResponse.parser(),
+                MemberAddRequest.newBuilder()
+                        .addAllPeerURLs(urls)
+                        .setIsLearner(learner)
+                        .build());
         call.show(new MembersReply(
                 response,
                 response.getHeader(),
@@ -71,7 +70,6 @@ final class MemberAdd implements CommandHandler {
                 .line("ETCD_INITIAL_CLUSTER=" + GoQuote.quote(cluster))
                 .line("ETCD_INITIAL_ADVERTISE_PEER_URLS="
                         + GoQuote.quote(call.values().text("peer-urls")))
-                .line("ETCD_INITIAL_CLUSTER_STATE=\"existing\"")
-                .flush();
+                .print("ETCD_INITIAL_CLUSTER_STATE=\"existing\"");
     }
 }

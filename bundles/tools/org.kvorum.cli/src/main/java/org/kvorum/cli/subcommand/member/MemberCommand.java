@@ -5,7 +5,6 @@ import static org.kvorum.cli.flags.Flag.flag;
 import static org.kvorum.cli.flags.Flag.text;
 
 import java.util.List;
-import java.util.Optional;
 import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.command.Invocation;
@@ -75,21 +74,17 @@ public final class MemberCommand {
         var request = MemberListRequest.newBuilder()
                 .setLinearizable(!Consistency.serializable(call.values()))
                 .build();
-        call.show(new MemberListReply(call.client().ask(ApiMethod.MEMBER_LIST, MemberListResponse.parser(), request)));
+        call.show(new MemberListReply(call.ask(ApiMethod.MEMBER_LIST, MemberListResponse.parser(), request)));
         return 0;
     }
 
     private static int remove(Invocation call) {
         long id = id(call);
-        MemberRemoveResponse response = call.client()
-                .ask(
-                        ApiMethod.MEMBER_REMOVE,
-                        MemberRemoveResponse.parser(),
-                        MemberRemoveRequest.newBuilder().setID(id).build());
-        call.show(new MembersReply(
+        var request = MemberRemoveRequest.newBuilder().setID(id).build();
+        var response = call.ask(ApiMethod.MEMBER_REMOVE, MemberRemoveResponse.parser(), request);
+        call.show(MembersReply.of(
                 response,
                 response.getHeader(),
-                Optional.empty(),
                 response.getMembersList(),
                 told(id, "removed from", response.getHeader())));
         return 0;
@@ -97,15 +92,11 @@ public final class MemberCommand {
 
     private static int promote(Invocation call) {
         long id = id(call);
-        MemberPromoteResponse response = call.client()
-                .ask(
-                        ApiMethod.MEMBER_PROMOTE,
-                        MemberPromoteResponse.parser(),
-                        MemberPromoteRequest.newBuilder().setID(id).build());
-        call.show(new MembersReply(
+        var request = MemberPromoteRequest.newBuilder().setID(id).build();
+        var response = call.ask(ApiMethod.MEMBER_PROMOTE, MemberPromoteResponse.parser(), request);
+        call.show(MembersReply.of(
                 response,
                 response.getHeader(),
-                Optional.empty(),
                 response.getMembersList(),
                 told(id, "promoted in", response.getHeader())));
         return 0;
@@ -113,18 +104,14 @@ public final class MemberCommand {
 
     private static int update(Invocation call) {
         long id = id(call);
-        MemberUpdateResponse response = call.client()
-                .ask(
-                        ApiMethod.MEMBER_UPDATE,
-                        MemberUpdateResponse.parser(),
-                        MemberUpdateRequest.newBuilder()
-                                .setID(id)
-                                .addAllPeerURLs(peerUrls(call))
-                                .build());
-        call.show(new MembersReply(
+        var request = MemberUpdateRequest.newBuilder()
+                .setID(id)
+                .addAllPeerURLs(peerUrls(call))
+                .build();
+        var response = call.ask(ApiMethod.MEMBER_UPDATE, MemberUpdateResponse.parser(), request);
+        call.show(MembersReply.of(
                 response,
                 response.getHeader(),
-                Optional.empty(),
                 response.getMembersList(),
                 told(id, "updated in", response.getHeader())));
         return 0;

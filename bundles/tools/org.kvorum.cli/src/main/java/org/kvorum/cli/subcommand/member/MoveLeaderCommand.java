@@ -1,10 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.cli.subcommand.member;
 
-import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.cli.CommandFailure;
-import org.kvorum.cli.command.BlockingClient;
 import org.kvorum.cli.command.CommandHandler;
 import org.kvorum.cli.command.Invocation;
 import org.kvorum.cli.command.Manual;
@@ -34,22 +32,16 @@ public final class MoveLeaderCommand implements CommandHandler {
     @Override
     public int run(Invocation call) {
         long target = Ids.member(call.only("ID"));
-        try {
-            for (String endpoint : call.client().endpoints()) {
-                StatusResponse status = call.client()
-                        .askOne(
-                                endpoint,
-                                ApiMethod.STATUS,
-                                StatusResponse.parser(),
-                                StatusRequest.getDefaultInstance());
-                if (status.getHeader().getMemberId() == status.getLeader()) {
-                    move(call, endpoint, status.getLeader(), target);
-                    return 0;
-                }
+
+        for (String endpoint : call.client().endpoints()) {
+            StatusResponse status = call.client()
+                    .askOne(endpoint, ApiMethod.STATUS, StatusResponse.parser(), StatusRequest.getDefaultInstance());
+            if (status.getHeader().getMemberId() == status.getLeader()) {
+                move(call, endpoint, status.getLeader(), target);
+                return 0;
             }
-        } catch (KvorumException refusal) {
-            throw BlockingClient.failure(CommandFailure.ERROR, "", refusal);
         }
+
         throw CommandFailure.badArguments("none of the endpoints is the leader: "
                 + String.join(",", call.client().endpoints()));
     }

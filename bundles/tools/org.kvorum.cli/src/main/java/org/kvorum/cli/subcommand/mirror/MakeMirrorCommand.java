@@ -141,7 +141,7 @@ public final class MakeMirrorCommand implements CommandHandler {
     private void count(Invocation call, Mirror mirror, Stop over, Consumer<CommandFailure> muted) {
         try {
             while (!over.await(betweenCounts)) {
-                call.output().line(Long.toString(mirror.total())).flush();
+                call.output().print(Long.toString(mirror.total()));
             }
         } catch (CommandFailure mute) {
             muted.accept(mute);

@@ -89,7 +89,7 @@ final class InteractiveWatch {
     }
 
     private void complain(String text) {
-        call.errors().line(text).flush();
+        call.errors().print(text);
     }
 
     private void watch(String line, List<String> raw) {

@@ -30,13 +30,9 @@ final class WatchPrinter {
         for (Optional<WatchResponse> next = stream.next(); next.isPresent(); next = stream.next()) {
             WatchResponse response = next.get();
             if (response.getCanceled()) {
-                call.errors()
-                        .line("watch was canceled (" + BlockingWatch.reason(response) + ")")
-                        .flush();
+                call.errors().print("watch was canceled (" + BlockingWatch.reason(response) + ")");
             } else if (response.getEventsCount() == 0 && response.getCompactRevision() == 0) {
-                call.output()
-                        .line("progress notify: " + response.getHeader().getRevision())
-                        .flush();
+                call.output().print("progress notify: " + response.getHeader().getRevision());
             }
             call.show(new WatchReply(response));
             response.getEventsList().forEach(event -> run(response, event));
@@ -60,7 +56,7 @@ final class WatchPrinter {
         String failure = ExternalCommand.failure(runner, external, variables);
         if (!failure.isEmpty()) {
             String words = external.stream().map(GoQuote::quote).collect(Collectors.joining(" ", "[", "]"));
-            call.errors().line("command " + words + " error (" + failure + ")").flush();
+            call.errors().print("command " + words + " error (" + failure + ")");
             throw new CommandFailure(CommandFailure.ERROR, "");
         }
     }
