@@ -281,6 +281,11 @@
       </dependency>
       <dependency>
         <groupId>org.kvorum</groupId>
+        <artifactId>org.kvorum.support</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.kvorum</groupId>
         <artifactId>org.kvorum.shell</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -39,5 +39,10 @@
       <artifactId>org.kvorum.storage.memory</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.kvorum</groupId>
+      <artifactId>org.kvorum.support</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

@@ -35,5 +35,10 @@
       <artifactId>org.kvorum.storage.contract</artifactId>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>org.kvorum</groupId>
+      <artifactId>org.kvorum.support</artifactId>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 </project>

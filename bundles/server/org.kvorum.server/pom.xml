@@ -25,6 +25,10 @@
       <groupId>org.kvorum</groupId>
       <artifactId>org.kvorum.api</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.kvorum</groupId>
+      <artifactId>org.kvorum.support</artifactId>
+    </dependency>
     <!-- only for the numbers of fields, which the compiler copies -->
     <dependency>
       <groupId>org.kvorum</groupId>

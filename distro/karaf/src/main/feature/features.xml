@@ -36,6 +36,7 @@
     <bundle>mvn:org.kvorum/org.kvorum.rpc/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.server/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.settings/${project.version}</bundle>
+    <bundle>mvn:org.kvorum/org.kvorum.support/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.sockets/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.storage/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.storage.bbolt/${project.version}</bundle>

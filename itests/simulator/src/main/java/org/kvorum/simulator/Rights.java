@@ -6,6 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.kvorum.api.auth.AuthStore;
+import org.kvorum.api.auth.AuthView;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.checker.history.KeyRange;
 import org.kvorum.checker.history.Request;
@@ -21,7 +22,7 @@ import org.kvorum.command.KeyPermission;
 record Rights(Map<String, List<String>> users, Map<String, List<KeyPermission>> roles) {
     private static final Bytes ZERO = Bytes.of((byte) 0);
 
-    static Rights of(AuthStore auth) {
+    static Rights of(AuthView auth) {
         return new Rights(
                 auth.users().stream()
                         .collect(Collectors.toMap(

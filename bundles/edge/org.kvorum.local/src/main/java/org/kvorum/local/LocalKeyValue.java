@@ -13,13 +13,13 @@ import org.kvorum.api.client.Put;
 import org.kvorum.api.client.PutResult;
 import org.kvorum.api.client.Txn;
 import org.kvorum.api.client.TxnResult;
-import org.kvorum.api.kv.RequestChecks;
 import org.kvorum.api.kv.WriteResult;
 import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.client.spi.RequestConverter;
 import org.kvorum.command.Command;
 import org.kvorum.command.CompactionRequest;
+import org.kvorum.support.RequestChecks;
 
 /** Passes requests to a member in the same process. Thread-safe. */
 public final class LocalKeyValue implements KvClient {

@@ -6,9 +6,9 @@ import java.nio.file.Path;
 import java.util.Collections;
 import java.util.List;
 import org.kvorum.api.cluster.MembershipFactory;
-import org.kvorum.api.env.SmallFiles;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.settings.Setting;
+import org.kvorum.support.SmallFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -8,8 +8,8 @@ import java.time.DateTimeException;
 import java.util.function.UnaryOperator;
 import java.util.zip.CRC32C;
 import org.kvorum.api.env.Disk;
-import org.kvorum.api.env.SmallFiles;
 import org.kvorum.settings.MemberSettings;
+import org.kvorum.support.SmallFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -15,6 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.api.storage.Hints;
 import org.kvorum.env.sim.MemoryDisk;
+import org.kvorum.support.HintFiles;
 
 /** An index from a hint must equal the one from all records, and a hint that is not proved must not be used. */
 final class IndexHintTest {
@@ -26,7 +27,7 @@ final class IndexHintTest {
 
     IndexHintTest() throws IOException {
         disk.createDirectories(DIRECTORY);
-        backend.hints = Hints.in(disk, DIRECTORY, 1);
+        backend.hints = HintFiles.in(disk, DIRECTORY, 1);
         bench = new Bench(backend, 10, 1, 2);
     }
 
@@ -92,7 +93,7 @@ final class IndexHintTest {
         bench = bench.reopened();
         bench.delete("a", "");
         bench.compactFully(bench.put("b", "v"));
-        backend.hints = Hints.in(disk, DIRECTORY, 1);
+        backend.hints = HintFiles.in(disk, DIRECTORY, 1);
 
         assertThat(restore().hint()).isNull();
         assertThat(bench.reopened().store.keys()).isEqualTo(1);

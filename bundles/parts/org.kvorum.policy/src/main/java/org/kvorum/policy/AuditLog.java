@@ -11,7 +11,7 @@ import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.auth.AuthStore;
+import org.kvorum.api.auth.AuthView;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.rpc.ApiMethod;
@@ -19,7 +19,7 @@ import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.kv.WriteResult;
-import org.kvorum.api.lease.Lessor;
+import org.kvorum.api.lease.LeaseView;
 import org.kvorum.api.member.AdmissionRequest;
 import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.member.MemberChange;
@@ -62,8 +62,8 @@ final class AuditLog implements AutoCloseable {
             ErrorCode.NO_PASSWORD_USER);
 
     private final AuditPolicy policy;
-    private final AuthStore auth;
-    private final Lessor lessor;
+    private final AuthView auth;
+    private final LeaseView lessor;
     private final AuditFile file;
     private final InstantSource clock;
     private final Ticker ticker;
@@ -80,7 +80,7 @@ final class AuditLog implements AutoCloseable {
      * @param name the name of the file, or {@code stdout}
      * @throws IOException if it cannot be written
      */
-    AuditLog(String name, AuditPolicy policy, AuthStore auth, Lessor lessor, Metrics metrics, Environment environment)
+    AuditLog(String name, AuditPolicy policy, AuthView auth, LeaseView lessor, Metrics metrics, Environment environment)
             throws IOException {
         this.policy = policy;
         this.auth = auth;

@@ -5,11 +5,11 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.auth.AuthStore;
+import org.kvorum.api.auth.AuthView;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.kv.KvStore;
-import org.kvorum.api.lease.Lessor;
+import org.kvorum.api.lease.LeaseView;
 import org.kvorum.api.member.AdmissionRequest;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.member.Usage;
@@ -30,8 +30,8 @@ public final class FilePolicyFactory implements PolicyFactory {
     @Override
     public RequestPolicy open(
             KvStore store,
-            Lessor lessor,
-            AuthStore auth,
+            LeaseView lessor,
+            AuthView auth,
             MemberSettings settings,
             Environment environment,
             Metrics metrics) {

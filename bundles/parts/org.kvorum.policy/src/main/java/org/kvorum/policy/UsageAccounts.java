@@ -10,13 +10,13 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.auth.AuthStore;
+import org.kvorum.api.auth.AuthView;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.api.client.rpc.MethodAccess;
 import org.kvorum.api.kv.KeyUsage;
 import org.kvorum.api.kv.KvStore;
-import org.kvorum.api.lease.Lessor;
+import org.kvorum.api.lease.LeaseView;
 import org.kvorum.api.member.AdmissionRequest;
 import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.member.RequestException;
@@ -48,8 +48,8 @@ final class UsageAccounts {
      */
     private static final int ANONYMOUS_ACCOUNTS = 1024;
 
-    private final AuthStore auth;
-    private final Lessor lessor;
+    private final AuthView auth;
+    private final LeaseView lessor;
     private final KvStore store;
     private final Ticker ticker;
     private final AccountBook<String> users;
@@ -73,7 +73,7 @@ final class UsageAccounts {
      *
      * @param showsNames whether the metrics have series by user and by prefix
      */
-    UsageAccounts(AuthStore auth, Lessor lessor, KvStore store, Ticker ticker, Metrics metrics, boolean showsNames) {
+    UsageAccounts(AuthView auth, LeaseView lessor, KvStore store, Ticker ticker, Metrics metrics, boolean showsNames) {
         this.auth = auth;
         this.lessor = lessor;
         this.store = store;

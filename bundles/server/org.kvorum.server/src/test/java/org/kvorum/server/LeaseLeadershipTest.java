@@ -44,7 +44,7 @@ final class LeaseLeadershipTest {
             LocalCluster.await(() -> next.leader() == 0);
             LocalCluster.get(next.maintenance().snapshot(Caller.process())).close();
             assertThat(next.leader()).isZero();
-            assertThat(next.leases().lessor().isPrimary()).isFalse();
+            assertThat(((Lessor) next.leases().lessor()).isPrimary()).isFalse();
         }
     }
 

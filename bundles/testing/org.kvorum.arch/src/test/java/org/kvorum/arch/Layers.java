@@ -24,6 +24,7 @@ record Layers(Map<String, String> layers) {
     static final Map<String, Set<String>> SIBLINGS = Map.ofEntries(
             siblings("frames", "bytes"),
             siblings("api", "api.client", "settings"),
+            siblings("support", "api", "api.client"),
             siblings("rpc", "local"),
             siblings("lock", "local"),
             siblings("ctl", "cli"),

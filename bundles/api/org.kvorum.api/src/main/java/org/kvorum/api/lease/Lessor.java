@@ -3,13 +3,10 @@ package org.kvorum.api.lease;
 
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.command.KeyAccess;
-import org.kvorum.command.KeyRange;
 import org.kvorum.command.LeaseCheckpoint;
 import org.osgi.annotation.versioning.ProviderType;
 
@@ -21,7 +18,7 @@ import org.osgi.annotation.versioning.ProviderType;
  * <p>Only the primary lessor, which is that of the leader, counts time; on other members leases never expire.
  */
 @ProviderType
-public interface Lessor extends KvStore.LeaseBook {
+public interface Lessor extends LeaseView, KvStore.LeaseBook {
     /** Creates a lease. A TTL below the minimum is raised to the minimum. */
     Grant grant(long id, long ttlSeconds);
 
@@ -60,22 +57,6 @@ public interface Lessor extends KvStore.LeaseBook {
      */
     Renewal renew(long id);
 
-    /** Returns the lease. */
-    Optional<LeaseInfo> lookup(long id);
-
-    /** Returns the keys of a key access; for a lease, those that are attached now. Any thread. */
-    default List<KeyRange> keysOf(KeyAccess touch) {
-        return touch.lease() == 0
-                ? List.of(touch.keys())
-                : lookup(touch.lease()).stream()
-                        .flatMap(lease -> lease.keys().stream())
-                        .map(KeyRange::single)
-                        .toList();
-    }
-
-    /** Returns all ids, the next lease to expire first. */
-    List<Long> leases();
-
     /**
      * Returns up to {@code max} expired leases, without those already returned within {@code retryAfter}. The caller
      * proposes to revoke them. Primary only.
@@ -86,9 +67,6 @@ public interface Lessor extends KvStore.LeaseBook {
      * Returns the checkpoints that are due, at most {@code max}; empty unless checkpointing is enabled. Primary only.
      */
     List<LeaseCheckpoint> takeDueCheckpoints(int max);
-
-    /** Returns how many leases there are. */
-    int size();
 
     /** Estimates the heap size of the leases and of their attached keys. */
     long heapBytes();

@@ -4,6 +4,7 @@ package org.kvorum.api.member;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.kvorum.api.auth.Caller;
+import org.kvorum.api.lease.LeaseView;
 import org.kvorum.api.lease.Lessor;
 import org.osgi.annotation.versioning.ProviderType;
 
@@ -23,6 +24,6 @@ public interface MemberLeases {
     /** Returns the ids of all leases, if the caller may read all their keys. */
     CompletableFuture<List<Long>> leaseIds(Caller caller);
 
-    /** Returns the leases, for reads without checks of permissions. */
-    Lessor lessor();
+    /** Returns the leases. Checks no permissions: use it for a client only in an action that was admitted. */
+    LeaseView lessor();
 }

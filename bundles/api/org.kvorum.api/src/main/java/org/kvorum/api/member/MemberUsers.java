@@ -3,7 +3,7 @@ package org.kvorum.api.member;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
-import org.kvorum.api.auth.AuthStore;
+import org.kvorum.api.auth.AuthView;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.command.AuthCommand;
 import org.osgi.annotation.versioning.ProviderType;
@@ -15,8 +15,8 @@ import org.osgi.annotation.versioning.ProviderType;
  */
 @ProviderType
 public interface MemberUsers {
-    /** Returns the users and roles, for reads and checks. */
-    AuthStore auth();
+    /** Returns the users and roles, and the checks that the admission itself uses. */
+    AuthView auth();
 
     /** Logs a user in; completes with a token. */
     CompletableFuture<String> authenticate(String username, String password, Caller caller);

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.api.policy;
 
-import org.kvorum.api.auth.AuthStore;
+import org.kvorum.api.auth.AuthView;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.kv.KvStore;
-import org.kvorum.api.lease.Lessor;
+import org.kvorum.api.lease.LeaseView;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.settings.MemberSettings;
@@ -20,8 +20,8 @@ public interface PolicyFactory {
      */
     RequestPolicy open(
             KvStore store,
-            Lessor lessor,
-            AuthStore auth,
+            LeaseView lessor,
+            AuthView auth,
             MemberSettings settings,
             Environment environment,
             Metrics metrics);

@@ -11,7 +11,6 @@ import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.SlowRequests;
 import org.kvorum.api.rpc.SlowRequests.SlowRequest;
-import org.kvorum.api.telemetry.LogThrottle;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireFormatException;
 import org.kvorum.command.DeleteRangeRequest;
@@ -20,6 +19,7 @@ import org.kvorum.command.RangeRequest;
 import org.kvorum.command.RequestText;
 import org.kvorum.command.TxnRequest;
 import org.kvorum.concurrent.Ticker;
+import org.kvorum.support.LogThrottle;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import org.kvorum.api.auth.AuthStore;
+import org.kvorum.api.auth.AuthView;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.rpc.ApiMethod;
@@ -54,14 +54,14 @@ public final class AuthService extends MemberRpcService {
                 change(ApiMethod.AUTH_DISABLE),
                 UnaryReplies.passed(ApiMethod.USER_ADD, this::addUser),
                 UnaryReplies.passed(ApiMethod.USER_GET, this::user),
-                list(ApiMethod.USER_LIST, AuthUserListResponse.USERS_FIELD_NUMBER, AuthStore::users),
+                list(ApiMethod.USER_LIST, AuthUserListResponse.USERS_FIELD_NUMBER, AuthView::users),
                 change(ApiMethod.USER_DELETE),
                 UnaryReplies.passed(ApiMethod.USER_CHANGE_PASSWORD, this::changePassword),
                 change(ApiMethod.USER_GRANT_ROLE),
                 change(ApiMethod.USER_REVOKE_ROLE),
                 change(ApiMethod.ROLE_ADD),
                 UnaryReplies.passed(ApiMethod.ROLE_GET, this::role),
-                list(ApiMethod.ROLE_LIST, AuthRoleListResponse.ROLES_FIELD_NUMBER, AuthStore::roles),
+                list(ApiMethod.ROLE_LIST, AuthRoleListResponse.ROLES_FIELD_NUMBER, AuthView::roles),
                 change(ApiMethod.ROLE_DELETE),
                 change(ApiMethod.ROLE_GRANT_PERMISSION),
                 change(ApiMethod.ROLE_REVOKE_PERMISSION));
@@ -167,7 +167,7 @@ public final class AuthService extends MemberRpcService {
     }
 
     /** Returns a method that responds with names in the field. */
-    private RpcMethod list(ApiMethod method, int field, Function<AuthStore, List<String>> names) {
+    private RpcMethod list(ApiMethod method, int field, Function<AuthView, List<String>> names) {
         return UnaryReplies.admitted(method, (context, message, reply) -> {
             WireReader.check(message);
             UnaryReplies.answer(member.linearizableRead(), reply, read -> names(field, names.apply(auth()))
@@ -198,7 +198,7 @@ public final class AuthService extends MemberRpcService {
         return out;
     }
 
-    private AuthStore auth() {
+    private AuthView auth() {
         return member.users().auth();
     }
 

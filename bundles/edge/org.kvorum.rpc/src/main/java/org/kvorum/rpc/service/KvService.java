@@ -9,7 +9,6 @@ import org.kvorum.api.client.rpc.MethodAccess;
 import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.api.env.FailPoints;
 import org.kvorum.api.kv.RangeResult;
-import org.kvorum.api.kv.RequestChecks;
 import org.kvorum.api.kv.WriteResult;
 import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.member.KvorumMember;
@@ -24,6 +23,7 @@ import org.kvorum.command.DeleteRangeRequest;
 import org.kvorum.command.PutRequest;
 import org.kvorum.command.RangeRequest;
 import org.kvorum.command.TxnRequest;
+import org.kvorum.support.RequestChecks;
 
 /** {@code etcdserverpb.KV}. */
 public final class KvService extends MemberRpcService {

@@ -10,7 +10,6 @@ import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.api.env.FailPoint;
 import org.kvorum.api.env.FailPoints;
 import org.kvorum.api.kv.RangeResult;
-import org.kvorum.api.kv.RequestChecks;
 import org.kvorum.api.member.AdmissionRequest;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.rpc.RpcContext;
@@ -18,6 +17,7 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.command.KeyValue;
 import org.kvorum.command.RangeRequest;
 import org.kvorum.sockets.UnexpectedErrors;
+import org.kvorum.support.RequestChecks;
 
 /**
  * One call of {@code KV.RangeStream}: a large read in chunks. All have the revision of the first one. Each is read only

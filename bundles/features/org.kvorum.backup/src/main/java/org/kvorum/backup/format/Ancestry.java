@@ -6,9 +6,9 @@ import java.util.Objects;
 import java.util.stream.Stream;
 import org.kvorum.api.backup.Timeline;
 import org.kvorum.api.env.Disk;
-import org.kvorum.api.env.SmallFiles;
 import org.kvorum.api.offline.OfflineTools;
 import org.kvorum.settings.MemberSettings;
+import org.kvorum.support.SmallFiles;
 
 /**
  * The file {@code member/kvorum/timeline}: where a new timeline of this member would come from. It shows that the

@@ -23,7 +23,7 @@ import java.util.List;
 import java.util.TreeSet;
 import org.kvorum.api.backup.BackupException;
 import org.kvorum.api.env.Disk;
-import org.kvorum.api.env.SmallFiles;
+import org.kvorum.support.SmallFiles;
 import org.kvorum.text.FileFailure;
 
 /**

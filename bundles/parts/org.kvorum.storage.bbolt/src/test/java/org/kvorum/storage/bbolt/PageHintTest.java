@@ -21,6 +21,7 @@ import org.kvorum.api.storage.StoreOptions;
 import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.env.sim.MemoryDisk;
+import org.kvorum.support.HintFiles;
 
 /** A store that is opened with a hint reads little, and is the same store as without it. */
 final class PageHintTest {
@@ -30,7 +31,7 @@ final class PageHintTest {
     private static final int RECORDS = 4000;
 
     private final MemoryDisk disk = new MemoryDisk();
-    private final Hints hints = Hints.in(disk, DIRECTORY, 1);
+    private final Hints hints = HintFiles.in(disk, DIRECTORY, 1);
     private final SplittableRandom random = new SplittableRandom(1);
     private long next;
 
@@ -45,7 +46,7 @@ final class PageHintTest {
     void olderHintGivesTheSamePagesAndReadsOnlyWhatHasChanged() throws IOException {
         assertThat(pagesRead()).isLessThan(RECORDS / 10);
         for (int round = 0; round < 20; round++) {
-            try (var store = open(Hints.in(disk, DIRECTORY, Long.MAX_VALUE))) {
+            try (var store = open(HintFiles.in(disk, DIRECTORY, Long.MAX_VALUE))) {
                 append(store, 10);
                 store.write(new WriteBatch().delete(Bucket.KEY, Bytes.bigEndian(random.nextInt(RECORDS / 10))));
             }
@@ -71,8 +72,8 @@ final class PageHintTest {
         var value = Bytes.EMPTY;
         int refused = 0;
         for (int round = 0; round < 6; round++) {
-            try (var store = open(
-                    Hints.in(disk, DIRECTORY, round == 3 ? 1 : Long.MAX_VALUE).unread())) {
+            try (var store = open(HintFiles.in(disk, DIRECTORY, round == 3 ? 1 : Long.MAX_VALUE)
+                    .unread())) {
                 for (int write = 0; write < 2; write++) {
                     value = value(3000);
                     store.write(new WriteBatch().put(Bucket.KEY, key, value));

@@ -13,7 +13,6 @@ import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.kv.StoredPairs;
 import org.kvorum.api.kv.WriteResult;
 import org.kvorum.api.member.ApplyResult;
-import org.kvorum.api.telemetry.LogThrottle;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.telemetry.Metrics.Counter.CounterSeries;
 import org.kvorum.api.telemetry.Metrics.Histogram.HistogramSeries;
@@ -22,6 +21,7 @@ import org.kvorum.command.Command;
 import org.kvorum.command.RangeRequest;
 import org.kvorum.command.RequestText;
 import org.kvorum.concurrent.Ticker;
+import org.kvorum.support.LogThrottle;
 import org.slf4j.Logger;
 
 /** Times requests from their arrival to their response, and reports slow ones. Thread-safe. */

@@ -5,12 +5,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.auth.AuthStore;
+import org.kvorum.api.auth.AuthView;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.rpc.MethodAccess;
 import org.kvorum.api.client.rpc.RpcException;
-import org.kvorum.api.lease.Lessor;
+import org.kvorum.api.lease.LeaseView;
 import org.kvorum.api.member.AdmissionRequest;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.AuthCommand;
@@ -22,7 +22,7 @@ import org.kvorum.command.KeyRange;
  * Compares requests with the permissions of their callers. Every check returns the reason to reject the caller, or
  * {@code null}. Thread-safe.
  */
-public record PermissionChecker(AuthStore auth, Lessor lessor) {
+public record PermissionChecker(AuthView auth, LeaseView lessor) {
     /** Checks a request that arrives: its method, and its keys. */
     public @Nullable ErrorCode check(AdmissionRequest request, Caller caller) {
         var access = request.method().access();

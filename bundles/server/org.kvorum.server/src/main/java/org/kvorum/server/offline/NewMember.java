@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.cluster.InitialCluster;
 import org.kvorum.api.cluster.Membership;
 import org.kvorum.api.env.Disk;
-import org.kvorum.api.env.SmallFiles;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.offline.OfflineTools;
@@ -34,6 +33,7 @@ import org.kvorum.server.start.WalMetadata;
 import org.kvorum.server.state.EngineRecord;
 import org.kvorum.server.state.EngineStores;
 import org.kvorum.settings.MemberSettings;
+import org.kvorum.support.SmallFiles;
 
 /** Creates the data directory of an initial member from a database, as etcdutl does. */
 final class NewMember {

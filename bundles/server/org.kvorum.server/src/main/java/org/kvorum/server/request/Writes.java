@@ -7,7 +7,6 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.client.ErrorCode;
-import org.kvorum.api.kv.RequestChecks;
 import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.command.AlarmRequest;
@@ -17,6 +16,7 @@ import org.kvorum.command.PutRequest;
 import org.kvorum.server.apply.Quota;
 import org.kvorum.server.runtime.MemberRuntime;
 import org.kvorum.server.state.StateMachine;
+import org.kvorum.support.RequestChecks;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -12,9 +12,9 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.Collectors;
 import org.kvorum.api.env.Disk;
-import org.kvorum.api.env.SmallFiles;
 import org.kvorum.api.member.EventLog;
 import org.kvorum.api.member.MemberEvent;
+import org.kvorum.support.SmallFiles;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -19,6 +19,7 @@ import org.kvorum.raft.RaftConfig;
 import org.kvorum.settings.FeatureGate;
 import org.kvorum.settings.MemberSettings;
 import org.kvorum.settings.Setting;
+import org.kvorum.support.HintFiles;
 
 /**
  * The current settings of a member, and the values that are derived from them. Some may change while the member runs,
@@ -147,7 +148,7 @@ public final class ServerSettings {
 
     public Hints hints(Disk disk) {
         long interval = get(Setting.HINT_INTERVAL_BYTES);
-        return interval == 0 ? Hints.NONE : Hints.in(disk, ownDirectory(), interval);
+        return interval == 0 ? Hints.NONE : HintFiles.in(disk, ownDirectory(), interval);
     }
 
     /** Returns the settings of logins. An invalid cost for hashing passwords is replaced by the default, as in etcd. */

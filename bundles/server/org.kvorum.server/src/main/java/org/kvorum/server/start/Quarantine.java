@@ -13,7 +13,6 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.Environment;
-import org.kvorum.api.env.SmallFiles;
 import org.kvorum.api.extension.RecoveringMember;
 import org.kvorum.server.settings.ServerSettings;
 import org.kvorum.server.state.EngineRecord;
@@ -22,6 +21,7 @@ import org.kvorum.server.state.ReceivedDatabases;
 import org.kvorum.server.times.TimesFile;
 import org.kvorum.settings.MemberSettings;
 import org.kvorum.settings.Setting;
+import org.kvorum.support.SmallFiles;
 
 /**
  * Quarantines corrupt files in {@code <data-dir>/quarantine/<number>-<time>}. Old directories are deleted, unless their

@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
-import org.kvorum.api.env.BlockFile;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.storage.Bucket;
 import org.kvorum.api.storage.CorruptStoreException;
@@ -21,6 +20,7 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireFormatException;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
+import org.kvorum.support.BlockFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

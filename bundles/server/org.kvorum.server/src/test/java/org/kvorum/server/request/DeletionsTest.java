@@ -12,6 +12,7 @@ import org.kvorum.api.auth.Caller;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.env.MemoryBudget;
 import org.kvorum.api.kv.KvStore;
+import org.kvorum.api.lease.Lessor;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.DeleteRangeRequest;
 import org.kvorum.command.LeaseGrantRequest;
@@ -61,7 +62,7 @@ final class DeletionsTest {
                     Caller.process()));
 
             assertThat(((KeyRequests) member.keys()).store().indexBytes()).isBetween(399_000L, 401_000L);
-            assertThat(member.leases().lessor().heapBytes()).isGreaterThan(KvStore.DELETION_BYTES);
+            assertThat(((Lessor) member.leases().lessor()).heapBytes()).isGreaterThan(KvStore.DELETION_BYTES);
         }
     }
 

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.api.telemetry;
+package org.kvorum.support;
 
 import org.kvorum.concurrent.Ticker;
 

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.api.env;
+package org.kvorum.support;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.env.DiskFile;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.Castagnoli;
 

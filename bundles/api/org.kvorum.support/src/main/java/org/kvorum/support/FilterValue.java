@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.api.member;
+package org.kvorum.support;
 
 /** Escapes text for service filters. Member names need this, because they may contain any character. */
 public final class FilterValue {

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.api.env;
+package org.kvorum.support;
 
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import org.kvorum.api.env.Disk;
 
 /** Reads and writes short strings. All methods block. */
 public final class SmallFiles {

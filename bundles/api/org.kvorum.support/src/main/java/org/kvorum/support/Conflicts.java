@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.api.kv;
+package org.kvorum.support;
 
 import java.util.ArrayList;
 import java.util.Collections;

@@ -1,0 +1,10 @@
+// SPDX-License-Identifier: Apache-2.0
+/** Code that several components of a member share. It is not an API for plugins. */
+@Export
+@Version("1.0.0")
+@NullMarked
+package org.kvorum.support;
+
+import org.jspecify.annotations.NullMarked;
+import org.osgi.annotation.bundle.Export;
+import org.osgi.annotation.versioning.Version;
