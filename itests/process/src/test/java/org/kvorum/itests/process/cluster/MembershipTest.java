@@ -137,45 +137,20 @@ class MembershipTest {
         var down = cluster.anyBut(cluster.awaitLeader());
         var by = cluster.anyBut(down);
         var healthy = cluster.anyBut(by, down);
-        KvorumCluster.await("all to be connected for long enough", () -> {
-            try {
-                Asked.assertRefused(
-                        "etcdserver: Peer URLs already exists",
-                        () -> get(by.client()
-                                .getClusterClient()
-                                .addMember(List.of(URI.create(healthy.unit().peerUrl())))));
-                return Optional.of(true);
-            } catch (AssertionError notYet) {
-                return Optional.empty();
-            }
-        });
+        Asked.Request addDuplicate = () -> get(by.client()
+                .getClusterClient()
+                .addMember(List.of(URI.create(healthy.unit().peerUrl()))));
+        awaitRefusal("all to be connected for long enough", "etcdserver: Peer URLs already exists", addDuplicate);
         Asked.assertRefused(
                 "etcdserver: member not found",
                 () -> get(by.client().getClusterClient().removeMember(42)));
         down.kill();
         // Until the member notices the loss, it would carry out the removal. This request can never succeed.
-        KvorumCluster.await("the loss to be noticed", () -> {
-            try {
-                Asked.assertRefused(
-                        "etcdserver: unhealthy cluster",
-                        () -> get(by.client()
-                                .getClusterClient()
-                                .addMember(List.of(URI.create(healthy.unit().peerUrl())))));
-                return Optional.of(true);
-            } catch (AssertionError notYet) {
-                return Optional.empty();
-            }
-        });
-        KvorumCluster.await("the removal to be refused", () -> {
-            try {
-                Asked.assertRefused(
-                        "etcdserver: unhealthy cluster",
-                        () -> get(by.client().getClusterClient().removeMember(cluster.idOf(healthy))));
-                return Optional.of(true);
-            } catch (AssertionError notYet) {
-                return Optional.empty();
-            }
-        });
+        awaitRefusal("the loss to be noticed", "etcdserver: unhealthy cluster", addDuplicate);
+        awaitRefusal(
+                "the removal to be refused",
+                "etcdserver: unhealthy cluster",
+                () -> get(by.client().getClusterClient().removeMember(cluster.idOf(healthy))));
         down.start();
     }
 
@@ -213,6 +188,18 @@ class MembershipTest {
         removeSoon(added);
         added.process().awaitEnd(KvorumCluster.TIMEOUT);
         cluster.forget(added);
+    }
+
+    /** Retries a request until it is refused with this error. */
+    private static void awaitRefusal(String what, String error, Asked.Request request) {
+        KvorumCluster.await(what, () -> {
+            try {
+                Asked.assertRefused(error, request);
+                return Optional.of(true);
+            } catch (AssertionError notYet) {
+                return Optional.empty();
+            }
+        });
     }
 
     /** Adds a member, and retries until the others have been connected for long enough. */
