@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.itests.support.FreePorts;
 
@@ -103,6 +104,31 @@ class ProcessContractTest {
         }
         assertThat(Files.readAllLines(log))
                 .allMatch(line -> JsonParser.parseString(line).isJsonObject());
+    }
+
+    /** The exit status, the stream and the first line are those of etcd 3.7.5. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            grpc-proxy start --nope             | unknown flag: --nope
+            grpc-proxy start -x                 | unknown shorthand flag: 'x' in -x
+            grpc-proxy start --version          | unknown flag: --version
+            grpc-proxy start --max-send-bytes   | flag needs an argument: --max-send-bytes
+            grpc-proxy start --max-send-bytes=a | invalid argument "a" for "--max-send-bytes" flag: strconv.ParseInt:
+            gateway start --retry-delay=x       | invalid argument "x" for "--retry-delay" flag: time: invalid duration
+            """)
+    void proxiesRejectWrongFlagsAsEtcdDoes(String words, String error) throws Exception {
+        var ended = run(Map.of(), words.split(" ", -1));
+        assertThat(ended.status()).isEqualTo(1);
+        assertThat(ended.stdout()).isEmpty();
+        assertThat(ended.stderr()).startsWith("Error: " + error);
+    }
+
+    @Test
+    void proxyPrintsItsHelpToStandardOutput() throws Exception {
+        var ended = run(Map.of(), "grpc-proxy", "start", "--help");
+        assertThat(ended.status()).isZero();
+        assertThat(ended.stdout()).contains("--listen-addr");
+        assertThat(ended.stderr()).isEmpty();
     }
 
     @Test
