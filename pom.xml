@@ -95,6 +95,7 @@
     <jspecify.version>1.0.0</jspecify.version>
 
     <felix.framework.version>7.0.5</felix.framework.version>
+    <equinox.version>3.24.300</equinox.version>
     <felix.scr.version>2.2.18</felix.scr.version>
     <felix.configadmin.version>1.9.26</felix.configadmin.version>
     <felix.fileinstall.version>3.7.4</felix.fileinstall.version>
