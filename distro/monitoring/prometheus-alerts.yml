@@ -67,8 +67,8 @@ groups:
         annotations:
           summary: The {{ $labels.limit }} of {{ $labels.instance }} will be full in {{ $value | humanizeDuration }}.
           description: The cluster then rejects writes, or the member stops. The member's log output lists the largest prefixes.
-      - alert: KvorumRepairHeldBack
-        expr: max without (instance, pod) (kvorum_repair_member_state{state="held_back"}) == 1
+      - alert: KvorumRepairInBackoff
+        expr: max without (instance, pod) (kvorum_repair_member_state{state="backoff"}) == 1
         labels: {severity: critical}
         annotations:
           summary: Member {{ $labels.member }} was repaired too often, so the next repair is delayed.

@@ -6,7 +6,7 @@ const short = rows =>
     skipped ? skipped : `${leftNumber ?? '-'}${left ?? ''} ${changed ? '≠' : '='} ${rightNumber ?? '-'}${right ?? ''}`,
   );
 
-/** Checks that the rows have each line of both texts at its place, and skip only equal lines. */
+/** Checks that the rows have each line of both texts at its place, and skip only unchanged lines. */
 function truthful(rows, old, now) {
   let left = 0;
   let right = 0;

@@ -21,7 +21,7 @@ test('objects are what the API server has served', async () => {
     }
     if (expected.metadata.managedFields) {
       equal(await read(second.text), expected, name);
-      contains(short.text, '# metadata.managedFields is left out\napiVersion:');
+      contains(short.text, '# metadata.managedFields is omitted\napiVersion:');
       delete expected.metadata.managedFields;
     }
     equal(await read(short.text), expected, name);

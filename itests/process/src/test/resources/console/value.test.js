@@ -68,9 +68,9 @@ test('the hex view goes to the last byte', async ({views}) => {
 test('gzip is unpacked once, within a limit', async ({views}) => {
   const packed = await gzip(bytes('{"a":1}'));
   const shown = await views(packed, KEY);
-  equal([shown.kind, shown.views[0].name], ['Compressed (gzip)', 'JSON, unpacked']);
+  equal([shown.kind, shown.views[0].name], ['Compressed (gzip)', 'JSON, decompressed']);
   equal(shown.views[0].text, '{\n  "a": 1\n}');
-  equal((await views(await gzip(packed), KEY)).views.map(({name}) => name), ['Hex, unpacked', 'Hex']);
+  equal((await views(await gzip(packed), KEY)).views.map(({name}) => name), ['Hex, decompressed', 'Hex']);
   contains((await views(packed.subarray(0, 15), KEY)).views.at(-1).text, 'corrupt');
   contains((await views(await gzip(new Uint8Array(9 << 20)), KEY)).views.at(-1).text, 'more than 8 MiB');
 });

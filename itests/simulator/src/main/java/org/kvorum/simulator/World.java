@@ -185,7 +185,7 @@ final class World {
         goUntil(this::isConverged, healingMax());
     }
 
-    /** A member that was repaired often is held back for minutes. */
+    /** A member that was repaired often is in backoff for minutes. */
     private Duration healingMax() {
         return scenario.get(Scenario.AUTO_REPAIR) ? Duration.ofMinutes(10) : HEALING_MAX;
     }

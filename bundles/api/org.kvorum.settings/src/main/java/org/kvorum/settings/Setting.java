@@ -216,7 +216,10 @@ public final class Setting<T> {
     public static final Setting<String> DISCOVERY_SRV_NAME =
             text(CLUSTERING, "discovery-srv-name", "", "Suffix of the DNS SRV service name.");
     public static final Setting<String> DISCOVERY_FALLBACK = text(
-                    CLUSTERING, "discovery-fallback", "exit", "What to do if discovery fails.")
+                    CLUSTERING,
+                    "discovery-fallback",
+                    "exit",
+                    "Obsolete; only 'exit' is accepted. The member exits if discovery fails.")
             .notInYaml()
             .oneOf("exit", "proxy");
     public static final Setting<Boolean> STRICT_RECONFIG_CHECK =
@@ -524,8 +527,8 @@ public final class Setting<T> {
             "auto-repair",
             false,
             "Repair this member automatically while a quorum of other members is healthy: corrupt or"
-                    + " lost data, low space, a slow leader. A new cluster then waits for all its initial"
-                    + " members.");
+                    + " lost data, a fragmented or full database, a slow leader. A new cluster then waits for"
+                    + " all its initial members.");
     public static final Setting<String> MEMBERS_FILE = text(
             KVORUM,
             "members-file",
@@ -619,9 +622,9 @@ public final class Setting<T> {
             KVORUM,
             "tls-provider",
             "auto",
-            "TLS provider of the client port: 'auto' selects one based on the certificates;"
-                    + " 'boringssl' is faster with client certificates, but clients with unusual ones must"
-                    + " reconnect once; 'jdk'.");
+            "TLS provider of the client port: 'jdk', 'boringssl' or 'auto', which selects one based on the"
+                    + " certificates. BoringSSL uses less CPU for client certificates, but rejects some that"
+                    + " etcd accepts; such a client succeeds when it reconnects.");
     public static final Setting<String> LIMITS_FILE = text(
                     KVORUM,
                     "limits-file",

@@ -322,7 +322,7 @@ final class RecoveryDriver {
         boolean due = !reason.equals(logged.reason()) || REMINDER.toNanos() < context.nanos() - logged.nanos();
         if (due && 2 <= poller.waited().toSeconds()) {
             logged = new Line(reason, context.nanos());
-            (state == State.HELD_BACK || state == State.BLOCKED ? LOG.atError() : LOG.atWarn())
+            (state == State.BACKOFF || state == State.BLOCKED ? LOG.atError() : LOG.atWarn())
                     .addKeyValue("reason", reason)
                     .addKeyValue("cause", cause)
                     .log("startup of this member is delayed");

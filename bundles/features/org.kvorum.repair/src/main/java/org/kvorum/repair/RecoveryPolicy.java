@@ -221,7 +221,7 @@ final class RecoveryPolicy {
     private Optional<RecoveryStep> obstacle(@Nullable MemberInfo listed, RepairBackoff backoff, boolean asLearner) {
         return withoutQuorum()
                 .or(() -> listed == null ? Optional.empty() : notCalled(listed))
-                .or(() -> heldBack(backoff))
+                .or(() -> delayed(backoff))
                 .or(this::withoutSpace)
                 .or(this::withoutTurn)
                 .or(() -> asLearner ? withoutPlace() : Optional.empty())
@@ -247,10 +247,10 @@ final class RecoveryPolicy {
                         + String.join(",", listed.peerUrls()));
     }
 
-    private Optional<RecoveryStep> heldBack(RepairBackoff backoff) {
+    private Optional<RecoveryStep> delayed(RepairBackoff backoff) {
         return !wantsTurn() && backoff.holdsBack(facts.now(), facts.waited())
                 ? Optional.of(new RecoveryStep.Wait(
-                        State.HELD_BACK,
+                        State.BACKOFF,
                         "this member was repaired " + backoff.repairs()
                                 + " times in a row, so the next repair is delayed until "
                                 + backoff.last().plus(backoff.pause()) + "; check its disk"))

@@ -123,12 +123,12 @@ final class RecoveryPolicyTest {
     }
 
     @Test
-    void fourthRepairInARowIsHeldBack() {
+    void fourthRepairInARowIsDelayed() {
         replacements.put(3L, new Replacement(true, 3, NOW));
         phase = new Phase.Waiting();
         now = NOW.plusSeconds(14);
         assertThat(decide()).isInstanceOfSatisfying(RecoveryStep.Wait.class, wait -> assertThat(wait.state())
-                .isEqualTo(State.HELD_BACK));
+                .isEqualTo(State.BACKOFF));
         now = NOW.plusSeconds(15);
         assertThat(decide()).isInstanceOf(RecoveryStep.Claim.class);
     }

@@ -21,13 +21,13 @@ final class BackupCommand {
         return Subcommand.family(
                 Manual.of("backup", "", "Inspect and verify a continuous backup"),
                 Subcommand.of(
-                        Manual.of("list", "[TARGET]", "Show the timelines, snapshots and recovery windows")
+                        Manual.of("list", "[URL]", "Show the timelines, snapshots and recovery windows")
                                 .details("Reads only object names, so no decryption key is required.")
                                 .examples("kvorumutl backup list --from s3://bucket/prefix"),
                         Tools.subcommand(BackupCommand::list),
                         BackupFlags.FROM),
                 Subcommand.of(
-                        Manual.of("verify", "[TARGET]", "Verify a backup by a test restore in a temporary directory")
+                        Manual.of("verify", "[URL]", "Verify a backup by a test restore in a temporary directory")
                                 .details("""
                                         Restores the latest state, and compares its hash and revisions with those that the
                                         member recorded. Does not modify the backup.
@@ -43,7 +43,7 @@ final class BackupCommand {
                                         "directory with free space for the database (default: the temporary directory)")
                                 .taking("DIRECTORY")),
                 Subcommand.of(
-                        Manual.of("exclude", "[TARGET] SNAPSHOT", "Exclude a snapshot from all restores")
+                        Manual.of("exclude", "[URL] SNAPSHOT", "Exclude a snapshot from all restores")
                                 .details(
                                         "SNAPSHOT is a name from 'backup list'. This adds a marker object and deletes nothing.")
                                 .examples("kvorumutl backup exclude --from s3://bucket/prefix SNAPSHOT"),

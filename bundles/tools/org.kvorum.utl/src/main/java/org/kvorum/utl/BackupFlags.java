@@ -8,8 +8,8 @@ import org.kvorum.cli.flags.Flag;
 
 /** The flags of the commands that read a continuous backup. */
 final class BackupFlags {
-    static final Flag FROM = Flag.text("from", "", "backup target URL, as in the members' --backup-to")
-            .taking("TARGET");
+    static final Flag FROM = Flag.text("from", "", "URL of the backup, as in the members' --backup-to")
+            .taking("URL");
     static final Flag TIMELINE = Flag.text(
                     "timeline", "", "timeline from 'backup list' (required if timelines overlap)")
             .taking("ID");
@@ -30,7 +30,7 @@ final class BackupFlags {
         if (call.values().isGiven("from")) {
             words.add(0, call.values().text("from"));
         } else {
-            wanted.add(0, "--from TARGET");
+            wanted.add(0, "--from URL");
         }
         call.requireAtLeast(wanted);
         call.requireAtMost(wanted.size());

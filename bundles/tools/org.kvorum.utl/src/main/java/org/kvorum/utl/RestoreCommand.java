@@ -31,7 +31,7 @@ final class RestoreCommand {
 
     static Subcommand command() {
         return Subcommand.of(
-                Manual.of("restore", "[TARGET]", "Restore a continuous backup to a point in time (PITR)")
+                Manual.of("restore", "[URL]", "Restore a continuous backup to a point in time (PITR)")
                         .details("""
                                 Creates the data directory of a new member, with the exact state at the recovery target,
                                 including leases and users. Does not modify the backup. TIME is a timestamp such as
@@ -57,12 +57,16 @@ final class RestoreCommand {
                         BackupFlags.TIMELINE,
                         BackupFlags.IDENTITY_FILE,
                         Flag.flag("dry-run", "only show what would be restored, and test the decryption key"),
-                        Flag.of("bump-revision", Kind.COUNT, "0", "amount to add to the revision (default: see above)"),
+                        Flag.of(
+                                "bump-revision",
+                                Kind.COUNT,
+                                "0",
+                                "amount to add to the revision (default: far above the old cluster's)"),
                         Flag.of(
                                 "mark-compacted",
                                 Kind.SWITCH,
                                 "true",
-                                "cannot be disabled if the revision is bumped")));
+                                "mark the history as compacted after a revision bump")));
     }
 
     private static int run(Invocation call, Tools tools) throws IOException {
@@ -141,15 +145,15 @@ final class RestoreCommand {
     private static List<String> describe(Plan plan, long bump, Instant now) {
         var age = Duration.between(plan.end().time(), now).truncatedTo(ChronoUnit.SECONDS);
         var lines = new ArrayList<String>();
-        lines.add("Timeline:  " + plan.timeline() + ", cluster ID " + Long.toHexString(plan.clusterId()));
-        lines.add(
-                "Target:    " + plan.end().text() + " (log index " + plan.end().index() + ")");
-        lines.add("Age:       the last write "
+        lines.add("Timeline:        " + plan.timeline() + ", cluster ID " + Long.toHexString(plan.clusterId()));
+        lines.add("Recovery target: " + plan.end().text() + " (log index "
+                + plan.end().index() + ")");
+        lines.add("Age:             the last write "
                 + (age.isNegative() ? "is in the future; check the clocks" : "was " + GoDuration.format(age) + " ago"));
-        lines.add("Snapshot:  " + plan.snapshot().at().text() + ", plus " + plan.chunks() + " log chunks");
+        lines.add("Base snapshot:   " + plan.snapshot().at().text() + ", plus " + plan.chunks() + " log chunks");
 
-        lines.add("To read:   " + HumanSize.of(plan.sizeBytes()));
-        lines.add("Revisions: "
+        lines.add("Size to read:    " + HumanSize.of(plan.sizeBytes()));
+        lines.add("Revisions:       "
                 + (bump == 0
                         ? "unchanged, history preserved"
                         : "bumped by " + bump + "; the history is marked as compacted"));

@@ -50,7 +50,7 @@ class RestoreTest {
         var data = directory.resolve("new");
 
         assertThat(succeeds("restore", "--from", target(), "--latest", "--data-dir", data, "--dry-run"))
-                .contains("Target:    revision 3 at ", "the last write was ", "Dry run");
+                .contains("Recovery target: revision 3 at ", "the last write was ", "Dry run");
         assertThat(data).doesNotExist();
         assertThat(succeeds("restore", "--from", target(), "--latest", "--data-dir", data))
                 .contains("Restored revision 3 at ", "Next: start the member");
@@ -158,7 +158,7 @@ class RestoreTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "restore --latest | --from TARGET is missing",
+                "restore --latest | --from URL is missing",
                 "restore t | specify the recovery target",
                 "restore t --latest --to 1m | specify the recovery target",
                 "restore t --to noon | neither a time",

@@ -92,7 +92,7 @@ public record RepairReport(
         /** It gets new data or a new id, or catches up as a learner after that. */
         REPAIRING,
         /** It needs a repair, but waits because it has had too many: its disk is probably bad. */
-        HELD_BACK,
+        BACKOFF,
         /** It needs manual intervention: a repair could discard good data, or a step of it keeps failing. */
         BLOCKED
     }

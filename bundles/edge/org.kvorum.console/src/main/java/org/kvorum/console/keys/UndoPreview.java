@@ -145,7 +145,7 @@ final class UndoPreview {
         var action =
                 switch (step.action()) {
                     case RESTORE -> Action.RESTORE;
-                    case CHANGE -> Action.REVERT;
+                    case REVERT -> Action.REVERT;
                     case DELETE -> Action.DELETE;
                     case SKIP, CONFLICT -> Action.SKIP;
                 };

@@ -181,11 +181,11 @@ class Console extends Part {
       return html`<h1>${page?.title ?? 'Not found'}</h1>
         ${page
           ? empty('lock', 'Only for administrators', 'This page needs the role root.')
-          : empty('circle-help', 'There is no such page', 'Choose one from the menu.')}`;
+          : empty('circle-help', 'Page not found', 'Choose one from the menu.')}`;
     }
     const wrong = [this.route.query.revision, this.route.query.from].find(text => text && !REVISION.test(text));
     if (wrong) {
-      return html`<h1>${page.title}</h1>${failed(`The address has the revision ${wrong}. A revision is 1, 2, 3, …`)}`;
+      return html`<h1>${page.title}</h1>${failed(`Invalid revision ${wrong} in the URL. Use a positive integer.`)}`;
     }
     const tag = `kvorum-${page.name}`;
     if (!customElements.get(tag)) {
@@ -249,7 +249,7 @@ class Console extends Part {
   /** Leads back to the edits that are not on this page. */
   drafts() {
     const open = this.route.page === 'keys' && !this.route.query.revision && this.route.query.key;
-    const back = key => html`<a class="button" href=${address('keys', {key})}>Continue</a>`;
+    const back = key => html`<a class="button" href=${address('keys', {key})}>Continue editing</a>`;
     return [...state.drafts.keys()]
       .filter(key => key !== open)
       .map(key => notice('warn', html`Your edit of <code>${key}</code> is not saved yet.`, back(key)));
@@ -277,7 +277,7 @@ class Console extends Part {
       </header>
       <main>${this.when(session, () => html`${this.limits()}${this.drafts()}${this.content()}`)}</main>
       <div class="toasts" role="status"></div>
-      <!-- loads the icon of errors while the member still answers -->
+      <!-- loads the icon of errors while the member is still reachable -->
       <span class="unseen">${icon('circle-alert')}</span>`;
   }
 }

@@ -47,7 +47,7 @@ export default class Backups extends Part {
       tile(picture, name, millis ? capital(ago(millis, now)) : 'Never', millis ? time(millis) : '');
     const lag = lagMillis ? `${measured(lagMillis / 1000)} s behind` : problems.length ? 'Failing' : 'Up to date';
     return html`<dl class="tiles">
-      ${tile('archive', 'Continuous backup', writer ? lag : 'No writer',
+      ${tile('archive', 'Continuous backup', writer ? lag : 'Not running',
         html`${writer ? `${writer} writes to` : ''} <code>${target}</code>`, problems.length || !writer ? 'bad' : '')}
       ${timeTile('database', 'Last snapshot', lastSnapshot)}
       ${timeTile('shield-check', 'Last verification', lastVerification)}
@@ -57,11 +57,11 @@ export default class Backups extends Part {
   /** A table of the spans of time. Each one is also a band on a common axis, with a mark for each snapshot. */
   recoveryWindow({timelines, history, unreadable}) {
     const spans = [
-      {...history, source: 'History of the cluster', snapshots: []},
+      {...history, source: 'Revision history', snapshots: []},
       ...timelines.flatMap(({spans, snapshots, current}) =>
         spans.map(span => ({
           ...span,
-          source: current ? 'Backup' : 'Backup of another timeline',
+          source: current ? 'Backup' : 'Backup (other timeline)',
           snapshots: snapshots.filter(snapshot => snapshot.time >= span.from && snapshot.time <= span.to),
         })),
       ),
@@ -80,7 +80,7 @@ export default class Backups extends Part {
       <td class="number">${revision(span.firstRevision)} to ${revision(span.lastRevision)}</td>
       <td class="wide">${span.from ? band(span) : ''}</td>
     </tr>`;
-    const columns = ['Source', 'From', 'To', '#Revisions', '_Picture'];
+    const columns = ['Source', 'From', 'To', '#Revisions', '_Chart'];
     return html`${unreadable ? notice('bad', unreadable) : ''}
       ${panel('Recovery window', table('Recovery window', columns, spans.map(row)))}`;
   }

@@ -35,7 +35,7 @@ export default class Keys extends Part {
     ask({title: 'New key', content, action: 'Continue'}, async given => {
       const key = read(given.key);
       if (!may.read(key) || !may.write(key)) {
-        throw new Error('Your user may not read and write this key.');
+        throw new Error('You need read and write permission for this key.');
       }
       const {kvs} = await member('kv/range', {key: encode(key), keys_only: true});
       if (!kvs && !state.drafts.has(show(key))) {
@@ -60,11 +60,11 @@ export default class Keys extends Part {
       const pairs = pairsOf(await file.text());
       const forbidden = pairs.find(pair => !may.write(decode(pair.key)));
       if (forbidden) {
-        throw new Error(`Your user may not write ${nameOf(forbidden.key)}. Nothing was written.`);
+        throw new Error(`You have no permission to write ${nameOf(forbidden.key)}. Nothing was written.`);
       }
       const keys = count(pairs.length, 'key');
-      const content = html`<p>Writes the ${keys} of ${file.name}. Keys that exist get the values of the file.
-        No key has a lease afterwards.</p>`;
+      const content = html`<p>Writes the ${keys} of ${file.name}. Existing keys are overwritten.
+        Imported keys have no lease.</p>`;
       if (await ask({title: 'Import keys', content, action: 'Import'}, () => importKeys(pairs))) {
         tell(`Imported ${keys}`);
       }
@@ -97,7 +97,7 @@ export default class Keys extends Part {
       <div class="keys ${key ? 'chosen' : ''}">
         <div class="panel list">
           <div class="body" role="search">
-            ${searchField('Search by a part of the name', search, next => this.type(next))}
+            ${searchField('Search keys', search, next => this.type(next))}
           </div>
           <kvorum-tree .root=${this.root} .search=${search} .selected=${key && show(read(key))}
             @choose=${event => this.open(event.detail)}></kvorum-tree>
@@ -106,7 +106,7 @@ export default class Keys extends Part {
           ${key
             ? html`<a class="back" href=${list}>${icon('arrow-left')}All keys</a>
                 <kvorum-pair .name=${show(read(key))} .revision=${revision} @changed=${this.refresh}></kvorum-pair>`
-            : empty('key-round', 'No key is open', 'The arrow keys move in the tree, and / opens the search.')}
+            : empty('key-round', 'No key selected', 'Use the arrow keys to navigate the tree. Press / to search.')}
         </div>
       </div>`;
   }

@@ -207,6 +207,6 @@ function write(object, comment) {
 export function toYaml(object) {
   const {managedFields, ...metadata} = object.metadata ?? {};
   return managedFields
-    ? [write({...object, metadata}, ' metadata.managedFields is left out'), write(object)]
+    ? [write({...object, metadata}, ' metadata.managedFields is omitted'), write(object)]
     : [write(object)];
 }

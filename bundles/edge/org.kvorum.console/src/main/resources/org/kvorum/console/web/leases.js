@@ -33,13 +33,13 @@ export default class Leases extends Part {
       the lease.</p>`;
     ask({title: `Revoke lease ${lease.id}`, content, action: 'Revoke', danger: true}, async () => {
       await member('lease/revoke', {ID: leaseId(lease.id)});
-      tell('The lease is revoked');
+      tell('Lease revoked');
     });
   }
 
   one(lease) {
     if (!lease.exists) {
-      return html`<div class="panel">${empty('timer', 'There is no such lease', 'It may have expired.')}</div>`;
+      return html`<div class="panel">${empty('timer', 'Lease not found', 'It may have expired.')}</div>`;
     }
     const whole = !lease.partly && lease.keys.length === lease.count;
     const revocable = may.administer || (whole && lease.keys.every(key => may.write(decode(key))));
@@ -53,7 +53,7 @@ export default class Leases extends Part {
         ], 'across'),
         revocable ? html`<button class="danger" @click=${() => this.revoke(lease)}>Revoke</button>` : '',
       )}
-      ${lease.partly ? notice('info', 'The lease also has keys that you may not read.') : ''}
+      ${lease.partly ? notice('info', 'The lease also has keys that you have no permission to read.') : ''}
       ${rows.length
         ? panel(rows.length < lease.count ? `The first ${rows.length} keys` : 'Keys', table('Keys', ['Key'], rows))
         : ''}`;
@@ -69,12 +69,12 @@ export default class Leases extends Part {
     </tr>`;
     const columns = ['Lease', '#Granted TTL', 'Expires in', '#Keys', 'First key'];
     const page = (text, after) => html`<a class="button" href=${address('leases', {after})}>${text}</a>`;
-    return html`${partly ? notice('info', 'These are only the leases whose keys you may read.') : ''}
+    return html`${partly ? notice('info', 'Only leases whose keys you can read are shown.') : ''}
       ${panel(
         count(total, 'lease'),
         leases.length
           ? table('Leases', columns, leases.map(row))
-          : empty('timer', partly ? 'No lease that you may see' : 'No leases', 'Keys expire with their lease.'),
+          : empty('timer', partly ? 'No leases that you can read' : 'No leases', 'Keys expire with their lease.'),
         [this.query.after ? page('First page') : '', next ? page('Next page', next) : ''],
       )}`;
   }

@@ -30,7 +30,7 @@ export default class Locks extends Part {
       although the holder may continue as if it still held it.</p>`;
     ask({title: `Release ${name}`, content, action: 'Release', danger: true}, async () => {
       await member('lease/revoke', {ID: leaseId(lease)});
-      tell(`${name} is free for the next client`);
+      tell(`Released ${name}`);
     });
   }
 
@@ -47,23 +47,23 @@ export default class Locks extends Part {
         ? html`<details>
             <summary>${waiting.length} waiting</summary>${waiting.map(one => html`<div>${leaseLink(one.lease)}</div>`)}
           </details>`
-        : html`<span class="quiet">Nobody</span>`}</td>
+        : html`<span class="quiet">Empty</span>`}</td>
       <td class="number">${may.administer ? html`<button class="danger" @click=${release}>Release</button>` : ''}</td>
     </tr>`;
   }
 
   content({locks, partly, more}) {
-    const columns = ['Name', 'Lease of the holder', '#Requested at revision', '#Lease expires in', 'Queue', '_Actions'];
+    const columns = ['Name', 'Holder lease', '#Requested at revision', '#Lease expires in', 'Queue', '_Actions'];
     const none = partly
-      ? empty('lock', 'No lock that you may see', 'There may be locks on keys that your user may not read.')
-      : empty('lock', more ? 'No lock was found' : 'Nobody holds a lock', 'Elections appear here too.');
-    return html`${partly && locks.length ? notice('info', 'These are only the locks whose keys you may read.') : ''}
+      ? empty('lock', 'No locks that you can read', 'There may be locks on keys that you have no permission to read.')
+      : empty('lock', more ? 'No lock was found' : 'No locks are held', 'Elections appear here too.');
+    return html`${partly && locks.length ? notice('info', 'Only locks whose keys you can read are shown.') : ''}
       ${more ? notice('warn', 'This list is not complete, because there are too many locks or leases.') : ''}
       <div class="panel">${locks.length ? table('Locks', columns, locks.map(lock => this.row(lock))) : none}</div>`;
   }
 
   render() {
-    return html`${heading('Locks', 'Who holds a lock or leads an election, and who waits.')}
+    return html`${heading('Locks', 'Lock holders, election leaders and waiting clients.')}
       ${this.when(this.list, list => this.content(list))}`;
   }
 }

@@ -27,7 +27,7 @@ export default class Members extends Part {
       <label class="line"><input type="checkbox" name="learner" checked>As a non-voting learner (safer)</label>`;
     ask({title: 'Add a member', content, action: 'Add'}, async ({urls, learner}) => {
       await member('cluster/member/add', {peerURLs: urls.split(',').map(url => url.trim()), isLearner: !!learner});
-      tell('The member is added');
+      tell('Member added');
     });
   }
 
@@ -38,7 +38,7 @@ export default class Members extends Part {
     const name = memberName(id);
     ask({title: `Remove ${name}`, content, action: 'Remove', danger: true}, async () => {
       await member('cluster/member/remove', {ID: decimal(id)});
-      tell(`${name} is removed`);
+      tell(`Removed ${name}`);
     });
   }
 
@@ -62,7 +62,7 @@ export default class Members extends Part {
     const content = html`<p>Returns the free space in the database to the file system. Reads and writes continue.</p>`;
     ask({title: `Defragment ${name}`, content, action: 'Defragment'}, async () => {
       await action('defragment', {member: id});
-      tell(`${name} is defragmented`);
+      tell(`Defragmented ${name}`);
     });
   }
 
@@ -75,7 +75,7 @@ export default class Members extends Part {
         value=${Math.max(Math.ceil((least + revision) / 2), revision - HISTORY)}></label>`;
     ask({title: 'Compact the history', content, action: 'Compact', danger: true}, async given => {
       await member('kv/compaction', given);
-      tell(`The history begins at revision ${number(given.revision)}`);
+      tell(`Compacted the history up to revision ${number(given.revision)}`);
     });
   }
 
@@ -152,13 +152,13 @@ export default class Members extends Part {
     const add = html`<button class="main" @click=${this.add}>${icon('plus')}Add member</button>`;
     const all = html`<a class="button" href=${address('members')}>All members</a>`;
     const offered = id ? all : this.acts ? add : '';
-    return html`${heading('Members', 'Each action works from the console of any voter.', offered)}
+    return html`${heading('Members', 'You can manage the cluster from the console of any voting member.', offered)}
       ${this.when(state.cluster, cluster => {
         const shown = cluster.members.filter(one => !id || one.id === id);
         return html`${cluster.alarms.map(alarm => this.alarm(alarm))}
           ${shown.length
             ? html`<div class="grid cards">${shown.map(one => this.card(one))}</div>`
-            : empty('server', 'There is no such member', 'It may have been removed or replaced.')}
+            : empty('server', 'Member not found', 'It may have been removed or replaced.')}
           ${id ? '' : this.cluster(cluster)}`;
       })}`;
   }

@@ -48,7 +48,7 @@ export default class Overview extends Part {
       transform="rotate(${(360 * index) / voters.length + gap / 2 - 90})"></circle>`;
     const known = state.health && voters.length;
     return html`<svg class="ring" viewBox="-48 -48 96 96" role="img"
-      aria-label=${known ? `${running} of ${count(voters.length, 'voter')} run` : 'The voters are not known'}>
+      aria-label=${known ? `${running} of ${count(voters.length, 'voter')} running` : 'The voters are unknown'}>
       ${voters.length ? voters.map(part) : svg`<circle r="40"></circle>`}
       <text y="2">${known ? `${running}/${voters.length}` : '…'}</text>
       <text y="17" class="small">voters</text>
@@ -70,14 +70,14 @@ export default class Overview extends Part {
       return shown('Writes are unavailable', 'bad');
     }
     return failuresTolerated
-      ? shown(`${failuresTolerated === 1 ? 'voter' : 'voters'} may fail, and writes continue`)
-      : shown('The next failure stops writes', 'warn');
+      ? shown(`${failuresTolerated === 1 ? 'voter' : 'voters'} can fail without quorum loss`)
+      : shown('The next failure causes quorum loss', 'warn');
   }
 
   backupTile({backup, now}) {
     const shown = (value, text, tone) => tile('archive', 'Last verified backup', value, text, tone);
     if (!backup?.lastVerification && !state.cluster.leader) {
-      return shown('Unknown', 'Only a running cluster knows it');
+      return shown('Unknown', 'The backup status is unavailable');
     }
     if (!backup) {
       return shown('None', html`No member has <code>--backup-to</code>`, 'warn');
@@ -90,7 +90,7 @@ export default class Overview extends Part {
   }
 
   spaceTile({space}) {
-    const shown = (value, text, tone) => tile('hard-drive', 'Space runs out', value, text, tone);
+    const shown = (value, text, tone) => tile('hard-drive', 'Out of space', value, text, tone);
     const full = state.cluster.alarms.find(({alarm}) => alarm === NOSPACE);
     if (full) {
       return shown('Now', `${memberName(full.member)} has raised the alarm NOSPACE`, 'bad');

@@ -56,7 +56,7 @@ class Pair extends Part {
     this.conflict = this.lease = undefined;
     return this.run(async () => {
       if (!may.read(key)) {
-        this.found = {unreadable: empty('lock', 'Your user may not read this key')};
+        this.found = {unreadable: empty('lock', 'No permission to read this key')};
         return;
       }
       if (revision && !(revision >= Math.max(1, state.cluster?.compacted ?? 1))) {
@@ -140,12 +140,12 @@ class Pair extends Part {
   conflictView({theirs, differences}) {
     const text = `Another client has ${theirs ? 'changed' : 'deleted'} this key in the meantime. Nothing was written.`;
     const unleased = this.draft?.based?.lease && !theirs?.lease;
-    const warning = unleased ? notice('warn', 'The key has lost its lease. Your value would never expire.') : '';
+    const warning = unleased ? notice('warn', 'The key no longer has a lease. Your value would never expire.') : '';
     return html`<div class="body">${notice('bad', text)}${warning}${differences}</div>
       <div class="foot">
-        <button @click=${this.discard}>Take theirs</button>
+        <button @click=${this.discard}>Discard my edit</button>
         <button @click=${() => (this.conflict = undefined)}>Continue editing</button>
-        <button class="danger" ?disabled=${this.busy} @click=${() => this.write(theirs)}>Write mine</button>
+        <button class="danger" ?disabled=${this.busy} @click=${() => this.write(theirs)}>Overwrite</button>
       </div>`;
   }
 
@@ -182,7 +182,7 @@ class Pair extends Part {
     const hidden = value.secret && !this.revealed;
     const writable = !this.revision && may.write(this.key);
     const editable = writable && !hidden && value.views.find(view => view.editable);
-    const cover = empty('eye-off', 'This value is a secret', 'It stays hidden until you ask.');
+    const cover = empty('eye-off', 'This value is a secret', 'It is hidden by default.');
     return html`${hidden ? cover : this.reader(this.found)}
       <div class="foot">
         ${hidden ? button('eye', 'Show the secret', () => (this.revealed = true)) : ''}
@@ -196,7 +196,7 @@ class Pair extends Part {
 
   missing() {
     const create = () => this.edit({text: '', language: 'text'});
-    return html`${empty('file', this.revision ? 'This key did not exist then' : 'This key does not exist')}
+    return html`${empty('file', this.revision ? 'This key did not exist at this revision' : 'This key does not exist')}
       ${!this.revision && may.write(this.key)
         ? html`<div class="foot">${button('plus', 'Create it', create, 'main')}</div>`
         : ''}`;
@@ -210,7 +210,7 @@ class Pair extends Part {
       ['Revision', revisionLink(pair.mod_revision)],
       time && ['Written', time],
       ['Version', number(pair.version)],
-      ['First revision', revisionLink(pair.create_revision)],
+      ['Create revision', revisionLink(pair.create_revision)],
       pair.lease && ['Lease', html`${leaseLink(hexadecimal(pair.lease))}${left}`],
     ], 'across');
   }
@@ -230,7 +230,7 @@ class Pair extends Part {
         <h2 class="mono">${this.crumbs()}</h2>
         ${may.readPrefix(this.key) ? watch : ''}
       </div>
-      ${this.revision ? notice('info', `The address asks for the key at revision ${this.revision}.`, current) : ''}
+      ${this.revision ? notice('info', `You are viewing this key at revision ${this.revision}.`, current) : ''}
       ${this.when(this.found, found => {
         const {draft, conflict} = this;
         const rest = () => (draft ? this.editor(draft) : found.pair ? this.content(found) : this.missing());

@@ -73,8 +73,8 @@ export default class Performance extends Part {
       <td>${one.method.split('/').at(-1)}</td><td class="mono wide">${one.content}</td>
       <td class="number">${size(one.responseBytes)}</td><td class="mono unbroken">${one.client}</td>
     </tr>`;
-    const columns = ['Time', 'Member', '#Took', 'Method', 'Request', '#Answer', 'Client'];
-    const none = () => empty('check', 'No request was slow');
+    const columns = ['Time', 'Member', '#Duration', 'Method', 'Request', '#Response size', 'Client'];
+    const none = () => empty('check', 'No slow requests');
     return panel('Slow requests', this.slow.length ? table('Slow requests', columns, this.slow.map(row)) : none());
   }
 

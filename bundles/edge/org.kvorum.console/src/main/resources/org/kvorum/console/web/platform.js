@@ -19,7 +19,7 @@ export default class Platform extends MemberPage {
     const {member} = this;
     const content = html`<p>${memberName(member)} copies its data to the new engine while it serves clients. It needs
         free space for both copies. If the switch fails, it keeps its engine.</p>
-      <p>Only with <code>bbolt</code> can etcd start on the data. <code>memory</code> keeps all data in the heap.</p>
+      <p>etcd can read only <code>bbolt</code> data. <code>memory</code> keeps all data in the heap.</p>
       <label>Engine <select name="name" required>
         <option value="">Choose…</option>${others.map(name => html`<option>${name}</option>`)}
       </select></label>`;
@@ -38,7 +38,7 @@ export default class Platform extends MemberPage {
     const switching = progress
       ? html`To ${progress.target}: ${Math.floor(100 * progress.fraction)} %, ${count(progress.recordsCopied, 'record')}
           ${bar('Copy progress', progress.fraction)}`
-      : this.busy && 'Begins…';
+      : this.busy && 'Starting…';
     return panel(
       'Storage engine',
       facts([

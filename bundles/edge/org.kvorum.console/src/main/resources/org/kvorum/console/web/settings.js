@@ -34,6 +34,6 @@ export default class Settings extends MemberPage {
   }
 
   render() {
-    return this.page('Settings', 'The flags with which a member runs.');
+    return this.page('Settings', 'The effective configuration of a member.');
   }
 }

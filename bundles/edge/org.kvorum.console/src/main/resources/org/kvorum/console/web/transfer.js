@@ -61,7 +61,7 @@ export async function importKeys(pairs) {
       await member('kv/txn', {success}).catch(cause => {
         const written = count(index + 1 - success.length, 'key');
         const first = nameOf(success[0].request_put.key);
-        throw new Error(`${cause.message} The import has stopped at ${first}, after ${written}.`, {cause});
+        throw new Error(`${cause.message} The import stopped at ${first}, after ${written}.`, {cause});
       });
       success = [];
       bytes = 0;

@@ -183,14 +183,14 @@ class Tree extends Part {
     if (this.search) {
       return `${count(entries.length, 'match', 'matches')} in ${next ? 'the first ' : ''}${count(examined, 'key')}`;
     }
-    return partly ? 'The keys that you may read' : `${count(keys, 'key')} · ${size(bytes)}`;
+    return partly ? 'Keys that you can read' : `${count(keys, 'key')} · ${size(bytes)}`;
   }
 
   none({next, partly}) {
     if (this.search) {
-      return next ? loading() : empty('search', 'No key has this in its name');
+      return next ? loading() : empty('search', 'No matching keys');
     }
-    return empty('inbox', partly ? 'No key that you may read' : this.root ? 'No key has this prefix' : 'No keys yet');
+    return empty('inbox', partly ? 'No keys that you can read' : this.root ? 'No key has this prefix' : 'No keys yet');
   }
 
   render() {
@@ -198,7 +198,7 @@ class Tree extends Part {
     return this.when(this.levels.get(this.top), level => html`
       <div class="head">
         <span class="quiet small" role="status">${this.summary(level)}</span>
-        ${iconButton('refresh-cw', 'Read again', this.refresh)}
+        ${iconButton('refresh-cw', 'Refresh', this.refresh)}
       </div>
       ${lines.length
         ? html`<div class="tree" role="tree" aria-label="Keys" tabindex="0" @keydown=${this.press}

@@ -150,7 +150,7 @@ export const loading = () =>
 export const empty = (picture, title, text = '') =>
   html`<div class="empty">${icon(picture)}<strong>${title}</strong><p>${text}</p></div>`;
 
-export const failed = text => html`<div role="alert">${empty('circle-alert', 'This cannot be shown', text)}</div>`;
+export const failed = text => html`<div role="alert">${empty('circle-alert', 'Failed to load', text)}</div>`;
 
 /** The head of a page. */
 export const heading = (title, text, actions = nothing) =>

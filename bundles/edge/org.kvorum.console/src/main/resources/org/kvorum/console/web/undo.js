@@ -65,7 +65,7 @@ class Undo extends Part {
 
   carryOut() {
     const {request, plan, prefix, revision} = this.preview;
-    const content = html`<p>Changes ${count(changed(this.preview), 'key')} below <code>${prefix}</code> to their state
+    const content = html`<p>Reverts ${count(changed(this.preview), 'key')} under <code>${prefix}</code> to their state
       at revision ${number(revision)}. A key that has changed since the preview is skipped.</p>`;
     ask({title: 'Undo', content, action: 'Undo', danger: true}, async () => {
       const result = await action('undo', {...request, plan});
@@ -102,7 +102,7 @@ class Undo extends Part {
   outcome(result) {
     const {refused = '', restored, skipped, changes = [], notes = []} = result;
     const counts = restored === undefined ? '' : `Done: ${summary(result)}.`;
-    const kept = ({key, reason}) => html`<p>${keyLink(nameOf(key))} has stayed: ${reason}.</p>`;
+    const kept = ({key, reason}) => html`<p>${keyLink(nameOf(key))} was skipped: ${reason}.</p>`;
     const tone = refused ? 'bad' : skipped ? 'warn' : 'good';
     return html`${notice(tone, html`${refused} ${counts}${changes.filter(({action}) => action === 'skip').map(kept)}`)}
       ${notes.map(note => notice('info', note))}`;
@@ -113,7 +113,7 @@ class Undo extends Part {
         <form class="row fields" @submit=${this.look} @input=${this.forget}>
           <label class="grow">Key prefix
             <input name="prefix" class="mono" required value=${this.query.prefix ?? ''} placeholder="/app/"></label>
-          <label>Back to a revision, a time, or an age
+          <label>Revert to (revision, time or age)
             <input name="target" required value=${this.query.revision ?? ''} placeholder="10m"></label>
           <button ?disabled=${this.busy}>${this.busy ? 'Comparing…' : 'Preview'}</button>
         </form>

@@ -17,7 +17,7 @@ function range({key, range_end: end}) {
     return nameOf(key);
   }
   if (end === NUL) {
-    return !key || key === NUL ? 'all keys' : `from ${nameOf(key)} on`;
+    return !key || key === NUL ? 'all keys' : `all keys from ${nameOf(key)}`;
   }
   return end === encode(prefixEnd(decode(key))) ? `${nameOf(key)}*` : `${nameOf(key)} … ${nameOf(end)}`;
 }
@@ -76,7 +76,7 @@ export default class Users extends Part {
   grantPermission(name) {
     const rights = Object.entries(RIGHTS).map(([type, text]) => html`<option value=${type}>${text}</option>`);
     const content = html`<label>Key prefix <input name="prefix" placeholder="all keys" autofocus></label>
-      <label>Right <select name="type">${rights}</select></label>`;
+      <label>Permission <select name="type">${rights}</select></label>`;
     this.change({title: `Add a permission to ${name}`, content, action: 'Add'}, 'role/grant', ({prefix, type}) => ({
       name,
       perm: {permType: type, ...prefixRange(read(prefix))},
@@ -140,7 +140,7 @@ export default class Users extends Part {
   }
 
   authentication() {
-    const content = html`<p>All clients then need a user, this console too. The user <code>root</code> with the role
+    const content = html`<p>All clients and this console must then log in. The user <code>root</code> with the role
       <code>root</code> must exist.</p>`;
     const enable = () => this.change({title: 'Enable authentication', content, action: 'Enable'}, 'enable');
     return state.session.authentication
@@ -152,8 +152,8 @@ export default class Users extends Part {
   render() {
     return html`${heading('Users', 'Role-based access control (RBAC) for keys.', this.authentication())}
       ${this.when(this.all, ({users, roles}) => [
-        this.list('user', ['User', 'Roles'], users.map(user => this.user(user)), [NAME, PASSWORD], 'Begin with root.'),
-        this.list('role', ['Role', 'Permissions'], roles.map(role => this.role(role)), NAME, 'Add one for each app.'),
+        this.list('user', ['User', 'Roles'], users.map(user => this.user(user)), [NAME, PASSWORD], 'Add root first.'),
+        this.list('role', ['Role', 'Permissions'], roles.map(role => this.role(role)), NAME, 'Add one per app.'),
       ])}`;
   }
 }

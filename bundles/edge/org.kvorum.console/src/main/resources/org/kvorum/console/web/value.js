@@ -180,7 +180,7 @@ export async function views(bytes, key) {
   }
   const innerFacts = examine(content, key);
   const inner = await describe(content, innerFacts);
-  inner.views.forEach(one => Object.assign(one, {name: `${one.name}, unpacked`, editable: false}));
+  inner.views.forEach(one => Object.assign(one, {name: `${one.name}, decompressed`, editable: false}));
   return {kind: GZIP, secret: facts.secret || innerFacts.secret, views: [...inner.views, ...outer.views]};
 }
 
@@ -214,5 +214,5 @@ export async function preview(bytes, key) {
   if (isMessage(bytes, words)) {
     return 'Protobuf';
   }
-  return words === null ? 'Binary' : oneLine(words) || (words ? 'White space' : 'Empty');
+  return words === null ? 'Binary' : oneLine(words) || (words ? 'Whitespace' : 'Empty');
 }

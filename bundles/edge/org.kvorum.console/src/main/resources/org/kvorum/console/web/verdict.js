@@ -17,6 +17,6 @@ export function verdictOf({health, cluster, lost}) {
   }
   const verdict = VERDICTS[health.verdict];
   return cluster && !cluster.leader && verdict.tone !== 'bad'
-    ? {word: 'No leader', tone: 'bad', summary: 'This member has no leader. Doctor examines the cluster again.'}
+    ? {word: 'No leader', tone: 'bad', summary: 'This member has no leader. Checking the cluster again…'}
     : {...verdict, summary: health.summary, writes: health.verdict === 'healthy' || health.verdict === 'degraded'};
 }

@@ -27,13 +27,13 @@ export async function comparison(key, [before, after], titles) {
     html`<span class="line ${tone}">${line}</span><pre class=${tone || nothing}>${text}</pre>`;
   const row = each =>
     each.skipped
-      ? html`<span class="skipped">${count(each.skipped, 'equal line')}</span>`
+      ? html`<span class="skipped">${count(each.skipped, 'unchanged line')}</span>`
       : [
           side(each.left, each.leftNumber, each.changed && each.left !== null ? 'removed' : ''),
           side(each.right, each.rightNumber, each.changed && each.right !== null ? 'added' : ''),
         ];
   const rows = await differences(left, right);
-  const cut = `${count(rows.length - ROWS_MAX, 'further row')} not shown. Save the values to compare them in full.`;
+  const cut = `${count(rows.length - ROWS_MAX, 'more row')} not shown. Save the values to compare them in full.`;
   const shown = html`<div class="differences" role="group" aria-label="Differences" tabindex="0">
     ${titles.map(title => html`<strong>${title}</strong>`)}${rows.slice(0, ROWS_MAX).map(row)}
     ${rows.length > ROWS_MAX ? html`<span class="skipped">${cut}</span>` : ''}
@@ -90,17 +90,17 @@ class Versions extends Part {
       <summary>Revision ${number(after.mod_revision)}
         <span class="quiet">${this.times[after.mod_revision]}</span></summary>
       ${this.compared.get(after)}
-      <p><a href=${link}>Show the value before it</a></p>
+      <p><a href=${link}>Show the previous value</a></p>
     </details>`;
   }
 
   render() {
     return this.when(this.versions, versions => {
       const oldest = versions.at(-1);
-      const end = oldest.version === '1' ? 'The key was created' : 'The values are compacted before the one written';
+      const end = oldest.version === '1' ? 'The key was created' : 'Compacted. The oldest value was written';
       const text = `${end} at revision ${number(oldest.mod_revision)}.`;
       return versions.length === 1
-        ? empty('history', 'There is no older value', text)
+        ? empty('history', 'No older values', text)
         : html`${versions.slice(1).map((before, index) => this.step(versions[index], before, index))}
             ${this.hasOlder(oldest)
               ? html`<button ?disabled=${this.busy} @click=${() => this.read(versions)}>Older values</button>`

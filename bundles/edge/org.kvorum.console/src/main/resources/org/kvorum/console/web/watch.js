@@ -112,7 +112,7 @@ export default class Watch extends Part {
       .filter(({key, end, read}) => read && compare(prefixEnd(decode(key)), decode(end)) === 0)
       .map(({key}) => nameOf(key));
     const links = prefixes.map(prefix => html` <a href=${address('watch', {...this.query, prefix})}>${prefix}</a>`);
-    return empty('lock', 'Your user may not read all of these keys', html`Choose a longer prefix. ${links}`);
+    return empty('lock', 'No permission to read all of these keys', html`Choose a longer prefix. ${links}`);
   }
 
   list() {
@@ -139,9 +139,9 @@ export default class Watch extends Part {
     const {prefix = '', from = '', revision} = this.query;
     const controls = {
       running: [badge('good', 'Live'), button('pause', 'Pause', () => this.halt('paused'))],
-      paused: [badge('', 'Paused'), button('play', 'Continue', this.follow)],
+      paused: [badge('', 'Paused'), button('play', 'Resume', this.follow)],
     };
-    const newest = this.total > EVENTS_MAX ? `, of which these are the last ${EVENTS_MAX}` : '';
+    const newest = this.total > EVENTS_MAX ? ` (showing the last ${EVENTS_MAX})` : '';
     return html`${heading('Watch', revision ? `The changes of revision ${revision}.` : 'Changes, as they happen.')}
       <form class="row fields" @submit=${event => go('watch', fieldsOf(event))}>
         <label class="grow">Key prefix

@@ -92,7 +92,7 @@ record BackupChecks(List<Reported> members, List<String> others) {
                         FindingFormat.because(
                                 entry.getValue().size() == 1 ? "Backup problem" : "Backup problem on several members",
                                 entry.getKey()),
-                        "Check the backup target, its permissions, and the log output of "
+                        "Check that --backup-to is writable and used only by this cluster, and see the log output of "
                                 + String.join(", ", entry.getValue())
                                 + ". 'kvorumutl backup list' shows the recovery window."));
     }

@@ -36,7 +36,7 @@ record Conditions(ClusterObservations facts, List<Observation> observations) {
                 switch (reason.condition()) {
                     case HEALTHY, CONNECTED -> true;
                     case LEADERLESS, STALLED, DOWN -> false;
-                    case CORRUPT, WAITING, REPAIRING, HELD_BACK, BLOCKED ->
+                    case CORRUPT, WAITING, REPAIRING, BACKOFF, BLOCKED ->
                         seen.map(Observation::hasLeader)
                                 .orElseGet(() -> reports(member.id(), seen).anyMatch(report -> report.term() != 0));
                 };
@@ -66,7 +66,7 @@ record Conditions(ClusterObservations facts, List<Observation> observations) {
             case STALLED -> Optional.of(Condition.STALLED);
             case CORRUPT, EMPTY, BOOTSTRAP -> Optional.of(Condition.WAITING);
             case REPAIRING -> Optional.of(Condition.REPAIRING);
-            case HELD_BACK -> Optional.of(Condition.HELD_BACK);
+            case BACKOFF -> Optional.of(Condition.BACKOFF);
             case BLOCKED -> Optional.of(Condition.BLOCKED);
         };
     }

@@ -102,7 +102,7 @@ final class MemberChecks {
                         Topic.REPAIR,
                         "It is being repaired",
                         "None. Do not stop another member until the repair has finished.");
-            case HELD_BACK ->
+            case BACKOFF ->
                 about(
                         member,
                         CRITICAL,

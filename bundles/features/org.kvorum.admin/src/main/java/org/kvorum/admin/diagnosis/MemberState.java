@@ -32,7 +32,7 @@ public record MemberState(
         /** It is being repaired. */
         REPAIRING,
         /** It needs a repair, but has had too many. */
-        HELD_BACK,
+        BACKOFF,
         /** It needs a repair that requires manual intervention. */
         BLOCKED,
         /** It is unreachable. */

@@ -31,7 +31,7 @@ record UndoPolicy(boolean onlyDeleted, boolean withoutLease, long unchangedSince
         if (old == null) {
             return Optional.of(new UndoStep(Action.DELETE, difference, 0));
         }
-        var write = current == null ? Action.RESTORE : Action.CHANGE;
+        var write = current == null ? Action.RESTORE : Action.REVERT;
         if (old.getLease() == 0 || leaseLives.test(old.getLease())) {
             return Optional.of(new UndoStep(write, difference, old.getLease()));
         }

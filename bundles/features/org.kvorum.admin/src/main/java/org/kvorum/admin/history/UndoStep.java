@@ -19,7 +19,7 @@ public record UndoStep(Action action, Difference difference, long lease) {
         /** Writes a key that was deleted. */
         RESTORE("restore"),
         /** Writes the old value over the current one. */
-        CHANGE("change"),
+        REVERT("revert"),
         /** Deletes a key that was created later. */
         DELETE("delete"),
         /** Leaves a key as it is, because its lease is gone. */

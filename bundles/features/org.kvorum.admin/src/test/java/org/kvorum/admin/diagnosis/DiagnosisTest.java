@@ -163,7 +163,7 @@ final class DiagnosisTest {
                         "it repairs itself"),
                 row(
                         "the next repair is delayed",
-                        three().reported(3, State.HELD_BACK),
+                        three().reported(3, State.BACKOFF),
                         "DEGRADED 0; CRITICAL REPAIR m3",
                         "disk is probably failing"),
                 row(

@@ -27,15 +27,15 @@ final class UndoPolicyTest {
     @CsvSource(delimiter = '|', textBlock = """
             # old | now | flag          | step
               a@0 |     |               | RESTORE@0
-              a@0 | b@1 |               | CHANGE@0
+              a@0 | b@1 |               | REVERT@0
                   | b@1 |               | DELETE@0
               a@1 |     |               | RESTORE@1
-              a@1 | a@0 |               | CHANGE@1
+              a@1 | a@0 |               | REVERT@1
               a@2 |     |               | SKIP@0
               a@2 | b@0 |               | SKIP@0
               a@2 | a@1 |               |
               a@2 |     | without-lease | RESTORE@0
-              a@2 | b@1 | without-lease | CHANGE@0
+              a@2 | b@1 | without-lease | REVERT@0
               a@2 | a@0 | without-lease |
               a@1 |     | without-lease | RESTORE@1
               a@0 |     | only-deleted  | RESTORE@0

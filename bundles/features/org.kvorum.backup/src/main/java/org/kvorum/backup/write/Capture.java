@@ -87,7 +87,7 @@ final class Capture implements SnapshotContent {
         if (danger.isPresent()) {
             closed = true;
             release(danger.get());
-            context.problems().failed(Step.SNAPSHOT, "write a snapshot", new IOException(danger.get()));
+            context.problems().failed(Step.SNAPSHOT, "write a snapshot to the backup", new IOException(danger.get()));
         } else {
             guard.schedule(CHECK_INTERVAL, this::check);
         }

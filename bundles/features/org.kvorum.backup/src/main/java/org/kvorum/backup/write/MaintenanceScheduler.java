@@ -98,7 +98,11 @@ final class MaintenanceScheduler {
                                                         .logInterval()
                                                         .toNanos(),
                                         5 * context.options().checkNanos());
-                                context.problems().failed(Step.SNAPSHOT, "write a snapshot", Futures.unwrap(failure));
+                                context.problems()
+                                        .failed(
+                                                Step.SNAPSHOT,
+                                                "write a snapshot to the backup",
+                                                Futures.unwrap(failure));
                             }
                             after(Duration.ofNanos(snapshotBackoffNanos), () -> snapshotting = false);
                         },
@@ -149,14 +153,18 @@ final class MaintenanceScheduler {
     }
 
     private void notVerified(Throwable failure) {
-        context.problems().failed(Step.VERIFY, "be verified", failure);
+        context.problems().failed(Step.VERIFY, "verify the backup", failure);
         if (failure instanceof CorruptObjectException corruption) {
             verificationFailed = true;
             if (corruption.isSnapshot()) {
                 var unused = snapshotWriter
                         .mark(corruption.object() + StoredSnapshot.EXCLUDED, FailureMessages.text(corruption))
                         .exceptionally(refusal -> {
-                            context.problems().failed(Step.VERIFY, "mark a corrupt snapshot", Futures.unwrap(refusal));
+                            context.problems()
+                                    .failed(
+                                            Step.VERIFY,
+                                            "exclude a corrupt snapshot from the backup",
+                                            Futures.unwrap(refusal));
                             return null;
                         });
             }

@@ -121,8 +121,10 @@ public final class MemberBackup implements MemberExtension {
     private EventLoop newLoop(String name) {
         return environment.newEventLoop(
                 name,
-                failure ->
-                        problems.failed(ProblemReporter.Step.LOOP, "continue until the member is restarted", failure));
+                failure -> problems.failed(
+                        ProblemReporter.Step.LOOP,
+                        "run the backup, which is stopped until the member restarts",
+                        failure));
     }
 
     private void measure() {

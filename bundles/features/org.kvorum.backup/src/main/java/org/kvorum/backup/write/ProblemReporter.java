@@ -53,10 +53,10 @@ final class ProblemReporter {
         gaps.add(0);
     }
 
-    /** Records a failure; {@code work} continues the words "the backup cannot …". */
+    /** Records a failure; {@code work} continues the words "failed to …". */
     synchronized void failed(Step step, String work, Throwable failure) {
         var name = step.name().toLowerCase(Locale.ROOT);
-        var text = "the backup cannot " + work + ": " + FailureMessages.text(failure);
+        var text = "failed to " + work + ": " + FailureMessages.text(failure);
         failures.add(1, name);
         if (remember(step, text)) {
             var line = LOG.atWarn().addKeyValue("target", target).addKeyValue("step", name);

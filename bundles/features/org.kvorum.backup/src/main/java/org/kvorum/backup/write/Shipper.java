@@ -30,8 +30,7 @@ final class Shipper {
     private static final long LATE_NANOS = Duration.ofMinutes(1).toNanos();
     private static final long CHUNK_BYTES = 4 << 20;
     private static final AlarmRequest LIST_ALARMS = new AlarmRequest(0, 0, 0);
-    private static final String NOT_FOUND =
-            "this member has not found or created its timeline in the backup target yet";
+    private static final String NOT_FOUND = "the backup does not contain the data of this member yet";
 
     /**
      * The state, and what has led to it.
@@ -120,7 +119,7 @@ final class Shipper {
         try {
             return timeline.ancestry().origin() != Origin.CONTINUED;
         } catch (IOException e) {
-            context.problems().failed(Step.LOG, "access its timeline file", e);
+            context.problems().failed(Step.LOG, "access this member's backup timeline file", e);
             return true;
         }
     }
@@ -164,7 +163,8 @@ final class Shipper {
             }
             return wrote;
         } catch (IOException | RuntimeException | LinkageError e) {
-            context.problems().failed(Step.LOG, isWriting() ? "write log chunks" : "be checked", e);
+            context.problems()
+                    .failed(Step.LOG, isWriting() ? "write log chunks to the backup" : "poll the backup target", e);
             catalog.reset();
             polling.failed();
             return false;
@@ -246,7 +246,7 @@ final class Shipper {
             context.keys().checkIdentity();
             context.problems().succeeded(Step.KEY);
         } catch (IOException e) {
-            context.problems().failed(Step.KEY, "be read by this member", e);
+            context.problems().failed(Step.KEY, "check that this member can decrypt the backup", e);
         }
     }
 

@@ -145,7 +145,7 @@ final class SnapshotWriter {
         } catch (IOException | RuntimeException | LinkageError e) {
             catalog.reset();
             if (!closed) {
-                context.problems().failed(Step.RETENTION, "delete expired objects", e);
+                context.problems().failed(Step.RETENTION, "delete expired objects from the backup", e);
                 retry = loop.schedule(Duration.ofNanos(5 * context.options().checkNanos()), () -> retain(timeline));
             }
         }

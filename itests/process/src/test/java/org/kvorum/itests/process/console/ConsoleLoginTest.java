@@ -63,9 +63,9 @@ class ConsoleLoginTest {
             console.go("keys?key=/app/own");
             browser.find("button", "Edit");
             console.go("keys?key=/secret/hidden");
-            browser.find(".empty", "may not read this key");
+            browser.find(".empty", "No permission to read this key");
             console.go("locks");
-            browser.find(".empty", "No lock that you may see");
+            browser.find(".empty", "No locks that you can read");
             console.go("watch");
             browser.click(".empty a", "/app/");
             browser.find(".empty", "Waiting for changes");

@@ -121,7 +121,7 @@ final class ConsoleTest {
         browser.find(part(leader), "of 2 GiB quota");
         browser.find("[data-tile='Failures tolerated'] .large", "1");
         browser.find("[data-tile='Last verified backup']", "Test restore succeeded");
-        browser.find("[data-tile='Space runs out']", "left on m");
+        browser.find("[data-tile='Out of space']", "left on m");
         cluster.members().forEach(each -> browser.find(".legend li", each.name()));
 
         leader.kill();
@@ -149,7 +149,7 @@ final class ConsoleTest {
         var alarm = "{alarm:NOSPACE,memberID:'" + Long.toUnsignedString(cluster.idOf(leader)) + "',action:";
         client.v3("maintenance/alarm", alarm + "ACTIVATE}");
         try {
-            browser.find("[data-tile='Space runs out']", leader.name() + " has raised the alarm NOSPACE");
+            browser.find("[data-tile='Out of space']", leader.name() + " has raised the alarm NOSPACE");
             browser.find("[data-tile='Failures tolerated']", "Writes are unavailable");
             browser.find(part(leader), "No space");
         } finally {
@@ -257,7 +257,7 @@ final class ConsoleTest {
         browser.click(".tabs button", "History");
         browser.find(".removed", "Corner");
         console.check();
-        browser.click("a", "Show the value before it");
+        browser.click("a", "Show the previous value");
         console.findValue("Corner");
         browser.find(".notice", "at revision " + first);
         browser.back();
@@ -284,7 +284,7 @@ final class ConsoleTest {
         browser.click("nav a", "Locks");
         browser.find(".notice", "is not saved yet");
         put("/edit/name", "Cellar");
-        browser.click("a", "Continue");
+        browser.click("a", "Continue editing");
         console.findValue("New Corner");
         console.check();
 
@@ -292,7 +292,7 @@ final class ConsoleTest {
         browser.find("[role=alert]", "Another client has changed this key");
         browser.find(".differences", "Cellar");
         assertThat(value("/edit/name")).containsExactly("Cellar");
-        browser.click("button", "Write mine");
+        browser.click("button", "Overwrite");
         browser.find(".toasts", "Saved");
         assertThat(value("/edit/name")).containsExactly("New Corner");
     }
@@ -414,9 +414,9 @@ final class ConsoleTest {
         browser.click("tbody a", Long.toHexString(lease));
         browser.click("button", "Revoke");
         console.confirm();
-        browser.find(".empty", "There is no such lease");
+        browser.find(".empty", "Lease not found");
         browser.back();
-        browser.find(".empty", "Nobody holds a lock");
+        browser.find(".empty", "No locks are held");
     }
 
     @Test

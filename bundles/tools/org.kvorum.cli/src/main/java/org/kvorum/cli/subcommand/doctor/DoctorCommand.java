@@ -52,7 +52,7 @@ public final class DoctorCommand {
                                 """),
                 DoctorCommand::run,
                 Flag.flag("hashes", "also compare the hashes of the voters; each reads its entire database"),
-                Flag.flag("recover", "guide through disaster recovery after quorum loss"),
+                Flag.flag("recover", "start an interactive disaster recovery after quorum loss"),
                 Flag.text("snapshot", "", "where --recover saves the snapshot (default: survivor-ID-REVISION.db)")
                         .taking("FILE"));
     }

@@ -73,7 +73,7 @@ public final class UndoCommand {
                 Flag.number("to-revision", 0, "revert to this revision").taking("REVISION"),
                 Flag.number("unchanged-since", 0, "skip keys that were modified after this revision")
                         .taking("REVISION"),
-                Flag.flag("only-deleted", "only restore deleted keys; do not change or delete any"),
+                Flag.flag("only-deleted", "only restore deleted keys; do not revert or delete any"),
                 Flag.flag("without-lease", "write keys whose lease no longer exists; they never expire"),
                 Flag.flag("dry-run", "list all keys, and write nothing"),
                 Flag.flag("yes", "do not ask for confirmation"));

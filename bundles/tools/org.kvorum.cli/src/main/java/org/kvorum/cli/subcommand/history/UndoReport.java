@@ -63,20 +63,20 @@ final class UndoReport {
         say(
                 writes() + count(Action.CONFLICT) == 0
                         ? "Nothing to undo."
-                        : "To restore: " + count(Action.RESTORE) + ". To change: " + count(Action.CHANGE)
+                        : "To restore: " + count(Action.RESTORE) + ". To revert: " + count(Action.REVERT)
                                 + ". To delete: " + count(Action.DELETE) + ".");
         if (0 < count(Action.SKIP)) {
             say("Skipping " + ValueFormatter.keys(count(Action.SKIP))
                     + " whose lease no longer exists; --without-lease writes such keys.");
         }
-        if (0 < count(Action.CHANGE) + count(Action.DELETE)) {
-            say("Changing and deleting keys reverts newer writes; --only-deleted keeps them.");
+        if (0 < count(Action.REVERT) + count(Action.DELETE)) {
+            say("Reverting and deleting keys discards newer writes; --only-deleted keeps them.");
         }
     }
 
     /** Returns the number of planned steps that write. */
     long writes() {
-        return count(Action.RESTORE) + count(Action.CHANGE) + count(Action.DELETE);
+        return count(Action.RESTORE) + count(Action.REVERT) + count(Action.DELETE);
     }
 
     /** Returns the number of keys that are left for an operator to decide. */

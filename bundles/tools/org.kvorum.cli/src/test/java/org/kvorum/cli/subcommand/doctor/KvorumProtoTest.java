@@ -53,7 +53,7 @@ final class KvorumProtoTest {
     private static final String MEMBER_TEXT =
             "{ID: 2 name: 'm' peerURLs: ['p1', 'p2'] clientURLs: 'c' isLearner: true}";
     private static final String REPORT_TEXT = """
-            member_id: 18446744073709551615 state: HELD_BACK detail: 'd' term: 2 applied_index: 3 revision: 4
+            member_id: 18446744073709551615 state: BACKOFF detail: 'd' term: 2 applied_index: 3 revision: 4
             db_size_in_use_bytes: 5 cluster_id: 6 forced_out: 10 defragmentation: WAITING write_latency_ms: 11
             replacements {key: 8 value {voter: true repairs: 12 time_seconds: 9}} pending_replacements
             """ + MEMBER_TEXT;
@@ -206,7 +206,7 @@ final class KvorumProtoTest {
     private static RepairReport report(String flag, long token) {
         return new RepairReport(
                 -1,
-                RepairReport.State.HELD_BACK,
+                RepairReport.State.BACKOFF,
                 "d",
                 2,
                 flag.equals("blank"),

@@ -38,11 +38,11 @@ abstract class HistoryContract {
 
         assertThat(withoutTimes(ctl.ok(undo + " --dry-run --yes"))).isEqualTo("""
                 From revision %d back to revision %d:
-                  change    a/changed (2 B -> 1 B)
+                  revert    a/changed (2 B -> 1 B)
                   delete    a/created (1 B)
                   restore   a/deleted (1 B)
-                To restore: 1. To change: 1. To delete: 1.
-                Changing and deleting keys reverts newer writes; --only-deleted keeps them.
+                To restore: 1. To revert: 1. To delete: 1.
+                Reverting and deleting keys discards newer writes; --only-deleted keeps them.
                 """.formatted(then + 5, then));
         assertThat(ctl.answering(() -> "y\n").fails(1, undo)).contains("nothing was written");
         assertThat(ctl.revision()).isEqualTo(then + 5);
