@@ -49,8 +49,10 @@ public final class HttpPeerClient implements PeerClient {
     /** The path of the request for a database; the ID of the receiver follows, in hexadecimal. */
     public static final String DATABASE_PATH = "/kvorum/database/";
 
-    private static final String COMPACTED = "mvcc: required revision has been compacted";
-    private static final String FUTURE = "mvcc: required revision is a future revision";
+    /** The error texts of {@code /members/hashkv}. */
+    public static final String COMPACTED = "mvcc: required revision has been compacted";
+
+    public static final String FUTURE = "mvcc: required revision is a future revision";
 
     private final PeerLoop loop;
     private final HttpRequests requests;

@@ -4,6 +4,8 @@ package org.kvorum.transport.peer;
 import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.Nullable;
@@ -74,6 +76,14 @@ public final class StreamOutlet {
             logged(LOG.atWarn(), "closed TCP streaming connection with remote peer");
             before.close();
         }
+        channel.pipeline().addLast(new ChannelInboundHandlerAdapter() {
+            @Override
+            public void channelWritabilityChanged(ChannelHandlerContext context) {
+                if (channel.isWritable()) {
+                    drain();
+                }
+            }
+        });
         channel.closeFuture().addListener(done -> lost(attached));
         activity.succeeded();
         logged(LOG.atInfo(), "established TCP streaming connection with remote peer");
@@ -83,7 +93,7 @@ public final class StreamOutlet {
     }
 
     /** Writes queued messages while the connection has space. Called when its buffers are empty. */
-    public void drain() {
+    private void drain() {
         var attached = attachment;
         if (attached == null) {
             return;

@@ -1,63 +1,50 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.transport.server;
 
-import io.netty.buffer.Unpooled;
-import io.netty.handler.codec.http.DefaultFullHttpResponse;
-import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaderNames;
-import io.netty.handler.codec.http.HttpResponseStatus;
-import io.netty.handler.codec.http.HttpUtil;
-import io.netty.handler.codec.http.HttpVersion;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.http.web.HttpBody;
+import org.kvorum.http.web.HttpExchange;
 import org.kvorum.text.Json;
-import org.kvorum.transport.net.PeerHeaders;
 
-/** Creates responses with the strings of Go's HTTP server, because peers compare them. */
+/** Responds with the strings of Go's HTTP server, because peers compare them. */
 final class HttpResponses {
     private HttpResponses() {}
 
-    /** Returns a plain-text response with a trailing newline. */
-    static FullHttpResponse text(int status, String text) {
-        var response = of(status, "text/plain; charset=utf-8", Bytes.utf8(text + "\n"));
-        response.headers().set("X-Content-Type-Options", "nosniff");
-        return response;
+    /** Responds with plain text and a trailing newline. */
+    static void text(HttpExchange exchange, int status, String text) {
+        exchange.text(status, text + "\n");
     }
 
-    static FullHttpResponse notFound() {
-        return text(404, "404 page not found");
+    static void notFound(HttpExchange exchange) {
+        text(exchange, 404, "404 page not found");
     }
 
-    static FullHttpResponse methodNotAllowed(String allowed) {
-        var response = text(405, "Method Not Allowed");
-        response.headers().set(HttpHeaderNames.ALLOW, allowed);
-        return response;
+    /** Returns whether the request has this method. Otherwise, responds with 405. */
+    static boolean allow(HttpExchange exchange, String method) {
+        if (exchange.method().equals(method)) {
+            return true;
+        }
+        exchange.header(HttpHeaderNames.ALLOW, method);
+        text(exchange, 405, "Method Not Allowed");
+        return false;
     }
 
-    /** Returns an error as a JSON object, without a newline. */
-    static FullHttpResponse error(int status, String message) {
-        return of(status, "application/json", Bytes.utf8("{\"message\":" + Json.encodeHtmlSafe(message) + "}"));
+    static void json(HttpExchange exchange, int status, String json) {
+        exchange.answer(status, "application/json", Bytes.utf8(json));
     }
 
-    static FullHttpResponse internalError() {
-        return error(500, "Internal Server Error");
+    /** Responds with an error as a JSON object, without a newline. */
+    static void error(HttpExchange exchange, int status, String message) {
+        json(exchange, status, "{\"message\":" + Json.encodeHtmlSafe(message) + "}");
     }
 
-    static FullHttpResponse noContent() {
-        return new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.NO_CONTENT);
+    static void internalError(HttpExchange exchange) {
+        error(exchange, 500, "Internal Server Error");
     }
 
-    static FullHttpResponse of(int status, String contentType, Bytes body) {
-        var response = new DefaultFullHttpResponse(
-                HttpVersion.HTTP_1_1,
-                HttpResponseStatus.valueOf(status),
-                Unpooled.wrappedBuffer(body.backingArray(), body.backingOffset(), body.length()));
-        response.headers().set(HttpHeaderNames.CONTENT_TYPE, contentType);
-        HttpUtil.setContentLength(response, body.length());
-        return response;
-    }
-
-    static FullHttpResponse withCluster(FullHttpResponse response, PeerHeaders headers) {
-        response.headers().set(PeerHeaders.CLUSTER_ID, headers.clusterId());
-        return response;
+    /** Returns a receiver that discards the body, and responds at its end. */
+    static HttpBody afterBody(Runnable respond) {
+        return HttpBody.whole(0, empty -> respond.run(), discarded -> respond.run());
     }
 }

@@ -13,13 +13,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Consumer;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.MemoryBudget.Share;
 import org.kvorum.api.env.Origin;
 import org.kvorum.api.transport.PeerService;
 import org.kvorum.api.transport.RecoveringPeerHandler;
+import org.kvorum.http.web.HttpBody;
+import org.kvorum.http.web.HttpExchange;
+import org.kvorum.http.web.HttpRouter;
 import org.kvorum.sockets.ConnectionLimiter;
 import org.kvorum.sockets.FailedWrites;
 import org.kvorum.sockets.ListenFailure;
@@ -48,7 +50,7 @@ public final class PeerPort implements AutoCloseable {
     private volatile @Nullable RaftEndpoints raft;
 
     /** Selects the receiver of each request's body. */
-    private volatile Function<PeerExchange, RequestBody> router = PeerPort::refuse;
+    private volatile HttpRouter router = PeerPort::refuse;
 
     /**
      * Creates a port that does not listen yet.
@@ -94,7 +96,8 @@ public final class PeerPort implements AutoCloseable {
     public void serve(TransportContext local, Directory directory, PeerService service) {
         var endpoints = new RaftEndpoints(local, directory);
         raft = endpoints;
-        router = new PeerRouter(endpoints, new PeerRequestEndpoints(local, service))::open;
+        var requests = new PeerRequestEndpoints(local, service);
+        router = exchange -> Objects.requireNonNullElseGet(endpoints.open(exchange), () -> requests.open(exchange));
     }
 
     /** Responds for a member that waits for its repair, from now on. */
@@ -112,9 +115,8 @@ public final class PeerPort implements AutoCloseable {
                 .receiveSnapshots(endpoints);
     }
 
-    static RequestBody refuse(PeerExchange exchange) {
-        Runnable answer = () -> exchange.answer(HttpResponses.text(503, "the member is starting; try again"));
-        return new GatheredBody(0, body -> answer.run(), answer);
+    static HttpBody refuse(HttpExchange exchange) {
+        return HttpResponses.afterBody(() -> HttpResponses.text(exchange, 503, "the member is starting; try again"));
     }
 
     /** Returns the addresses of the port. */
@@ -139,7 +141,7 @@ public final class PeerPort implements AutoCloseable {
                                 FailedWrites.INSTANCE,
                                 new ReceivingTimeout(REQUEST_SECONDS),
                                 new PeerConnection(
-                                        exchange -> router.apply(exchange),
+                                        exchange -> router.open(exchange),
                                         environment.memory().pool(Share.CONNECTIONS),
                                         broken));
             }

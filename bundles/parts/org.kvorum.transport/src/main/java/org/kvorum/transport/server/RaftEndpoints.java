@@ -1,16 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.transport.server;
 
-import io.netty.handler.codec.http.DefaultHttpResponse;
-import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpHeaders;
-import io.netty.handler.codec.http.HttpResponseStatus;
-import io.netty.handler.codec.http.HttpUtil;
-import io.netty.handler.codec.http.HttpVersion;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireFormatException;
+import org.kvorum.http.web.HttpBody;
+import org.kvorum.http.web.HttpExchange;
 import org.kvorum.raft.Message;
 import org.kvorum.raft.RaftCodec;
 import org.kvorum.transport.codec.StreamKind;
@@ -35,43 +34,61 @@ final class RaftEndpoints {
         this.transfers = new IncomingTransfers(local);
     }
 
-    RequestBody pipeline(PeerExchange exchange) {
-        if (refused(exchange, "POST")) {
-            return new GatheredBody(0, body -> {}, () -> {});
-        }
-        introduce(exchange);
-        return new GatheredBody(
-                MESSAGE_BYTES_MAX,
-                body -> post(exchange, body),
-                () -> exchange.answer(answer(400, "error reading raft message")));
+    /** Returns the receiver of the request body; {@code null} if the path belongs to other endpoints. */
+    @Nullable
+    HttpBody open(HttpExchange exchange) {
+        var path = exchange.rawPath();
+        return switch (path) {
+            case "/raft" -> pipeline(exchange);
+            case "/raft/snapshot" -> snapshot(exchange);
+            case ResumeMessage.PATH -> HttpResponses.afterBody(() -> transfer(exchange));
+            default -> path.startsWith("/raft/stream/") ? HttpResponses.afterBody(() -> stream(exchange)) : null;
+        };
     }
 
-    private void post(PeerExchange exchange, Bytes body) {
+    private HttpBody pipeline(HttpExchange exchange) {
+        if (refused(exchange, "POST")) {
+            return HttpBody.IGNORED;
+        }
+        introduce(exchange);
+        return HttpBody.whole(
+                MESSAGE_BYTES_MAX,
+                body -> post(exchange, body),
+                reason -> answer(exchange, 400, "error reading raft message"));
+    }
+
+    private void post(HttpExchange exchange, Bytes body) {
         Message message;
         try {
             message = RaftCodec.decodeMessage(body);
         } catch (WireFormatException e) {
-            exchange.answer(answer(400, "error unmarshalling raft message"));
+            answer(exchange, 400, "error unmarshalling raft message");
             sender(exchange).ifPresent(id -> local.traffic().receiveFailed(id));
             return;
         }
         local.traffic().received(message.from(), body.length());
-        exchange.answer(process(message));
+        process(exchange, message, taken -> {});
     }
 
-    /** Passes a message to the member, after checking its sender and receiver. */
-    FullHttpResponse process(Message message) {
+    /**
+     * Passes a message to the member, after checking its sender and receiver, and responds.
+     *
+     * @param outcome learns whether the member has taken the message, before the peer does
+     */
+    void process(HttpExchange exchange, Message message, Consumer<Boolean> outcome) {
         var refusal = refusal(message);
-        if (refusal.isPresent()) {
+        boolean taken = refusal.isEmpty() && local.handler().process(message);
+        outcome.accept(taken);
+        exchange.header(PeerHeaders.CLUSTER_ID, local.headers().clusterId());
+        if (taken) {
+            exchange.empty(204);
+        } else if (refusal.isPresent()) {
             // etcd responds with 403 in both cases, and an etcd sender then stops as if it had been removed.
-            int status = refusal.get().equals(PeerHeaders.WRONG_RECEIVER) ? 412 : 403;
-            return HttpResponses.withCluster(HttpResponses.error(status, refusal.get()), local.headers());
+            HttpResponses.error(exchange, refusal.get().equals(PeerHeaders.WRONG_RECEIVER) ? 412 : 403, refusal.get());
+        } else {
+            local.traffic().receiveFailed(message.from());
+            HttpResponses.text(exchange, 500, "error processing raft message");
         }
-        if (local.handler().process(message)) {
-            return HttpResponses.withCluster(HttpResponses.noContent(), local.headers());
-        }
-        local.traffic().receiveFailed(message.from());
-        return answer(500, "error processing raft message");
     }
 
     /** Returns the reason to reject a message, or empty. */
@@ -82,11 +99,11 @@ final class RaftEndpoints {
         return message.to() == local.options().localId() ? Optional.empty() : Optional.of(PeerHeaders.WRONG_RECEIVER);
     }
 
-    void stream(PeerExchange exchange) {
+    private void stream(HttpExchange exchange) {
         if (refused(exchange, "GET")) {
             return;
         }
-        var path = exchange.path();
+        var path = exchange.rawPath();
         int slash = path.lastIndexOf('/');
         var directoryPath = path.substring(0, slash + 1);
         StreamKind kind = null;
@@ -96,59 +113,61 @@ final class RaftEndpoints {
             }
         }
         if (kind == null) {
-            exchange.answer(streamAnswer(404, "invalid path"));
+            streamAnswer(exchange, 404, "invalid path");
             return;
         }
         var from = PeerHeaders.id(path.substring(slash + 1));
         if (from.isEmpty()) {
-            exchange.answer(streamAnswer(404, "invalid from"));
+            streamAnswer(exchange, 404, "invalid from");
             return;
         }
         attach(exchange, kind, from.get());
     }
 
-    private void attach(PeerExchange exchange, StreamKind kind, long from) {
+    private void attach(HttpExchange exchange, StreamKind kind, long from) {
         if (local.handler().isRemoved(from)) {
-            exchange.answer(streamAnswer(410, "removed member"));
+            streamAnswer(exchange, 410, "removed member");
             return;
         }
         var peer = directory.peer(from);
         if (peer == null) {
             // A member that was added is known to others before this one has applied its addition.
             introduce(exchange);
-            exchange.answer(streamAnswer(404, "error sender not found"));
+            streamAnswer(exchange, 404, "error sender not found");
             return;
         }
-        if (!local.headers().localId().equals(exchange.request().headers().get(PeerHeaders.TO))) {
-            exchange.answer(streamAnswer(412, PeerHeaders.TO_MISMATCH));
+        if (!local.headers().localId().equals(exchange.requestHeaders().get(PeerHeaders.TO))) {
+            streamAnswer(exchange, 412, PeerHeaders.TO_MISMATCH);
             return;
         }
-        var head = new DefaultHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.OK);
-        head.headers()
-                .set(PeerHeaders.VERSION, local.headers().version())
-                .set(PeerHeaders.CLUSTER_ID, local.headers().clusterId());
-        HttpUtil.setTransferEncodingChunked(head, true);
-        exchange.stream(peer.outlet(kind), head);
+        exchange.header(PeerHeaders.VERSION, local.headers().version());
+        exchange.header(PeerHeaders.CLUSTER_ID, local.headers().clusterId());
+        exchange.connection().pipeline().remove(ReceivingTimeout.class);
+        peer.outlet(kind).attach(exchange.takeOver());
         peer.cameAlive();
     }
 
-    RequestBody snapshot(PeerExchange exchange) {
+    private HttpBody snapshot(HttpExchange exchange) {
         if (refused(exchange, "POST")) {
-            return new GatheredBody(0, body -> {}, () -> {});
+            return HttpBody.IGNORED;
         }
         introduce(exchange);
         return new SnapshotReceiver(exchange, local, this, transfers);
     }
 
     /** Notifies the sender of a broken transfer where to continue. */
-    void transfer(PeerExchange exchange) {
+    private void transfer(HttpExchange exchange) {
         if (refused(exchange, "GET")) {
             return;
         }
-        var offset = ResumeMessage.transfer(exchange.request().headers()).flatMap(transfers::offset);
-        var answer = offset.isPresent() ? HttpResponses.noContent() : HttpResponses.notFound();
-        offset.ifPresent(bytes -> ResumeMessage.setOffset(answer.headers(), bytes));
-        exchange.answer(answer);
+        ResumeMessage.transfer(exchange.requestHeaders())
+                .flatMap(transfers::offset)
+                .ifPresentOrElse(
+                        offset -> {
+                            exchange.header(ResumeMessage.OFFSET, Long.toHexString(offset));
+                            exchange.empty(204);
+                        },
+                        () -> HttpResponses.notFound(exchange));
     }
 
     /** Deletes what waits for a sender. */
@@ -156,26 +175,25 @@ final class RaftEndpoints {
         transfers.close();
     }
 
-    FullHttpResponse answer(int status, String text) {
-        return HttpResponses.withCluster(HttpResponses.text(status, text), local.headers());
+    void answer(HttpExchange exchange, int status, String text) {
+        exchange.header(PeerHeaders.CLUSTER_ID, local.headers().clusterId());
+        HttpResponses.text(exchange, status, text);
     }
 
-    private FullHttpResponse streamAnswer(int status, String text) {
-        var answer = answer(status, text);
+    private void streamAnswer(HttpExchange exchange, int status, String text) {
         // Without this header, the peer assumes an old version that has no streams.
-        answer.headers().set(PeerHeaders.VERSION, local.headers().version());
-        return answer;
+        exchange.header(PeerHeaders.VERSION, local.headers().version());
+        answer(exchange, status, text);
     }
 
-    private boolean refused(PeerExchange exchange, String method) {
-        if (!exchange.is(method)) {
-            exchange.answer(HttpResponses.methodNotAllowed(method));
+    private boolean refused(HttpExchange exchange, String method) {
+        if (!HttpResponses.allow(exchange, method)) {
             return true;
         }
-        var refusal = local.headers().refusal(exchange.request().headers());
+        var refusal = local.headers().refusal(exchange.requestHeaders());
         refusal.ifPresent(text -> {
-            warn(exchange.request().headers(), text);
-            exchange.answer(streamAnswer(412, text));
+            warn(exchange.requestHeaders(), text);
+            streamAnswer(exchange, 412, text);
         });
         return refusal.isPresent();
     }
@@ -200,14 +218,14 @@ final class RaftEndpoints {
                                 : "failed version compatibility check");
     }
 
-    private void introduce(PeerExchange exchange) {
-        var urls = exchange.request().headers().get(PeerHeaders.PEER_URLS);
+    private void introduce(HttpExchange exchange) {
+        var urls = exchange.requestHeaders().get(PeerHeaders.PEER_URLS);
         if (urls != null && !urls.isEmpty()) {
             sender(exchange).ifPresent(id -> directory.introduce(id, List.of(urls.split(","))));
         }
     }
 
-    private static Optional<Long> sender(PeerExchange exchange) {
-        return PeerHeaders.id(exchange.request().headers().get(PeerHeaders.FROM));
+    private static Optional<Long> sender(HttpExchange exchange) {
+        return PeerHeaders.id(exchange.requestHeaders().get(PeerHeaders.FROM));
     }
 }

@@ -2,24 +2,24 @@
 package org.kvorum.transport.server;
 
 import io.netty.handler.codec.http.HttpHeaders;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.transport.PeerCall;
 import org.kvorum.api.transport.RecoveringPeerHandler;
+import org.kvorum.http.web.HttpBody;
+import org.kvorum.http.web.HttpExchange;
 import org.kvorum.transport.net.HttpPeerClient;
 import org.kvorum.transport.net.PeerHeaders;
 import org.kvorum.transport.net.PeerLoop;
 import org.kvorum.transport.net.ResumeMessage;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Responds for a member that waits for its repair. It learns which peers connect, and accepts only snapshots and
  * queries about the repair.
  */
 final class RecoveringEndpoints {
-    private static final Logger LOG = LoggerFactory.getLogger(RecoveringEndpoints.class);
     private static final int URLS_MAX = 8;
 
     private final PeerLoop loop;
@@ -35,33 +35,27 @@ final class RecoveringEndpoints {
         snapshots = endpoints;
     }
 
-    RequestBody open(PeerExchange exchange) {
+    HttpBody open(HttpExchange exchange) {
         var receiver = snapshots;
-        if (receiver != null && exchange.path().equals("/raft/snapshot")) {
-            return receiver.snapshot(exchange);
+        var path = exchange.rawPath();
+        if (receiver != null && (path.equals("/raft/snapshot") || path.equals(ResumeMessage.PATH))) {
+            return Objects.requireNonNull(receiver.open(exchange));
         }
-        if (receiver != null && exchange.path().equals(ResumeMessage.PATH)) {
-            return PeerRouter.noBody(exchange, receiver::transfer);
+        boolean report =
+                path.equals(HttpPeerClient.STATUS_PATH) && exchange.method().equals("GET");
+        if (report || path.startsWith("/raft/stream/")) {
+            callOf(exchange.requestHeaders()).ifPresent(handler::called);
         }
-        boolean report = exchange.path().equals(HttpPeerClient.STATUS_PATH) && exchange.is("GET");
-        if (report || exchange.path().startsWith("/raft/stream/")) {
-            callOf(exchange.request().headers()).ifPresent(handler::called);
-        }
-        return report
-                ? new GatheredBody(0, body -> report(exchange), () -> report(exchange))
-                : PeerPort.refuse(exchange);
+        return report ? HttpResponses.afterBody(() -> report(exchange)) : PeerPort.refuse(exchange);
     }
 
-    private void report(PeerExchange exchange) {
-        var unused = handler.report()
-                .whenComplete((report, failure) -> loop.run(() -> {
-                    if (failure == null) {
-                        exchange.answer(PeerRequestEndpoints.status(Optional.empty(), Optional.of(report)));
-                    } else {
-                        LOG.atWarn().addKeyValue("error", failure.toString()).log("failed to handle a peer request");
-                        exchange.answer(HttpResponses.internalError());
-                    }
-                }));
+    private void report(HttpExchange exchange) {
+        PeerRequestEndpoints.later(
+                loop,
+                exchange,
+                handler.report(),
+                report -> PeerRequestEndpoints.status(exchange, Optional.empty(), Optional.of(report)),
+                HttpResponses::internalError);
     }
 
     private static Optional<PeerCall> callOf(HttpHeaders headers) {

@@ -2,7 +2,7 @@
 package org.kvorum.transport.server;
 
 import io.netty.buffer.ByteBuf;
-import io.netty.handler.codec.http.HttpUtil;
+import io.netty.buffer.Unpooled;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
@@ -10,6 +10,8 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireFormatException;
+import org.kvorum.http.web.HttpBody;
+import org.kvorum.http.web.HttpExchange;
 import org.kvorum.raft.Message;
 import org.kvorum.raft.RaftCodec;
 import org.kvorum.transport.net.ResumeMessage;
@@ -23,13 +25,13 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A request that resumes a transfer has only the rest of the database, and a checksum; see {@link ResumeMessage}.
  */
-final class SnapshotReceiver implements RequestBody {
+final class SnapshotReceiver implements HttpBody {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotReceiver.class);
     private static final long MESSAGE_BYTES_MAX = 64 << 20;
     private static final int TRUSTED_BYTES = 1 << 20;
     private static final long WAITING_BYTES_MAX = 8 << 20;
 
-    private final PeerExchange exchange;
+    private final HttpExchange exchange;
     private final TransportContext local;
     private final RaftEndpoints endpoints;
     private final IncomingTransfers transfers;
@@ -49,7 +51,7 @@ final class SnapshotReceiver implements RequestBody {
     private boolean over;
 
     SnapshotReceiver(
-            PeerExchange exchange, TransportContext local, RaftEndpoints endpoints, IncomingTransfers transfers) {
+            HttpExchange exchange, TransportContext local, RaftEndpoints endpoints, IncomingTransfers transfers) {
         this.transfers = transfers;
         this.exchange = exchange;
         this.local = local;
@@ -58,7 +60,12 @@ final class SnapshotReceiver implements RequestBody {
     }
 
     @Override
-    public void part(ByteBuf content) {
+    public void part(Bytes bytes) {
+        receive(Unpooled.wrappedBuffer(bytes.backingArray(), bytes.backingOffset(), bytes.length()));
+    }
+
+    @Override
+    public void receive(ByteBuf content) {
         while (content.isReadable() && message == null && !over) {
             if (fillHead(content)) {
                 headDone();
@@ -102,7 +109,7 @@ final class SnapshotReceiver implements RequestBody {
 
     private void refuse(String what) {
         over = true;
-        exchange.answer(endpoints.answer(400, "failed to decode raft message (" + what + ")"));
+        endpoints.answer(exchange, 400, "failed to decode raft message (" + what + ")");
     }
 
     private void decode(Bytes bytes) {
@@ -111,7 +118,7 @@ final class SnapshotReceiver implements RequestBody {
                 begin(snapshot);
             } else {
                 over = true;
-                exchange.answer(endpoints.answer(400, "wrong raft message type"));
+                endpoints.answer(exchange, 400, "wrong raft message type");
             }
         } catch (WireFormatException e) {
             refuse(String.valueOf(e.getMessage()));
@@ -119,13 +126,13 @@ final class SnapshotReceiver implements RequestBody {
     }
 
     private void begin(Message.InstallSnapshot snapshot) {
-        var offset = ResumeMessage.offset(exchange.request().headers());
+        var offset = ResumeMessage.offset(exchange.requestHeaders());
         // Do not store the database if the member would reject the snapshot at the end anyway.
         if (endpoints.refusal(snapshot).isEmpty()) {
             transfer = open(snapshot, offset).orElse(null);
             if (transfer == null) {
                 over = true;
-                exchange.answer(endpoints.answer(409, "no partial database snapshot to resume"));
+                endpoints.answer(exchange, 409, "no partial database snapshot to resume");
                 return;
             }
         }
@@ -144,11 +151,8 @@ final class SnapshotReceiver implements RequestBody {
 
     /** Begins a transfer, or resumes one at the offset; empty if there is none to resume. */
     private Optional<IncomingTransfers.Transfer> open(Message.InstallSnapshot snapshot, Optional<Long> offset) {
-        var request = exchange.request();
-        var id = ResumeMessage.transfer(request.headers());
-        long rest = HttpUtil.isTransferEncodingChunked(request)
-                ? -1
-                : HttpUtil.getContentLength(request, 0L) - Long.BYTES - headLength;
+        var id = ResumeMessage.transfer(exchange.requestHeaders());
+        long rest = exchange.bodyLength() < 0 ? -1 : exchange.bodyLength() - Long.BYTES - headLength;
         if (offset.isEmpty()) {
             var size = rest < 0 ? OptionalLong.empty() : OptionalLong.of(rest);
             return Optional.of(transfers.begin(id, snapshot, size, this::interrupt));
@@ -174,7 +178,7 @@ final class SnapshotReceiver implements RequestBody {
         target.receivedBytes += bytes;
         waitingBytes += bytes;
         if (WAITING_BYTES_MAX <= waitingBytes) {
-            exchange.channel().config().setAutoRead(false);
+            exchange.connection().config().setAutoRead(false);
         }
         local.files().execute(() -> {
             try {
@@ -189,7 +193,7 @@ final class SnapshotReceiver implements RequestBody {
     private void stored(int bytes, boolean written) {
         waitingBytes -= bytes;
         if (waitingBytes < WAITING_BYTES_MAX / 2) {
-            exchange.channel().config().setAutoRead(true);
+            exchange.connection().config().setAutoRead(true);
         }
         if (!written) {
             // The rest need not be sent.
@@ -205,7 +209,7 @@ final class SnapshotReceiver implements RequestBody {
         }
         over = true;
         if (snapshot == null) {
-            exchange.answer(endpoints.answer(400, "failed to decode raft message (unexpected EOF)"));
+            endpoints.answer(exchange, 400, "failed to decode raft message (unexpected EOF)");
             return;
         }
         var target = transfer;
@@ -234,7 +238,7 @@ final class SnapshotReceiver implements RequestBody {
                     .addKeyValue("error", failure)
                     .log("failed to save incoming database snapshot");
             local.traffic().receivedSnapshots().over(from, false, nanos);
-            exchange.answer(endpoints.answer(500, "failed to save KV snapshot (" + failure + ")"));
+            endpoints.answer(exchange, 500, "failed to save KV snapshot (" + failure + ")");
             return;
         }
         local.traffic().received(from, databaseBytes);
@@ -243,13 +247,12 @@ final class SnapshotReceiver implements RequestBody {
                 .addKeyValue("incoming-snapshot-index", snapshot.snapshot().index())
                 .addKeyValue("bytes", databaseBytes)
                 .log("received and saved database snapshot");
-        var answer = endpoints.process(snapshot);
-        local.traffic().receivedSnapshots().over(from, answer.status().code() == 204, nanos);
-        exchange.answer(answer);
+        endpoints.process(
+                exchange, snapshot, taken -> local.traffic().receivedSnapshots().over(from, taken, nanos));
     }
 
     @Override
-    public void aborted() {
+    public void disconnected() {
         if (over) {
             return;
         }
@@ -270,7 +273,7 @@ final class SnapshotReceiver implements RequestBody {
     }
 
     private void interrupt() {
-        aborted();
-        var unused = exchange.channel().close();
+        disconnected();
+        exchange.abort();
     }
 }

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.http.web;
 
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.ByteBufUtil;
 import java.util.function.Consumer;
 import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.bytes.Bytes;
@@ -29,6 +31,11 @@ public interface HttpBody {
 
     /** Receives a part. */
     void part(Bytes bytes);
+
+    /** Receives a part in the buffer of an HTTP/1.1 connection. The caller owns the buffer; retain it to keep it. */
+    default void receive(ByteBuf buffer) {
+        part(Bytes.wrap(ByteBufUtil.getBytes(buffer)));
+    }
 
     /** Called when the body is complete. */
     void end();

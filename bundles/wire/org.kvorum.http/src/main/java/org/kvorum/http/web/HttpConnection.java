@@ -10,7 +10,9 @@ import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpContent;
+import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
+import io.netty.handler.codec.http.HttpResponse;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
@@ -20,19 +22,25 @@ import io.netty.util.ReferenceCountUtil;
 import java.util.ArrayDeque;
 import java.util.Queue;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.bytes.Bytes;
+import org.kvorum.api.env.MemoryBudget;
 import org.kvorum.http.call.ConnectionMemory;
+import org.kvorum.http.call.ServerErrors;
 import org.kvorum.sockets.BadRequest;
 import org.kvorum.sockets.RequestDecoder;
 import org.kvorum.sockets.UnexpectedErrors;
 
-/** Serves the requests of one connection, one after the other. Runs on the connection's event loop. */
-final class HttpConnection extends ChannelInboundHandlerAdapter {
+/**
+ * Serves the HTTP/1.1 requests of one connection, one after the other. Follows a {@link RequestDecoder} and a response
+ * encoder in the pipeline, and runs on the connection's event loop. The protected methods are the policy of the client
+ * port; a port with another one overrides them.
+ */
+public class HttpConnection extends ChannelInboundHandlerAdapter {
     private static final int HELD_MAX = 64;
 
     private final HttpRouter router;
     private final ConnectionMemory.Account memory;
     private final Queue<Object> held = new ArrayDeque<>();
+    private @Nullable HttpExchange exchange;
     private @Nullable HttpBody body;
     private boolean bodyComplete;
     private boolean answeredEarly;
@@ -58,6 +66,14 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         this.memory = memory;
     }
 
+    /**
+     * Creates a handler that has no memory for pipelined requests, and closes the connection if one arrives. The
+     * subclass must override {@link #use}.
+     */
+    protected HttpConnection(HttpRouter router) {
+        this(router, new ConnectionMemory(new MemoryBudget.Pool(0), new ServerErrors("")).account());
+    }
+
     /** Returns a handler that takes the place of this one, with another router. */
     HttpConnection successor(HttpRouter next) {
         last = true;
@@ -78,13 +94,30 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
     }
 
     /** Counts the head and so many bytes of the body. Returns {@code false} if there is not enough memory. */
-    private boolean use(int bodyBytes) {
+    protected boolean use(int bodyBytes) {
         int bytes = headBytes + bodyBytes;
         if (!memory.use(bytes - used)) {
             return false;
         }
         used = bytes;
         return true;
+    }
+
+    /** Rejects a request for whose body {@link #use} has failed. Returns the receiver of the remaining body. */
+    protected HttpBody refuseBody(HttpExchange request, HttpBody receiver) {
+        receiver.refuse(memory.refusal());
+        return receiver;
+    }
+
+    /** Returns whether a part of the current request's body has yet to arrive. */
+    protected final boolean isReceivingBody() {
+        return !bodyComplete && exchange != null && exchange.bodyLength() != 0;
+    }
+
+    /** Writes the last part of a response, or the whole response. Called on the thread that responds. */
+    protected void finish(ChannelHandlerContext ctx, HttpObject part, boolean keepAlive) {
+        var unused =
+                ctx.writeAndFlush(part).addListener(keepAlive ? done -> answered(ctx) : ChannelFutureListener.CLOSE);
     }
 
     @Override
@@ -143,7 +176,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
      * Stops reading while too many requests, or too large responses, wait. Otherwise, a client that sends without
      * reading would fill the memory.
      */
-    private void regulate(ChannelHandlerContext ctx) {
+    protected void regulate(ChannelHandlerContext ctx) {
         var channel = ctx.channel();
         channel.config().setAutoRead(held.size() < HELD_MAX && channel.isWritable());
     }
@@ -190,10 +223,8 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             refuse(ctx, new BadRequest(503, refusal()).answer());
             return;
         }
-        HttpExchange exchange;
         try {
-            exchange = new HttpExchange(
-                    ctx.channel(), request, new Http1Output(ctx, () -> answering = true, () -> answered(ctx)));
+            exchange = new HttpExchange(ctx.channel(), request, new Output(ctx));
         } catch (IllegalArgumentException e) {
             refuse(ctx, new BadRequest(400, "").answer());
             return;
@@ -218,14 +249,12 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
                 }
             } else if (message instanceof HttpRequest request) {
                 begin(ctx, request);
-            } else if (message instanceof HttpContent content && body != null) {
+            } else if (message instanceof HttpContent content && body != null && exchange != null) {
                 var buffer = content.content();
                 if (buffer.isReadable()) {
-                    var bytes = new byte[buffer.readableBytes()];
-                    buffer.readBytes(bytes);
-                    body.part(Bytes.wrap(bytes));
+                    body.receive(buffer);
                     if (!use(body.bytes())) {
-                        body.refuse(memory.refusal());
+                        body = refuseBody(exchange, body);
                     }
                 }
                 if (content instanceof LastHttpContent) {
@@ -250,6 +279,7 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
         }
         answeredEarly = false;
         answering = false;
+        exchange = null;
         body = null;
         headBytes = 0;
         var unused = use(0);
@@ -269,5 +299,38 @@ final class HttpConnection extends ChannelInboundHandlerAdapter {
             closeUnlessAnswering(ctx);
         }
         regulate(ctx);
+    }
+
+    /** A response, for which the connection is reserved. */
+    private final class Output implements HttpOutput {
+        private final ChannelHandlerContext ctx;
+
+        Output(ChannelHandlerContext ctx) {
+            this.ctx = ctx;
+        }
+
+        @Override
+        public void write(HttpObject next) {
+            answering = true;
+            var unused = next instanceof HttpResponse
+                    ? ctx.write(next, ctx.voidPromise())
+                    : ctx.writeAndFlush(next, ctx.voidPromise());
+        }
+
+        @Override
+        public void end(HttpObject part, boolean keepAlive) {
+            answering = true;
+            finish(ctx, part, keepAlive);
+        }
+
+        @Override
+        public boolean isReady() {
+            return ctx.channel().isWritable();
+        }
+
+        @Override
+        public void abort() {
+            close(ctx);
+        }
     }
 }

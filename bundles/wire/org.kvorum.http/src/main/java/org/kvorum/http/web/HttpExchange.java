@@ -12,6 +12,7 @@ import io.netty.handler.codec.http.HttpHeaders;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponse;
+import io.netty.handler.codec.http.HttpResponseEncoder;
 import io.netty.handler.codec.http.HttpResponseStatus;
 import io.netty.handler.codec.http.HttpUtil;
 import io.netty.handler.codec.http.HttpVersion;
@@ -87,7 +88,7 @@ public final class HttpExchange {
     }
 
     /** Returns the path with its escape sequences. */
-    String rawPath() {
+    public String rawPath() {
         return uri.rawPath();
     }
 
@@ -108,6 +109,21 @@ public final class HttpExchange {
     /** Returns the first value of a header of the request; {@code null} if there is none. Ignores case. */
     public @Nullable String requestHeader(String name) {
         return request.headers().get(name);
+    }
+
+    /** Returns all headers of the request. Do not change them. */
+    public HttpHeaders requestHeaders() {
+        return request.headers();
+    }
+
+    /** Returns the length of the body that an HTTP/1.1 request announces, in bytes; -1 if it is chunked. */
+    public long bodyLength() {
+        return HttpUtil.isTransferEncodingChunked(request) ? -1 : HttpUtil.getContentLength(request, 0L);
+    }
+
+    /** Returns the connection. Over HTTP/2, other requests use it too. */
+    public Channel connection() {
+        return connection;
     }
 
     /** Returns whether the client accepts a response that is compressed with gzip. */
@@ -218,6 +234,16 @@ public final class HttpExchange {
         prepare(response, contentType);
         HttpUtil.setTransferEncodingChunked(response, chunked);
         output.write(response);
+    }
+
+    /**
+     * Starts an endless HTTP/1.1 response with the status 200, and removes the HTTP encoder. The caller writes encoded
+     * chunks to the returned connection, flushes it and closes it. Event loop only.
+     */
+    public Channel takeOver() {
+        begin(200, "");
+        connection.pipeline().remove(HttpResponseEncoder.class);
+        return connection;
     }
 
     /** Sends a part immediately. */

@@ -1,19 +1,22 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.http.web;
 
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import java.util.Arrays;
 import java.util.function.Consumer;
 import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.bytes.Bytes;
 
 /** Collects a body up to a limit and passes it on in one piece, or rejects it with a reason. */
 final class WholeBody implements HttpBody {
+    private static final byte[] NOTHING = {};
+
     private final int bytesMax;
     private final Consumer<Bytes> whenComplete;
     private final Consumer<String> whenRefused;
-    private ByteArrayOutputStream gathered = new ByteArrayOutputStream();
+    private byte[] gathered = NOTHING;
+    private int length;
     private String refusal = "";
 
     WholeBody(int bytesMax, Consumer<Bytes> whenComplete, Consumer<String> whenRefused) {
@@ -24,23 +27,31 @@ final class WholeBody implements HttpBody {
 
     @Override
     public void part(Bytes bytes) {
+        receive(Unpooled.wrappedBuffer(bytes.backingArray(), bytes.backingOffset(), bytes.length()));
+    }
+
+    @Override
+    public void receive(ByteBuf buffer) {
+        int count = buffer.readableBytes();
         if (!refusal.isEmpty()) {
             return;
         }
-        if (bytes.length() > bytesMax - gathered.size()) {
+        if (count > bytesMax - length) {
             refuse("request body is larger than " + bytesMax + " bytes");
             return;
         }
-        try {
-            bytes.writeTo(gathered);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        if (count > gathered.length - length) {
+            gathered =
+                    Arrays.copyOf(gathered, (int) Math.min(bytesMax, Math.max(2L * gathered.length, length + count)));
         }
+        buffer.readBytes(gathered, length, count);
+        length += count;
     }
 
     private void refuse(String reason) {
         refusal = reason;
-        gathered = new ByteArrayOutputStream(0);
+        gathered = NOTHING;
+        length = 0;
     }
 
     @Override
@@ -50,7 +61,7 @@ final class WholeBody implements HttpBody {
 
     @Override
     public int bytes() {
-        return gathered.size();
+        return length;
     }
 
     @Override
@@ -63,8 +74,9 @@ final class WholeBody implements HttpBody {
         if (!refusal.isEmpty()) {
             whenRefused.accept(refusal);
         } else {
-            var whole = Bytes.wrap(gathered.toByteArray());
-            gathered = new ByteArrayOutputStream(0);
+            var whole = Bytes.wrap(gathered, 0, length);
+            gathered = NOTHING;
+            length = 0;
             whenComplete.accept(whole);
         }
     }
