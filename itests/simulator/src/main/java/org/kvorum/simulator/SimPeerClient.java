@@ -12,11 +12,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.kv.KvHash;
-import org.kvorum.api.member.MemberStatus;
-import org.kvorum.api.member.RepairReport;
+import org.kvorum.api.member.Inspection;
 import org.kvorum.api.transport.PeerClient;
 import org.kvorum.api.transport.PeerLeaseResponse;
 import org.kvorum.api.transport.PeerQuery;
+import org.kvorum.api.transport.PeerService;
 import org.kvorum.api.transport.PeerUnavailableException;
 import org.kvorum.api.transport.PeerVersions;
 import org.kvorum.api.transport.PromoteReply;
@@ -130,14 +130,6 @@ final class SimPeerClient implements PeerClient {
     }
 
     @Override
-    public CompletionStage<MemberStatus> status(List<String> urls, Duration timeout) {
-        return ask(
-                urls,
-                timeout,
-                target -> CompletableFuture.completedFuture(target.service().status()));
-    }
-
-    @Override
     public CompletionStage<PeerLeaseResponse> renewLease(List<String> urls, long leaseId, Duration timeout) {
         return ask(urls, timeout, target -> target.service().renewLease(leaseId));
     }
@@ -164,10 +156,10 @@ final class SimPeerClient implements PeerClient {
     }
 
     @Override
-    public CompletionStage<Optional<RepairReport>> repairReport(List<String> urls, Duration timeout) {
+    public CompletionStage<Inspection> inspect(List<String> urls, Duration timeout) {
         var report = network.idleAt(urls)
                 .map(idle -> exchange(idle.machine(), idle.loop(), timeout, () -> report(idle), loop().orElseThrow()))
-                .orElseGet(() -> ask(urls, timeout, target -> target.service().repairReport()));
+                .orElseGet(() -> ask(urls, timeout, target -> inspection(target.service())));
         return report.whenComplete((answer, failure) -> {
             if (owner != null) {
                 owner.answered(urls, failure == null);
@@ -175,11 +167,16 @@ final class SimPeerClient implements PeerClient {
         });
     }
 
-    private CompletionStage<Optional<RepairReport>> report(SimListener.Idle idle) {
+    private static CompletionStage<Inspection> inspection(PeerService service) {
+        var status = Optional.of(service.status()).filter(own -> own.revision() != 0);
+        return service.repairReport().thenApply(report -> Inspection.forPeers(status, report));
+    }
+
+    private CompletionStage<Inspection> report(SimListener.Idle idle) {
         if (owner != null) {
             idle.handler().called(owner.callTo(0));
         }
-        return idle.handler().report().thenApply(Optional::of);
+        return idle.handler().report().thenApply(report -> Inspection.forPeers(Optional.empty(), Optional.of(report)));
     }
 
     @Override

@@ -6,6 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.extension.SupervisedMember;
+import org.kvorum.api.member.Inspection;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MaintenanceStatus.Defragmentation;
 import org.kvorum.api.member.MemberInfo;
@@ -83,7 +84,8 @@ final class DefragmentationTask implements MaintenanceTask {
     private CompletionStage<Optional<Boolean>> isActive(MemberInfo other) {
         return supervised
                 .peers()
-                .repairReport(other.peerUrls(), TIMEOUT)
+                .inspect(other.peerUrls(), TIMEOUT)
+                .thenApply(Inspection::report)
                 .thenApply(report -> Optional.of(
                         report.isPresent() && report.get().maintenance().defragmentation() == Defragmentation.ACTIVE));
     }

@@ -27,8 +27,8 @@ record PeerObservation(
 
     /** Queries the peer with requests that etcd also serves. Empty or failed if there is no response. */
     static CompletionStage<Optional<PeerObservation>> ask(PeerClient client, List<String> urls) {
-        return client.repairReport(urls, TIMEOUT).thenCompose(told -> {
-            var report = told.orElse(null);
+        return client.inspect(urls, TIMEOUT).thenCompose(told -> {
+            var report = told.report().orElse(null);
             if (report != null && report.memberId() == 0) {
                 return CompletableFuture.completedFuture(Optional.of(new PeerObservation(urls, report, null, false)));
             }

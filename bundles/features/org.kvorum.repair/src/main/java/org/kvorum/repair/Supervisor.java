@@ -15,6 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.kvorum.api.extension.SupervisedMember;
+import org.kvorum.api.member.Inspection;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MaintenanceStatus;
 import org.kvorum.api.member.MemberFault;
@@ -177,8 +178,10 @@ final class Supervisor {
     /** Does not delay the round: a member that does not respond must not delay the tasks. */
     private void ask(MemberInfo other) {
         if (asked.add(other.id())) {
-            var unused = PeerQueries.of(
-                            List.of(other), one -> supervised.peers().repairReport(one.peerUrls(), TIMEOUT))
+            var unused = PeerQueries.of(List.of(other), one -> supervised
+                            .peers()
+                            .inspect(one.peerUrls(), TIMEOUT)
+                            .thenApply(Inspection::report))
                     .thenAcceptAsync(
                             responses -> {
                                 asked.remove(other.id());

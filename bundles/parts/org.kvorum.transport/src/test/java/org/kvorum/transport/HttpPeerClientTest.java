@@ -60,7 +60,7 @@ final class HttpPeerClientTest {
         assertThat(members.members()).isEqualTo(node.members());
         assertThat(get(client.version(urls, TIMEOUT))).isEqualTo(new PeerVersions("3.7.5", "3.7.0", "3.7.0"));
         assertThat(get(client.downgradeEnabled(urls, TIMEOUT))).isTrue();
-        assertThat(get(client.status(urls, TIMEOUT))).isEqualTo(node.status());
+        assertThat(get(client.inspect(urls, TIMEOUT)).status()).contains(node.status());
     }
 
     @Test

@@ -6,9 +6,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.kvorum.api.kv.KvHash;
+import org.kvorum.api.member.Inspection;
 import org.kvorum.api.member.MemberInfo;
-import org.kvorum.api.member.MemberStatus;
-import org.kvorum.api.member.RepairReport;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.raft.Message;
 import org.osgi.annotation.versioning.ProviderType;
@@ -26,8 +25,11 @@ public interface PeerClient extends AutoCloseable {
     /** Requests the versions ({@code GET /version}). */
     CompletionStage<PeerVersions> version(List<String> urls, Duration timeout);
 
-    /** Requests the state of a Kvorum member ({@code GET /kvorum/status}). The alarms are missing. */
-    CompletionStage<MemberStatus> status(List<String> urls, Duration timeout);
+    /**
+     * Requests the {@linkplain Inspection#forPeers status and repair report} of a member ({@code GET /kvorum/status}).
+     * Both are empty for an etcd member.
+     */
+    CompletionStage<Inspection> inspect(List<String> urls, Duration timeout);
 
     /** Renews a lease ({@code POST /leases}). */
     CompletionStage<PeerLeaseResponse> renewLease(List<String> urls, long leaseId, Duration timeout);
@@ -47,12 +49,6 @@ public interface PeerClient extends AutoCloseable {
 
     /** Requests whether a downgrade is running ({@code GET /downgrade/enabled}). */
     CompletionStage<Boolean> downgradeEnabled(List<String> urls, Duration timeout);
-
-    /**
-     * Requests the report of a member with {@code --auto-repair} ({@code GET /kvorum/status}); empty if the member
-     * responds that it has none.
-     */
-    CompletionStage<Optional<RepairReport>> repairReport(List<String> urls, Duration timeout);
 
     /**
      * Requests a member with {@code --auto-repair} to send its database to another one ({@code POST /kvorum/database}).

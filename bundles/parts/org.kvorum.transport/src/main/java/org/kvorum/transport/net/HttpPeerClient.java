@@ -25,8 +25,6 @@ import java.util.function.Supplier;
 import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.member.Inspection;
 import org.kvorum.api.member.MemberInfo;
-import org.kvorum.api.member.MemberStatus;
-import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.transport.PeerClient;
 import org.kvorum.api.transport.PeerLeaseResponse;
 import org.kvorum.api.transport.PeerQuery;
@@ -62,7 +60,7 @@ public final class HttpPeerClient implements PeerClient {
     /**
      * Creates a client. Its {@link #close} runs the given task.
      *
-     * @param stamp adds the headers that identify who requests a report
+     * @param stamp adds the headers that identify who requests a status
      */
     public HttpPeerClient(PeerLoop loop, HttpRequests requests, Consumer<HttpHeaders> stamp, Runnable close) {
         this.stamp = stamp;
@@ -86,16 +84,6 @@ public final class HttpPeerClient implements PeerClient {
             expectOk(reply);
             var json = JsonParser.parseString(reply.text()).getAsJsonObject();
             return new PeerVersions(text(json, "etcdserver"), text(json, "etcdcluster"), text(json, "storage"));
-        });
-    }
-
-    @Override
-    public CompletionStage<MemberStatus> status(List<String> urls, Duration timeout) {
-        return ask(urls, timeout, () -> get(STATUS_PATH), reply -> {
-            expectOk(reply);
-            return Inspection.decode(reply.body())
-                    .status()
-                    .orElseThrow(() -> new PeerUnavailableException("the member has no usable store"));
         });
     }
 
@@ -182,7 +170,7 @@ public final class HttpPeerClient implements PeerClient {
     }
 
     @Override
-    public CompletionStage<Optional<RepairReport>> repairReport(List<String> urls, Duration timeout) {
+    public CompletionStage<Inspection> inspect(List<String> urls, Duration timeout) {
         Supplier<FullHttpRequest> request = () -> {
             var get = get(STATUS_PATH);
             stamp.accept(get.headers());
@@ -190,10 +178,10 @@ public final class HttpPeerClient implements PeerClient {
         };
         return ask(urls, timeout, request, reply -> {
             if (reply.status() == 404) {
-                return Optional.empty();
+                return Inspection.forPeers(Optional.empty(), Optional.empty());
             }
             expectOk(reply);
-            return Inspection.decode(reply.body()).report();
+            return Inspection.decode(reply.body());
         });
     }
 

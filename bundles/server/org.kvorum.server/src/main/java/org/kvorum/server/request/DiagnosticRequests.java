@@ -58,8 +58,9 @@ public record DiagnosticRequests(
         var answers = membership.members().stream()
                 .filter(member -> member.id() != reporter.memberId())
                 .map(member -> peers.client()
-                        .status(member.peerUrls(), STATUS_TIMEOUT)
-                        .<Optional<MemberStatus>>handle((status, failure) -> Optional.ofNullable(status))
+                        .inspect(member.peerUrls(), STATUS_TIMEOUT)
+                        .<Optional<MemberStatus>>handle(
+                                (peer, failure) -> failure == null ? peer.status() : Optional.empty())
                         .toCompletableFuture())
                 .toList();
         return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))

@@ -42,9 +42,10 @@ public record RecoveryRequests(
     public CompletionStage<Void> sendDatabase(long to) {
         var urls = membership.member(to).map(MemberInfo::peerUrls).orElse(List.of());
         return peers.client()
-                .repairReport(urls, TIMEOUT)
-                .thenCompose(report -> {
-                    if (report.filter(told -> told.state() == RepairReport.State.REPAIRING && told.memberId() == 0)
+                .inspect(urls, TIMEOUT)
+                .thenCompose(peer -> {
+                    if (peer.report()
+                            .filter(told -> told.state() == RepairReport.State.REPAIRING && told.memberId() == 0)
                             .isEmpty()) {
                         throw new IllegalStateException("member " + Long.toHexString(to) + " does not need a snapshot");
                     }
