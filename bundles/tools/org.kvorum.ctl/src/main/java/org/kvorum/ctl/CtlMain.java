@@ -8,7 +8,6 @@ import java.io.IOException;
 import java.nio.channels.Channels;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.util.List;
 import java.util.Map;
 import org.kvorum.cli.Commands;
@@ -23,11 +22,11 @@ public final class CtlMain {
     private CtlMain() {}
 
     /** Runs one command line and exits the process with its exit code. */
-    public static void main(String[] words) throws IOException, GeneralSecurityException {
+    public static void main(String[] words) throws IOException {
         // The client logs with SLF4J, which has no provider here and would say so on standard error.
         System.setProperty("slf4j.internal.verbosity", "ERROR");
         if (Boolean.getBoolean("kvorumctl.training")) {
-            CtlTrainingRun.run();
+            CtlTrainingRun.run(words[0], words[1], words[2], words[3]);
             return;
         }
         var exit = new Exit();

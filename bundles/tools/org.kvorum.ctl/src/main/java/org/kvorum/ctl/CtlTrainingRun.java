@@ -2,15 +2,12 @@
 package org.kvorum.ctl;
 
 import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
-import java.security.GeneralSecurityException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Runs a few commands against a server in this process, so that the JVM loads the classes for its class-data cache. */
+/** Runs a few commands against a temporary member, so that the JVM loads the classes for its class-data cache. */
 final class CtlTrainingRun {
     private static final List<List<String>> LINES = List.of(
             List.of("put", "key", "value"),
@@ -21,35 +18,31 @@ final class CtlTrainingRun {
             List.of("member", "list"),
             List.of("endpoint", "health"),
             List.of("endpoint", "status", "-w", "table"),
-            List.of("lease", "grant", "60"),
-            List.of("get", "--no-such-flag"));
+            List.of("lease", "grant", "60"));
 
     private CtlTrainingRun() {}
 
-    static void run() throws IOException, GeneralSecurityException {
-        try (var server = TrainingServer.plain()) {
-            for (var words : LINES) {
-                run(words, "--endpoints=" + server.endpoint());
-            }
+    /**
+     * Runs the commands. The certificate is also the CA.
+     *
+     * @throws IOException if a command fails, because the cache would be incomplete
+     */
+    static void run(String plainUrl, String secureUrl, String certificate, String key) throws IOException {
+        for (var words : LINES) {
+            run(words, plainUrl, true);
         }
-        Path pem = Files.createTempFile("kvorumctl", ".pem");
-        Path key = Files.createTempFile("kvorumctl", ".key");
-        try (var server = TrainingServer.secure(pem, key)) {
-            run(
-                    List.of("get", "key", "--cacert=" + pem, "--cert=" + pem, "--key=" + key),
-                    "--endpoints=" + server.endpoint());
-        } finally {
-            Files.delete(pem);
-            Files.delete(key);
-        }
+        run(List.of("get", "--no-such-flag"), plainUrl, false);
+        run(List.of("get", "key", "--cacert=" + certificate, "--cert=" + certificate, "--key=" + key), secureUrl, true);
     }
 
     /** The script discards the output. The user's variables stay out, because they may contradict the flags. */
-    private static void run(List<String> words, String endpoints) throws IOException {
+    private static void run(List<String> words, String url, boolean valid) throws IOException {
         var all = new ArrayList<>(words);
-        all.add(endpoints);
+        all.add("--endpoints=" + url);
         var variables = new HashMap<>(Map.copyOf(System.getenv()));
         variables.keySet().removeIf(name -> name.startsWith("ETCDCTL_"));
-        var unused = CtlMain.run(all, CtlMain.standardStreams(), variables, new Exit());
+        if (CtlMain.run(all, CtlMain.standardStreams(), variables, new Exit()) != 0 && valid) {
+            throw new IOException("the training run failed at " + all);
+        }
     }
 }

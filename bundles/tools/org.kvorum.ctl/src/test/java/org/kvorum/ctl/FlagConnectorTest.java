@@ -64,14 +64,14 @@ final class FlagConnectorTest {
     @ParameterizedTest
     @ValueSource(strings = {"--keepalive-time=0", "--keepalive-timeout=0", "--dial-timeout=0"})
     void zeroMeansTheDefaultOrNoLimit(String flag) throws IOException {
-        try (var server = TrainingServer.plain()) {
+        try (var server = FixedResponseServer.plain()) {
             assertThat(get(server.endpoint(), flag)).isEqualTo("0 ");
         }
     }
 
     @Test
     void usesTheEndpointThatAnswers() throws IOException {
-        try (var server = TrainingServer.plain()) {
+        try (var server = FixedResponseServer.plain()) {
             assertThat(get("127.0.0.1:1," + server.endpoint())).isEqualTo("0 ");
         }
     }
@@ -88,7 +88,7 @@ final class FlagConnectorTest {
     void saysWhatIsWrongWithTls(@TempDir Path directory) throws Exception {
         Path pem = directory.resolve("cert.pem");
         Path key = directory.resolve("key.pem");
-        try (var server = TrainingServer.secure(pem, key)) {
+        try (var server = FixedResponseServer.secure(pem, key)) {
             String endpoint = server.endpoint();
             String[] all = {"--cacert=" + pem, "--cert=" + pem, "--key=" + key};
             assertThat(get(endpoint, all)).isEqualTo("0 ");
@@ -170,7 +170,7 @@ final class FlagConnectorTest {
                 directory.resolve("client.key"),
                 "-----BEGIN RSA PRIVATE KEY-----\n" + old + "\n-----END RSA PRIVATE KEY-----\n");
 
-        try (var server = TrainingServer.plain()) {
+        try (var server = FixedResponseServer.plain()) {
             assertThat(get("http://" + server.endpoint(), "--cert=" + certificate, "--key=" + file))
                     .isEqualTo("0 ");
         }

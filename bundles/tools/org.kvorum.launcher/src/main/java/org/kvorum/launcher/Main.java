@@ -45,7 +45,8 @@ public final class Main {
         var reader = new SettingsReader(new SystemHost());
         var scratch = System.getProperty("kvorum.training");
         if (scratch != null) {
-            var trainingRun = new TrainingRun(Path.of(scratch), Integer.getInteger("kvorum.training.times", 1));
+            var trainingRun =
+                    new TrainingRun(Path.of(scratch), Integer.getInteger("kvorum.training.times", 1), List.of(args));
             trainingRun.watch();
             start(reader, reader.read(trainingRun.arguments(), Map.of()), trainingRun);
         } else {

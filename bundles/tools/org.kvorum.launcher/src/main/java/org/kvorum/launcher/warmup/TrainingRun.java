@@ -7,6 +7,7 @@ import java.net.ServerSocket;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -28,6 +29,8 @@ import org.slf4j.LoggerFactory;
  * <p>The first start waits for a short training run with a single member. The full training run also has clusters and
  * repeats the common requests, because the script finds the hot methods by their calls. It writes the
  * {@link EarlyClasses}.
+ *
+ * <p>For {@code bin/kvorumctl}, the member only serves the training run of that command, in a child process.
  */
 public final class TrainingRun implements LifecycleListener {
     /**
@@ -46,13 +49,17 @@ public final class TrainingRun implements LifecycleListener {
     private final boolean training;
     private final Set<Integer> ports = new HashSet<>();
     private final URI singleUrl;
+    private final List<String> command;
 
     /**
      * Creates a training run that has all its files in a directory.
      *
      * @param times how often each common request is sent; more than once makes this a full training run
+     * @param command the client to train instead of the member, or empty. Its further arguments are a URL without TLS,
+     *     a URL with mutual TLS, and the files of a certificate, which is also the CA, and of its key
      */
-    public TrainingRun(Path directory, int times) throws IOException {
+    public TrainingRun(Path directory, int times, List<String> command) throws IOException {
+        this.command = command;
         this.directory = directory;
         this.times = times;
         this.training = times > 1;
@@ -61,7 +68,8 @@ public final class TrainingRun implements LifecycleListener {
 
     /** Returns the command line of the member that the process starts with. */
     public List<String> arguments() throws IOException {
-        var flags = flags(SINGLE, singleUrl, freeUrl("http"));
+        // for a client, the peer port creates the certificate
+        var flags = flags(SINGLE, singleUrl, freeUrl(command.isEmpty() ? "http" : "https"));
         // do not use the operator's configurations, which may define more members
         flags.put(
                 Setting.CONFIG_DIR.flag(),
@@ -123,6 +131,9 @@ public final class TrainingRun implements LifecycleListener {
     @Override
     public void beforePlatform(BundleContext context) {
         try {
+            if (!command.isEmpty()) {
+                Runtime.getRuntime().halt(runCommand(context));
+            }
             var single = client(context, SINGLE, singleUrl);
             single.putAndGet();
             single.updateWatchedKeys();
@@ -139,6 +150,25 @@ public final class TrainingRun implements LifecycleListener {
         } catch (IOException | InterruptedException | RuntimeException e) {
             fail(e);
         }
+    }
+
+    /** Returns the exit code of the client. */
+    private int runCommand(BundleContext context) throws IOException, InterruptedException {
+        Readiness.await(context, SINGLE);
+        members(context).withdraw(SINGLE);
+        var urls = List.of(freeUrl("http").toString(), freeUrl("https").toString());
+        var certificate = directory.resolve(SINGLE + "/fixtures/peer/cert.pem").toString();
+        var key = directory.resolve(SINGLE + "/fixtures/peer/key.pem").toString();
+        var flags = flags(SINGLE, URI.create(urls.get(0)), freeUrl("http"));
+        flags.put(Setting.LISTEN_CLIENT_URLS.flag(), String.join(",", urls));
+        flags.put(Setting.CERT_FILE.flag(), certificate);
+        flags.put(Setting.KEY_FILE.flag(), key);
+        flags.put(Setting.TRUSTED_CA_FILE.flag(), certificate);
+        members(context).define(flags);
+        Readiness.await(context, SINGLE);
+        var words = new ArrayList<>(command);
+        words.addAll(List.of(urls.get(0), urls.get(1), certificate, key));
+        return new ProcessBuilder(words).inheritIO().start().waitFor();
     }
 
     private static MemberDefinitions members(BundleContext context) {

@@ -32,7 +32,7 @@ import org.kvorum.proto.etcdserverpb.ResponseHeader;
 import org.kvorum.proto.mvccpb.KeyValue;
 
 /** A server on loopback that responds to each gRPC call with the same message. It serves one connection at a time. */
-final class TrainingServer implements AutoCloseable {
+final class FixedResponseServer implements AutoCloseable {
     /** The type of the signature, ECDSA with SHA-256, in DER. */
     private static final String ALGORITHM = "300a06082a8648ce3d040302";
 
@@ -47,20 +47,20 @@ final class TrainingServer implements AutoCloseable {
 
     private final ServerSocket listener;
 
-    private TrainingServer(ServerSocket listener) throws IOException {
+    private FixedResponseServer(ServerSocket listener) throws IOException {
         this.listener = listener;
         listener.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0));
-        var thread = new Thread(this::accept, "training");
+        var thread = new Thread(this::accept, "fixed-response");
         thread.setDaemon(true);
         thread.start();
     }
 
-    static TrainingServer plain() throws IOException {
-        return new TrainingServer(new ServerSocket());
+    static FixedResponseServer plain() throws IOException {
+        return new FixedResponseServer(new ServerSocket());
     }
 
     /** Starts a server with TLS that asks for a certificate. Writes its new certificate and its key to the files. */
-    static TrainingServer secure(Path certificateFile, Path keyFile) throws IOException, GeneralSecurityException {
+    static FixedResponseServer secure(Path certificateFile, Path keyFile) throws IOException, GeneralSecurityException {
         var generator = KeyPairGenerator.getInstance("EC");
         generator.initialize(256);
         var pair = generator.generateKeyPair();
@@ -82,7 +82,7 @@ final class TrainingServer implements AutoCloseable {
         parameters.setApplicationProtocols(new String[] {"h2"});
         parameters.setNeedClientAuth(true);
         listener.setSSLParameters(parameters);
-        return new TrainingServer(listener);
+        return new FixedResponseServer(listener);
     }
 
     /** Encodes a certificate by hand: the JDK has no API for it, and Bouncy Castle is too large for this executable. */
