@@ -4,6 +4,7 @@ package org.kvorum.repair;
 import java.time.Duration;
 import java.util.Optional;
 import org.kvorum.api.member.RepairReport;
+import org.kvorum.concurrent.Backoff;
 
 /**
  * Decides when a defragmentation is worthwhile, and which member goes next. Immutable.
@@ -23,10 +24,7 @@ record DefragmentationPolicy(long steadyBytes, long steadySinceNanos, long lastN
 
     private static final Duration COOLDOWN = Duration.ofMinutes(1);
     private static final Duration URGENT_COOLDOWN = Duration.ofSeconds(2);
-    private static final Duration FIRST_BACK_OFF = Duration.ofSeconds(15);
-
-    /** The longest backoff is about an hour. */
-    private static final int DOUBLINGS_MAX = 8;
+    private static final Backoff BACKOFF = new Backoff(Duration.ofSeconds(15), Duration.ofMinutes(64));
 
     /** Returns the policy of a member that has just started. */
     static DefragmentationPolicy at(long nanos) {
@@ -72,7 +70,7 @@ record DefragmentationPolicy(long steadyBytes, long steadySinceNanos, long lastN
     /** The backoff ends early when a compaction has freed more. */
     private boolean isBackingOff(SpaceUsage room, long nanos) {
         return 0 < futile
-                && nanos - lastNanos < (FIRST_BACK_OFF.toNanos() << Math.min(futile - 1, DOUBLINGS_MAX))
+                && nanos - lastNanos < BACKOFF.delay(futile - 1).toNanos()
                 && room.unused() < futileBytes + urgentBytesMin(room);
     }
 

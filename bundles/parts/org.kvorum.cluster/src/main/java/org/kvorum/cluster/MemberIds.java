@@ -4,9 +4,9 @@ package org.kvorum.cluster;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Collection;
 import java.util.OptionalLong;
+import org.kvorum.text.Digests;
 
 /** Derives ids from URLs in the same way as etcd, so that all members of a mixed cluster compute the same ids. */
 public final class MemberIds {
@@ -19,7 +19,7 @@ public final class MemberIds {
      * @param unixSeconds when it was added; empty for an initial member of the cluster
      */
     public static long member(Collection<String> peerUrls, String token, OptionalLong unixSeconds) {
-        var sha1 = sha1();
+        var sha1 = Digests.sha1();
         peerUrls.stream().sorted().forEach(url -> sha1.update(url.getBytes(StandardCharsets.UTF_8)));
         sha1.update(token.getBytes(StandardCharsets.UTF_8));
         unixSeconds.ifPresent(seconds -> sha1.update(Long.toString(seconds).getBytes(StandardCharsets.UTF_8)));
@@ -31,7 +31,7 @@ public final class MemberIds {
      * unsigned numbers.
      */
     public static long cluster(Collection<Long> memberIds) {
-        var sha1 = sha1();
+        var sha1 = Digests.sha1();
         memberIds.stream()
                 .sorted(Long::compareUnsigned)
                 .forEach(id ->
@@ -46,13 +46,5 @@ public final class MemberIds {
 
     private static long firstLong(MessageDigest digest) {
         return ByteBuffer.wrap(digest.digest()).getLong();
-    }
-
-    private static MessageDigest sha1() {
-        try {
-            return MessageDigest.getInstance("SHA-1");
-        } catch (NoSuchAlgorithmException e) {
-            throw new AssertionError("every JDK has SHA-1", e);
-        }
     }
 }

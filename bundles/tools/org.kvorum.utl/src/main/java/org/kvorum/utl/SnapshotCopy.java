@@ -6,13 +6,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.kvorum.cli.command.Invocation;
 import org.kvorum.cli.command.TerminalProgress;
+import org.kvorum.text.Digests;
 
 /** Copies the database out of a snapshot file, and compares it with the SHA-256 at the end of that file. */
 final class SnapshotCopy {
@@ -33,7 +32,7 @@ final class SnapshotCopy {
             throw new IOException("snapshot missing hash but --skip-hash-check=false");
         }
         long length = hasDigest ? size - DIGEST_BYTES : size;
-        var digest = sha256();
+        var digest = Digests.sha256();
         Files.createFile(database, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
         try (var in = Files.newInputStream(snapshot);
                 var out = Files.newOutputStream(database);
@@ -62,13 +61,5 @@ final class SnapshotCopy {
         return IntStream.range(0, bytes.length)
                 .mapToObj(i -> Integer.toString(Byte.toUnsignedInt(bytes[i])))
                 .collect(Collectors.joining(" ", "[", "]"));
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
     }
 }

@@ -3,7 +3,6 @@ package org.kvorum.rpc.service;
 
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -19,6 +18,7 @@ import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
 import org.kvorum.proto.etcdserverpb.SnapshotResponse;
 import org.kvorum.sockets.UnexpectedErrors;
+import org.kvorum.text.Digests;
 
 /**
  * One call of {@code Maintenance.Snapshot}: sends the database in chunks, and finally the digest of all chunks. A
@@ -39,7 +39,7 @@ final class SnapshotStream implements RequestStream {
     private final KvorumMember member;
     private final RpcContext context;
     private final ResponseStream out;
-    private final MessageDigest digest = sha256();
+    private final MessageDigest digest = Digests.sha256();
 
     // The next four fields are guarded by this.
     private @Nullable SnapshotContent snapshot;
@@ -217,14 +217,6 @@ final class SnapshotStream implements RequestStream {
         }
         if (done != null) {
             done.close();
-        }
-    }
-
-    private static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new AssertionError("every JDK has SHA-256", e);
         }
     }
 }

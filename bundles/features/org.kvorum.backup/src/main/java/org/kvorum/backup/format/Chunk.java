@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import org.kvorum.text.Digests;
 
 /**
  * A chunk of the committed log. Its plain form is {@code KVLOG001}, the anchor of the entry before it (index, term and
@@ -111,6 +112,6 @@ public record Chunk(Anchor previous, List<BackupEntry> records) {
     }
 
     private static String digest(byte[] stored) {
-        return HexFormat.of().formatHex(ObjectCodec.sha256().digest(stored), 0, DIGEST_BYTES);
+        return HexFormat.of().formatHex(Digests.sha256().digest(stored), 0, DIGEST_BYTES);
     }
 }

@@ -28,18 +28,6 @@ public record ChunkName(
         String recipients) {
     private static final String ENDING = ".log.zst";
 
-    public ChunkName(
-            long first,
-            Anchor last,
-            Position end,
-            long writer,
-            int plainBytes,
-            long sizeBytes,
-            String digest,
-            boolean encrypted) {
-        this(first, last, end, writer, plainBytes, sizeBytes, digest, encrypted, "");
-    }
-
     static Optional<ChunkName> parse(String name) {
         return ObjectNames.parse(name, ENDING, 10, field -> {
             long index = Long.parseLong(field.get(0));

@@ -24,6 +24,7 @@ import java.util.TreeSet;
 import org.kvorum.api.backup.BackupException;
 import org.kvorum.api.env.Disk;
 import org.kvorum.support.SmallFiles;
+import org.kvorum.text.Digests;
 import org.kvorum.text.FileFailure;
 
 /**
@@ -44,7 +45,7 @@ public record EncryptionKeys(List<String> recipients, String identityFile, Disk 
     /** Returns eight hex digits that identify the set of recipients; empty if there are none. */
     public String fingerprint() {
         var text = String.join(",", new TreeSet<>(recipients)).getBytes(StandardCharsets.UTF_8);
-        return encrypts() ? HexFormat.of().formatHex(ObjectCodec.sha256().digest(text), 0, Integer.BYTES) : "";
+        return encrypts() ? HexFormat.of().formatHex(Digests.sha256().digest(text), 0, Integer.BYTES) : "";
     }
 
     /** Checks the form of all keys. */

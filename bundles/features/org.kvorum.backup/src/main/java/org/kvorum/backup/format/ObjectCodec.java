@@ -9,8 +9,6 @@ import java.io.FilterOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.backup.BackupException;
@@ -22,14 +20,6 @@ final class ObjectCodec {
     private static final int LEVEL = 1;
 
     private ObjectCodec() {}
-
-    static MessageDigest sha256() {
-        try {
-            return MessageDigest.getInstance("SHA-256");
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("every JDK has SHA-256", e);
-        }
-    }
 
     /** Writes the packed content to a stream, and leaves that open. */
     static void pack(ObjectStore.Content plain, EncryptionKeys keys, OutputStream out) throws IOException {

@@ -7,6 +7,7 @@ import java.security.MessageDigest;
 import java.util.function.LongConsumer;
 import org.kvorum.api.backup.store.ObjectStore;
 import org.kvorum.api.snapshot.SnapshotContent;
+import org.kvorum.text.Digests;
 
 /**
  * Writes and reads snapshots. The plain form is that of {@code etcdctl snapshot save}: the database, and its SHA-256.
@@ -25,7 +26,7 @@ public final class SnapshotCodec {
     public static long write(Catalog catalog, String object, SnapshotContent snapshot, EncryptionKeys keys)
             throws IOException {
         ObjectStore.Content plain = out -> {
-            var digest = ObjectCodec.sha256();
+            var digest = Digests.sha256();
             var piece = ByteBuffer.allocate(PIECE_BYTES);
             while (snapshot.read(piece.clear()) >= 0) {
                 catalog.requireOpen();
@@ -55,7 +56,7 @@ public final class SnapshotCodec {
             throws IOException {
         var object = snapshot.object();
         try (var in = new ObjectCodec.Unpacker(object, catalog.get(object), keys, progress)) {
-            var digest = ObjectCodec.sha256();
+            var digest = Digests.sha256();
             var piece = new byte[PIECE_BYTES];
             for (long done = 0; done < snapshot.name().plainBytes(); done += PIECE_BYTES) {
                 catalog.requireOpen();

@@ -27,10 +27,6 @@ public record SnapshotName(
     static final String ENDING = ".db.zst";
     private static final String NO_HASH = "-";
 
-    public SnapshotName(Position at, Instant made, OptionalInt hash, long plainBytes, long writer, boolean encrypted) {
-        this(at, made, hash, plainBytes, writer, encrypted, "");
-    }
-
     static Optional<SnapshotName> parse(String name) {
         return ObjectNames.parse(
                 name,

@@ -23,10 +23,6 @@ public record TimelineName(
     static final String DIRECTORY = "timelines";
     private static final String ENDING = ".txt";
 
-    public TimelineName(Instant begun, long random, Timeline.Origin origin, String parent, long clusterId) {
-        this(begun, random, origin, parent, clusterId, -1);
-    }
-
     static Optional<TimelineName> parse(String name) {
         return ObjectNames.parse(name, ENDING, 4, field -> {
             var id = field.get(0);

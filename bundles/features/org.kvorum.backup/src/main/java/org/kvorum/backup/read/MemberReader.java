@@ -63,7 +63,7 @@ public final class MemberReader {
     /** Ends the wait for the request of a next page; {@code null} if none is expected. */
     private @Nullable Cancellable paging;
 
-    private record RestoredState(RecoveryTarget recoveryTarget, TemporaryDatabase scratch, RestoreReplay replay) {
+    private record RestoredState(RecoveryTarget recoveryTarget, RestoreReplay replay) {
         boolean is(RecoveryTarget wanted) {
             return wanted instanceof RecoveryTarget.Revision revision
                     ? revision.revision() == replay.position().revision()
@@ -143,7 +143,7 @@ public final class MemberReader {
         var scratch = new TemporaryDatabase(repository.means().environment().disk(), directory);
         try {
             restored = new RestoredState(
-                    recoveryTarget, scratch, repository.replay(lineage, recoveryTarget, scratch, Progress.NONE));
+                    recoveryTarget, repository.replay(lineage, recoveryTarget, scratch, Progress.NONE));
             return restored;
         } catch (IOException | RuntimeException e) {
             try (scratch) {

@@ -80,8 +80,7 @@ public record Repository(Means means) implements BackupRepository {
     }
 
     /** Returns a timeline with those that it continues; if the id is empty, the current history with its ancestors. */
-    private List<TimelineName> names(String timeline) throws IOException {
-        var all = means.catalog.timelinesAndDirectories();
+    private List<TimelineName> names(List<TimelineName> all, String timeline) throws IOException {
         if (all.isEmpty()) {
             throw new BackupException("there is no backup at " + means.catalog.url() + ": it has no timelines");
         }
@@ -120,12 +119,12 @@ public record Repository(Means means) implements BackupRepository {
 
     @Override
     public Plan plan(RecoveryTarget recoveryTarget, String timeline) throws IOException {
-        var names = names(timeline);
-        long lastRevision =
-                near(means.catalog.timelinesAndDirectories(), new RecoveryTarget.Latest()).timelines().stream()
-                        .mapToLong(Planner::lastRevision)
-                        .max()
-                        .orElse(0);
+        var all = means.catalog.timelinesAndDirectories();
+        var names = names(all, timeline);
+        long lastRevision = near(all, new RecoveryTarget.Latest()).timelines().stream()
+                .mapToLong(Planner::lastRevision)
+                .max()
+                .orElse(0);
         return onAnyRoute(names, recoveryTarget, Progress.NONE, route -> {
             route.testKeys(means);
             var target = route.target(means);
@@ -150,7 +149,11 @@ public record Repository(Means means) implements BackupRepository {
     @Override
     public Prepared prepare(Plan plan, Path dataDirectory, Progress progress) throws IOException {
         var scratch = new TemporaryDatabase(means.environment.disk(), dataDirectory);
-        try (var replay = replay(names(plan.timeline()), plan.recoveryTarget(), scratch, progress)) {
+        try (var replay = replay(
+                names(means.catalog.timelinesAndDirectories(), plan.timeline()),
+                plan.recoveryTarget(),
+                scratch,
+                progress)) {
             return new Restored(means, plan.timeline(), scratch, replay.position());
         } catch (IOException | RuntimeException | Error e) {
             try (scratch) {
@@ -239,7 +242,7 @@ public record Repository(Means means) implements BackupRepository {
 
     @Override
     public Verification verify(String timeline, Path directory, Progress progress) throws IOException {
-        var planner = whole(names(timeline));
+        var planner = whole(names(means.catalog.timelinesAndDirectories(), timeline));
         var contents = planner.latest().orElse(planner.timelines().get(0));
         var latest = new RecoveryTarget.Latest();
         try (var scratch = new TemporaryDatabase(means.environment.disk(), directory)) {

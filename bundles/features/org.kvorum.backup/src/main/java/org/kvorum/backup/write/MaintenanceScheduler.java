@@ -14,6 +14,7 @@ import org.kvorum.backup.format.StoredSnapshot;
 import org.kvorum.backup.format.TimelineName;
 import org.kvorum.backup.read.MemberReader;
 import org.kvorum.backup.write.ProblemReporter.Step;
+import org.kvorum.concurrent.Backoff;
 import org.kvorum.concurrent.EventLoop;
 import org.kvorum.concurrent.Futures;
 import org.slf4j.Logger;
@@ -37,7 +38,7 @@ final class MaintenanceScheduler {
     private boolean snapshotting;
     private boolean verifying;
     private boolean verificationFailed;
-    private long snapshotBackoffNanos;
+    private int snapshotFailures;
 
     MaintenanceScheduler(
             BackupContext context,
@@ -86,25 +87,18 @@ final class MaintenanceScheduler {
                 .take(timeline, reason)
                 .whenCompleteAsync(
                         (done, failure) -> {
+                            var delay = Duration.ZERO;
                             if (failure == null) {
-                                snapshotBackoffNanos = 0;
+                                snapshotFailures = 0;
                                 verificationFailed = false;
                                 context.problems().succeeded(Step.SNAPSHOT);
                             } else {
                                 // Each attempt reads the whole database.
-                                snapshotBackoffNanos = Math.min(
-                                        2 * snapshotBackoffNanos
-                                                + context.options()
-                                                        .logInterval()
-                                                        .toNanos(),
-                                        5 * context.options().checkNanos());
-                                context.problems()
-                                        .failed(
-                                                Step.SNAPSHOT,
-                                                "write a snapshot to the backup",
-                                                Futures.unwrap(failure));
+                                var max = Duration.ofNanos(5 * context.options().checkNanos());
+                                delay = new Backoff(context.options().logInterval(), max).delay(snapshotFailures++);
+                                context.problems().failed(Step.SNAPSHOT, "write a snapshot to the backup", Futures.unwrap(failure));
                             }
-                            after(Duration.ofNanos(snapshotBackoffNanos), () -> snapshotting = false);
+                            after(delay, () -> snapshotting = false);
                         },
                         loop);
     }

@@ -26,7 +26,7 @@ import org.kvorum.raft.Entry;
 import org.kvorum.raft.EntryType;
 
 final class ChunkTest {
-    private static final TimelineName TIMELINE = new TimelineName(Instant.EPOCH, 1, Timeline.Origin.NEW, "", 1);
+    private static final TimelineName TIMELINE = new TimelineName(Instant.EPOCH, 1, Timeline.Origin.NEW, "", 1, -1);
     private static final Path IDENTITY = Path.of("/keys/identity");
 
     private final SimEnvironment environment = new Simulation(1).newEnvironment("machine");

@@ -23,8 +23,9 @@ import org.kvorum.backup.format.TimelineName;
 final class PlannerTest {
     private static Contents timelineWithSnapshotAt(long revision) {
         var time = Instant.EPOCH.plusSeconds(revision);
-        var name = new TimelineName(time, 1, Timeline.Origin.NEW, "", 1);
-        var snapshot = new SnapshotName(new Position(revision, revision, time), time, OptionalInt.empty(), 1, 1, false);
+        var name = new TimelineName(time, 1, Timeline.Origin.NEW, "", 1, -1);
+        var snapshot =
+                new SnapshotName(new Position(revision, revision, time), time, OptionalInt.empty(), 1, 1, false, "");
         return new Contents(name, List.of(new StoredSnapshot(name, snapshot, 1, List.of())), List.of(), List.of());
     }
 
@@ -41,14 +42,14 @@ final class PlannerTest {
 
     /** Returns a timeline with a snapshot at index 1, and one chunk for each later index, at these seconds. */
     private static Planner withClock(long... seconds) {
-        var name = new TimelineName(Instant.EPOCH, 1, Timeline.Origin.NEW, "", 1);
+        var name = new TimelineName(Instant.EPOCH, 1, Timeline.Origin.NEW, "", 1, -1);
         var positions = IntStream.range(0, seconds.length)
                 .mapToObj(i -> new Position(i + 1, i + 1, Instant.ofEpochSecond(seconds[i])))
                 .toList();
-        var snapshot = new SnapshotName(positions.get(0), Instant.EPOCH, OptionalInt.empty(), 1, 1, false);
+        var snapshot = new SnapshotName(positions.get(0), Instant.EPOCH, OptionalInt.empty(), 1, 1, false, "");
         var chunks = positions.stream()
                 .skip(1)
-                .map(at -> new ChunkName(at.index(), new Anchor(at.index(), 1, 1), at, 1, 1, 1, "", false))
+                .map(at -> new ChunkName(at.index(), new Anchor(at.index(), 1, 1), at, 1, 1, 1, "", false, ""))
                 .toList();
         return new Planner(
                 List.of(new Contents(

@@ -34,7 +34,7 @@ final class LineageTest {
     private static final Ancestry OF_FIRST = new Ancestry(CONTINUED, FIRST.id(), URL, "");
 
     private static TimelineName timeline(long second, Origin origin, String parent) {
-        return new TimelineName(Instant.ofEpochSecond(second), 1, origin, parent, 1);
+        return new TimelineName(Instant.ofEpochSecond(second), 1, origin, parent, 1, -1);
     }
 
     private static Other idle(TimelineName name, Match match) {

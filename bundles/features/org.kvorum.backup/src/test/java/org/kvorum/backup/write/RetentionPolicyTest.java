@@ -20,7 +20,7 @@ import org.kvorum.settings.Setting;
 
 final class RetentionPolicyTest {
     private static final Instant START = Instant.parse("2026-01-01T00:00:00Z");
-    private static final TimelineName TIMELINE = new TimelineName(START, 1, Timeline.Origin.NEW, "", 1);
+    private static final TimelineName TIMELINE = new TimelineName(START, 1, Timeline.Origin.NEW, "", 1, -1);
     private static final BackupOptions DEFAULTS = BackupOptions.of(MemberSettings.DEFAULTS);
     private static final BackupOptions VERIFYING =
             BackupOptions.of(MemberSettings.DEFAULTS.with(Setting.BACKUP_VERIFY_INTERVAL, Duration.ofDays(1)));
@@ -31,7 +31,7 @@ final class RetentionPolicyTest {
 
     private static StoredSnapshot snapshot(long minute, String... marks) {
         var name = new SnapshotName(
-                new Position(minute, minute, at(minute)), at(minute), OptionalInt.empty(), 1, 1, false);
+                new Position(minute, minute, at(minute)), at(minute), OptionalInt.empty(), 1, 1, false, "");
         return new StoredSnapshot(TIMELINE, name, 1, List.of(marks));
     }
 
@@ -75,8 +75,8 @@ final class RetentionPolicyTest {
     }
 
     private static StoredSnapshot madeAt(long index, long minute) {
-        var name =
-                new SnapshotName(new Position(index, index, at(minute)), at(minute), OptionalInt.empty(), 1, 1, false);
+        var name = new SnapshotName(
+                new Position(index, index, at(minute)), at(minute), OptionalInt.empty(), 1, 1, false, "");
         return new StoredSnapshot(TIMELINE, name, 1, List.of());
     }
 

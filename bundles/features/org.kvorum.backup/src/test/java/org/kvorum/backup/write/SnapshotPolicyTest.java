@@ -36,9 +36,11 @@ final class SnapshotPolicyTest {
         "1, 12, 1, 0, gap"
     })
     void snapshotIsDueByTimeBySizeAndAfterAGap(long database, long first, int log, int hours, String reason) {
-        var timeline = new TimelineName(MADE, 1, Timeline.Origin.NEW, "", 1);
-        var snapshot = new SnapshotName(new Position(10, 5, MADE), MADE, OptionalInt.empty(), database << 20, 1, false);
-        var chunk = new ChunkName(first, new Anchor(20, 1, 1), new Position(20, 9, MADE), 1, log << 20, 1, "", false);
+        var timeline = new TimelineName(MADE, 1, Timeline.Origin.NEW, "", 1, -1);
+        var snapshot =
+                new SnapshotName(new Position(10, 5, MADE), MADE, OptionalInt.empty(), database << 20, 1, false, "");
+        var chunk =
+                new ChunkName(first, new Anchor(20, 1, 1), new Position(20, 9, MADE), 1, log << 20, 1, "", false, "");
         var recent = new Contents(
                 timeline,
                 List.of(new StoredSnapshot(timeline, snapshot, 1, List.of())),
