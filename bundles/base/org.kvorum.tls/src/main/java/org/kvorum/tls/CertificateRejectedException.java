@@ -41,6 +41,11 @@ final class CertificateRejectedException extends CertificateException {
         return new CertificateRejectedException(alert, "tls: failed to verify certificate: x509: " + reason);
     }
 
+    /** Like {@link #unverified(Alert, String)}, with the alert for all other reasons. */
+    static CertificateRejectedException unverified(String reason) {
+        return unverified(Alert.BAD_CERTIFICATE, reason);
+    }
+
     Alert alert() {
         return alert;
     }

@@ -59,12 +59,10 @@ final class ChainSearch {
             return;
         }
         if (!chainProblem.isEmpty()) {
-            throw CertificateRejectedException.unverified(
-                    CertificateRejectedException.Alert.BAD_CERTIFICATE, chainProblem);
+            throw CertificateRejectedException.unverified(chainProblem);
         }
         if (signatures > SIGNATURES_MAX) {
-            throw CertificateRejectedException.unverified(
-                    CertificateRejectedException.Alert.BAD_CERTIFICATE, "too many certificates could be issuers");
+            throw CertificateRejectedException.unverified("too many certificates could be issuers");
         }
         if (unfitIssuer != null) {
             throw unfitIssuer;
@@ -77,9 +75,7 @@ final class ChainSearch {
     private void checkAlone(Certificate certificate) throws CertificateRejectedException {
         var unknown = certificate.extensions().unknownCritical();
         if (!unknown.isEmpty()) {
-            throw CertificateRejectedException.unverified(
-                    CertificateRejectedException.Alert.BAD_CERTIFICATE,
-                    "unhandled critical extension " + unknown.get(0));
+            throw CertificateRejectedException.unverified("unhandled critical extension " + unknown.get(0));
         }
         if (now.isBefore(certificate.notBefore()) || now.isAfter(certificate.notAfter())) {
             throw CertificateRejectedException.unverified(
@@ -125,14 +121,10 @@ final class ChainSearch {
             chain.get(chain.size() - 1).signature().verify(issuer.key());
             checkAlone(issuer);
             if (!isTrusted && !extensions.isAuthority()) {
-                throw CertificateRejectedException.unverified(
-                        CertificateRejectedException.Alert.BAD_CERTIFICATE,
-                        "an intermediate CA certificate must be X.509 version 3");
+                throw CertificateRejectedException.unverified("an intermediate CA certificate must be X.509 version 3");
             }
             if (chain.size() - 1 > extensions.pathLength()) {
-                throw CertificateRejectedException.unverified(
-                        CertificateRejectedException.Alert.BAD_CERTIFICATE,
-                        "too many intermediates for path length constraint");
+                throw CertificateRejectedException.unverified("too many intermediates for path length constraint");
             }
             return true;
         } catch (CertificateRejectedException refusal) {

@@ -4,7 +4,6 @@ package org.kvorum.tls;
 import io.netty.channel.ChannelHandler;
 import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
-import java.security.GeneralSecurityException;
 import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -22,12 +21,8 @@ public final class ClientTls implements AutoCloseable {
      */
     public ClientTls(ClientTlsOptions options, InstantSource clock) throws IOException {
         this.options = options;
-        try {
-            this.files = new FileBacked<>(
-                    options.files().names(), contents -> ReloadableContext.forClient(options, contents, clock), clock);
-        } catch (GeneralSecurityException e) {
-            throw new IOException(e.getMessage(), e);
-        }
+        this.files = new FileBacked<>(
+                options.files().names(), contents -> ReloadableContext.forClient(options, contents, clock), clock);
     }
 
     /**

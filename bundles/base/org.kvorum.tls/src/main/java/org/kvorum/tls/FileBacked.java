@@ -44,17 +44,19 @@ public final class FileBacked<T> {
      * Reads the files for the first time.
      *
      * @param names the names of the files
-     * @throws IOException if a file cannot be read
-     * @throws GeneralSecurityException if the value cannot be made from the contents
+     * @throws IOException if a file cannot be read, or the value cannot be made from the contents
      */
-    public FileBacked(List<String> names, Maker<T> maker, InstantSource clock)
-            throws IOException, GeneralSecurityException {
+    public FileBacked(List<String> names, Maker<T> maker, InstantSource clock) throws IOException {
         this.names = names;
         this.maker = maker;
         this.clock = clock;
         this.stamps = stamps();
         this.contents = FileContents.read(names);
-        this.value = maker.make(contents);
+        try {
+            this.value = maker.make(contents);
+        } catch (GeneralSecurityException e) {
+            throw new IOException(e.getMessage(), e);
+        }
     }
 
     /** Returns the value for the files as they are now. If they are not valid, returns the last value that was. */

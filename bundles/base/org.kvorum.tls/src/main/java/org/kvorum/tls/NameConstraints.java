@@ -51,7 +51,7 @@ final class NameConstraints {
             }
             case AlternativeNames.URI -> {
                 var text = Der.taggedText(name);
-                Der.require(!isAddress(text), "a constraint for URIs is an IP address");
+                Der.require(IpAddresses.parse(text) == null, "a constraint for URIs is an IP address");
                 into.uriHosts.add(domain(text));
             }
             case AlternativeNames.ADDRESS -> {
@@ -66,10 +66,6 @@ final class NameConstraints {
             }
             default -> understood = false;
         }
-    }
-
-    private static boolean isAddress(String text) {
-        return IpAddresses.parse(text) != null;
     }
 
     private static String domain(String constraint) throws IOException {
@@ -113,7 +109,7 @@ final class NameConstraints {
         }
         for (var hostAndPort : names.uriHosts()) {
             var host = AlternativeNames.lowerCase(hostAndPort.replaceFirst(":\\d*$", ""));
-            Der.require(!hostAndPort.isEmpty() && !isAddress(host), "a URI has no host name");
+            Der.require(!hostAndPort.isEmpty() && IpAddresses.parse(host) == null, "a URI has no host name");
             checkDomain(host, permitted.uriHosts, excluded.uriHosts);
         }
         for (var email : names.emails()) {

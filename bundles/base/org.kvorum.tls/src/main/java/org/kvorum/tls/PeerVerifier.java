@@ -114,13 +114,11 @@ sealed class PeerVerifier extends X509ExtendedTrustManager {
         if (!names.include(host)) {
             var all = new ArrayList<>(names.hosts());
             all.addAll(names.addressStrings());
-            throw CertificateRejectedException.unverified(
-                    CertificateRejectedException.Alert.BAD_CERTIFICATE,
-                    "certificate is "
-                            + (all.isEmpty()
-                                    ? "not valid for any names, but wanted to match "
-                                    : "valid for " + String.join(", ", all) + ", not ")
-                            + host);
+            throw CertificateRejectedException.unverified("certificate is "
+                    + (all.isEmpty()
+                            ? "not valid for any names, but wanted to match "
+                            : "valid for " + String.join(", ", all) + ", not ")
+                    + host);
         }
     }
 

@@ -130,16 +130,13 @@ public final class SelfSigned {
                 .map(host -> host.replaceFirst("%.*", ""))
                 .filter(host -> !host.isEmpty())
                 .distinct()
-                .map(host -> new GeneralName(isAddress(host) ? GeneralName.iPAddress : GeneralName.dNSName, host))
+                .map(host -> new GeneralName(
+                        IpAddresses.parse(host) != null ? GeneralName.iPAddress : GeneralName.dNSName, host))
                 .toArray(GeneralName[]::new);
         if (names.length > 0) {
             extensions.addExtension(Extension.subjectAlternativeName, false, new GeneralNames(names));
         }
         return extensions.generate();
-    }
-
-    private static boolean isAddress(String host) {
-        return IpAddresses.parse(host) != null;
     }
 
     /** Writes a file that only the owner can read. It appears complete or not at all. */

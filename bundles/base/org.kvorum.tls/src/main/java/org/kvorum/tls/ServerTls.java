@@ -3,7 +3,6 @@ package org.kvorum.tls;
 
 import io.netty.channel.ChannelHandler;
 import java.io.IOException;
-import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
@@ -37,12 +36,8 @@ public final class ServerTls implements AutoCloseable {
     public ServerTls(ServerTlsOptions options, String endpoint, InstantSource clock) throws IOException {
         this.endpoint = endpoint;
         this.clock = clock;
-        try {
-            this.files = new FileBacked<>(
-                    options.files().names(), contents -> ReloadableContext.forServer(options, contents, clock), clock);
-        } catch (GeneralSecurityException e) {
-            throw new IOException(e.getMessage(), e);
-        }
+        this.files = new FileBacked<>(
+                options.files().names(), contents -> ReloadableContext.forServer(options, contents, clock), clock);
         this.end = files.current().end();
         warnOfEnd();
     }

@@ -26,11 +26,7 @@ public final class SocketTls {
      */
     public SocketTls(ClientTlsOptions options, InstantSource clock) throws IOException {
         this.options = options;
-        try {
-            this.contexts = new FileBacked<>(options.files().names(), files -> context(options, files, clock), clock);
-        } catch (GeneralSecurityException e) {
-            throw new IOException(e.getMessage(), e);
-        }
+        this.contexts = new FileBacked<>(options.files().names(), files -> context(options, files, clock), clock);
     }
 
     private static SSLContext context(ClientTlsOptions options, FileContents contents, InstantSource clock)

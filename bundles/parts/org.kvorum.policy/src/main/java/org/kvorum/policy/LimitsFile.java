@@ -4,7 +4,6 @@ package org.kvorum.policy;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
-import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.List;
 import java.util.function.Consumer;
@@ -70,8 +69,6 @@ final class LimitsFile {
                     environment.clock());
         } catch (IOException e) {
             throw new UncheckedIOException("--limits-file: " + e.getMessage(), e);
-        } catch (GeneralSecurityException e) {
-            throw new IllegalStateException(e);
         }
     }
 

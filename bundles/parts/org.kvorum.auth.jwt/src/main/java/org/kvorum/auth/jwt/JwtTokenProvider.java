@@ -3,7 +3,6 @@ package org.kvorum.auth.jwt;
 
 import com.nimbusds.jose.JWSAlgorithm;
 import java.io.IOException;
-import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
@@ -64,7 +63,7 @@ public final class JwtTokenProvider implements TokenProvider {
                     contents -> JwtKeys.of(algorithm, contents.of(privateFile), contents.of(publicFile)),
                     environment.clock());
             return new JwtTokens(files, GoDuration.parse(options.getOrDefault(TTL, "5m")), environment);
-        } catch (IOException | GeneralSecurityException e) {
+        } catch (IOException e) {
             throw new IllegalArgumentException("--auth-token=jwt: " + e.getMessage(), e);
         }
     }
