@@ -30,10 +30,6 @@ final class EntryDeque {
         return firstIndex + size;
     }
 
-    boolean isEmpty() {
-        return size == 0;
-    }
-
     Entry get(long index) {
         assert firstIndex <= index && index < endIndex() : index + " in [" + firstIndex + ", " + endIndex() + ")";
         var entry = ring[slot(index)];

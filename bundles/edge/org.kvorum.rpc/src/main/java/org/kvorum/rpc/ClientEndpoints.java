@@ -40,6 +40,11 @@ public final class ClientEndpoints implements ServiceTrackerCustomizer<KvorumMem
     private final Map<ServiceReference<WebPages>, WebPages> pages = new LinkedHashMap<>();
 
     private final List<ServedMember> served = new ArrayList<>();
+
+    @Reference(
+            target = "(kvorum.exit=true)",
+            cardinality = ReferenceCardinality.OPTIONAL,
+            policy = ReferencePolicy.DYNAMIC)
     private volatile @Nullable IntConsumer exit;
 
     /** Creates the component, which does not serve clients yet. */
@@ -105,21 +110,6 @@ public final class ClientEndpoints implements ServiceTrackerCustomizer<KvorumMem
         var only = reference.getProperty(KvorumMember.NAME);
         if (only == null || only.equals(member.name())) {
             member.pages().mount(String.valueOf(reference.getProperty(WebPages.PATH)), added);
-        }
-    }
-
-    @Reference(
-            target = "(kvorum.exit=true)",
-            cardinality = ReferenceCardinality.OPTIONAL,
-            policy = ReferencePolicy.DYNAMIC,
-            unbind = "dropExit")
-    void bindExit(IntConsumer service) {
-        exit = service;
-    }
-
-    void dropExit(IntConsumer service) {
-        if (service.equals(exit)) {
-            exit = null;
         }
     }
 

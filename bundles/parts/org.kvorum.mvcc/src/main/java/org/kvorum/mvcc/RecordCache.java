@@ -67,10 +67,6 @@ final class RecordCache {
         }
     }
 
-    long bytes() {
-        return bytes.get();
-    }
-
     private int place(long main, int sub) {
         return (int) (main + sub * 7919L) & (slots.length() - 1);
     }

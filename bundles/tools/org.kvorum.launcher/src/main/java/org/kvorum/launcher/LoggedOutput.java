@@ -34,11 +34,4 @@ final class LoggedOutput extends OutputStream {
             line.write(b);
         }
     }
-
-    @Override
-    public synchronized void write(byte[] bytes, int offset, int length) {
-        for (int i = offset; i < offset + length; i++) {
-            write(bytes[i]);
-        }
-    }
 }

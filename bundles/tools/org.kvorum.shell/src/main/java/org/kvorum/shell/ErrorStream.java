@@ -31,13 +31,6 @@ final class ErrorStream extends OutputStream {
         }
     }
 
-    @Override
-    public synchronized void write(byte[] said, int offset, int length) throws IOException {
-        for (int i = 0; i < length; i++) {
-            write(said[offset + i]);
-        }
-    }
-
     private void take(String text) throws IOException {
         if (text.startsWith("{")) {
             return;

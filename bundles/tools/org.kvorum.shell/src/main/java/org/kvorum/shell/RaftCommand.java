@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.shell;
 
+import java.util.Collection;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Collectors;
@@ -31,18 +32,18 @@ final class RaftCommand {
     private static Rows state(KvorumMember member) {
         var status = BlockingCalls.of(member.diagnostics().raft());
         return new Rows("raft", "value")
-                .add("id", hex(status.id()))
+                .add("id", Long.toHexString(status.id()))
                 .add("role", status.softState().role().name().toLowerCase(Locale.ROOT))
-                .add("leader", hex(status.softState().leader()))
+                .add("leader", Long.toHexString(status.softState().leader()))
                 .add("term", status.hardState().term())
-                .add("vote", hex(status.hardState().vote()))
+                .add("vote", Long.toHexString(status.hardState().vote()))
                 .add("commit", status.hardState().commit())
                 .add("applied", status.applied())
                 .add("first index in memory", status.firstIndex())
                 .add("last index", status.lastIndex())
                 .add("voters", ids(status.confState().voters()))
                 .add("learners", ids(status.confState().learners()))
-                .add("leader transferee", status.transferee() == 0 ? "-" : hex(status.transferee()));
+                .add("leader transferee", status.transferee() == 0 ? "-" : Long.toHexString(status.transferee()));
     }
 
     private static Rows progress(KvorumMember member) {
@@ -51,14 +52,14 @@ final class RaftCommand {
             throw new ShellException("only the leader knows the progress of its peers; the leader is "
                     + (status.softState().leader() == 0
                             ? "unknown"
-                            : hex(status.softState().leader())));
+                            : Long.toHexString(status.softState().leader())));
         }
         Map<Long, String> names =
                 member.cluster().members().stream().collect(Collectors.toMap(MemberInfo::id, MemberInfo::name));
         var rows = new Rows("member", "name", "match", "next", "behind", "mode", "active", "learner", "inflight");
         status.peers()
                 .forEach((id, peer) -> rows.add(
-                        hex(id),
+                        Long.toHexString(id),
                         names.getOrDefault(id, ""),
                         peer.match(),
                         peer.next(),
@@ -93,13 +94,7 @@ final class RaftCommand {
         return Envelope.decode(entry.data()).command().getClass().getSimpleName();
     }
 
-    private static String ids(Iterable<Long> ids) {
-        var text = new java.util.StringJoiner(",");
-        ids.forEach(id -> text.add(hex(id)));
-        return text.toString();
-    }
-
-    static String hex(long id) {
-        return Long.toHexString(id);
+    private static String ids(Collection<Long> ids) {
+        return ids.stream().map(Long::toHexString).collect(Collectors.joining(","));
     }
 }

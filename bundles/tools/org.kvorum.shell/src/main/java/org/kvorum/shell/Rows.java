@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.shell;
 
-import com.google.gson.GsonBuilder;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.IntStream;
+import org.kvorum.text.Json;
 
 /** The output of a command: a table, or a JSON array of objects. */
 final class Rows {
@@ -67,6 +67,6 @@ final class Rows {
             }
             objects.add(object);
         }
-        return new GsonBuilder().disableHtmlEscaping().create().toJson(objects) + "\n";
+        return Json.encode(objects) + "\n";
     }
 }

@@ -72,8 +72,8 @@ final class TopCommand {
         text.append(String.format(
                 Locale.ROOT,
                 "member %s  %s  term %d  revision %d  applied %d  behind %d%n",
-                RaftCommand.hex(status.memberId()),
-                status.leader() == status.memberId() ? "leader" : "leader " + RaftCommand.hex(status.leader()),
+                Long.toHexString(status.memberId()),
+                status.leader() == status.memberId() ? "leader" : "leader " + Long.toHexString(status.leader()),
                 status.term(),
                 status.revision(),
                 status.appliedIndex(),

@@ -172,11 +172,6 @@ public final class Progress {
         return next;
     }
 
-    /** Returns the index of the snapshot being sent, or 0. */
-    public long pendingSnapshot() {
-        return pendingSnapshot;
-    }
-
     /** Returns the current send mode. */
     public ProgressState state() {
         return state;

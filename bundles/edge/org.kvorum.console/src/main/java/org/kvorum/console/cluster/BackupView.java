@@ -2,7 +2,7 @@
 package org.kvorum.console.cluster;
 
 import java.time.Duration;
-import java.util.ArrayList;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -120,11 +120,7 @@ public final class BackupView {
         var timelines = listing.timelines().stream()
                 .map(timeline -> timeline(timeline, status.timeline()))
                 .toList();
-        response.put("timelines", timelines);
-        if (!listing.unreadable().isEmpty()) {
-            response.put("unreadable", listing.unreadable());
-        }
-        return response;
+        return response.put("timelines", timelines).putNonEmpty("unreadable", listing.unreadable());
     }
 
     private Json history(RevisionTimes times) {
@@ -137,22 +133,16 @@ public final class BackupView {
     }
 
     private static Json timeline(Timeline timeline, String currentId) {
-        var spans = new ArrayList<Object>();
-        timeline.spans().forEach(span -> {
-            var shown = new Json();
-            position(shown, "from", "firstRevision", span.from());
-            position(shown, "to", "lastRevision", span.to());
-            spans.add(shown);
-        });
-        var snapshots = new ArrayList<Object>();
-        timeline.snapshots().forEach(snapshot -> {
-            var shown = new Json();
-            position(shown, "time", "revision", snapshot.at());
-            shown.put("bytes", snapshot.sizeBytes());
-            shown.put("usable", snapshot.usable());
-            snapshot.verified().ifPresent(time -> shown.put("verified", time.toEpochMilli()));
-            snapshots.add(shown);
-        });
+        var spans = timeline.spans().stream()
+                .map(span -> position(
+                        position(new Json(), "from", "firstRevision", span.from()), "to", "lastRevision", span.to()))
+                .toList();
+        var snapshots = timeline.snapshots().stream()
+                .map(snapshot -> position(new Json(), "time", "revision", snapshot.at())
+                        .put("bytes", snapshot.sizeBytes())
+                        .put("usable", snapshot.usable())
+                        .put("verified", snapshot.verified().map(Instant::toEpochMilli)))
+                .toList();
         return new Json()
                 .put("id", timeline.id())
                 .put("current", timeline.id().equals(currentId))
@@ -162,17 +152,11 @@ public final class BackupView {
                 .put("problems", sentences(timeline.problems()));
     }
 
-    private static void position(Json shown, String timeName, String revisionName, Position position) {
-        shown.put(timeName, position.time().toEpochMilli());
-        if (position.revision() != 0) {
-            shown.put(revisionName, position.revision());
-        }
+    private static Json position(Json shown, String timeName, String revisionName, Position position) {
+        return shown.put(timeName, position.time().toEpochMilli()).putNonEmpty(revisionName, position.revision());
     }
 
-    private static List<?> sentences(List<String> problems) {
-        var sentences = problems.stream()
-                .map(problem -> ConsoleException.sentence(problem))
-                .toList();
-        return sentences;
+    private static List<String> sentences(List<String> problems) {
+        return problems.stream().map(ConsoleException::sentence).toList();
     }
 }

@@ -2,7 +2,6 @@
 package org.kvorum.console.cluster;
 
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.OptionalLong;
@@ -129,17 +128,12 @@ public final class ClusterView implements AutoCloseable {
                 .put("compacted", Math.max(0, member.keys().compactRevision()))
                 .put("keys", member.keys().count())
                 .put("leases", member.leases().lessor().size());
-        var members = new ArrayList<Object>();
-        member.cluster().members().stream()
+        var members = member.cluster().members().stream()
                 .sorted(Comparator.comparing(MemberNames::of))
-                .forEach(info -> members.add(member(info, responses)));
-        state.put("members", members);
-        var alarms = new ArrayList<Object>();
-        own.alarms().forEach(alarm -> {
-            alarms.add(new Json().put("member", id(alarm.memberId())).put("alarm", alarm.alarm()));
-        });
-        state.put("alarms", alarms);
-        return state;
+                .map(info -> member(info, responses));
+        var alarms = own.alarms().stream()
+                .map(alarm -> new Json().put("member", id(alarm.memberId())).put("alarm", alarm.alarm()));
+        return state.put("members", members.toList()).put("alarms", alarms.toList());
     }
 
     private static Json member(MemberInfo info, Round responses) {

@@ -61,14 +61,12 @@ final class Events {
     }
 
     static List<?> json(List<MemberEvent> events) {
-        var list = new ArrayList<Object>();
-        events.forEach(event -> {
-            list.add(new Json()
-                    .put("time", event.time().toEpochMilli())
-                    .put("kind", event.kind())
-                    .put("text", event.text())
-                    .put("bad", event.warning()));
-        });
-        return list;
+        return events.stream()
+                .map(event -> new Json()
+                        .put("time", event.time().toEpochMilli())
+                        .put("kind", event.kind())
+                        .put("text", event.text())
+                        .put("bad", event.warning()))
+                .toList();
     }
 }

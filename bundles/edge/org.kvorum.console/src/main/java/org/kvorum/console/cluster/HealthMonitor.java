@@ -51,11 +51,8 @@ public final class HealthMonitor implements AutoCloseable {
      * @param names whether the client may see the names of prefixes
      */
     public CompletionStage<Json> current(boolean names) {
-        return report().thenApply(report -> {
-            var json = report.json(names);
-            json.put("now", environment.clock().millis());
-            return json;
-        });
+        return report().thenApply(report ->
+                report.json(names).put("now", environment.clock().millis()));
     }
 
     private synchronized CompletableFuture<HealthReport> report() {

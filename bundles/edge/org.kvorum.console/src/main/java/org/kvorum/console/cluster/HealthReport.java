@@ -2,7 +2,6 @@
 package org.kvorum.console.cluster;
 
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
@@ -94,19 +93,16 @@ record HealthReport(ClusterObservations facts, long ownId) {
         // The writer knows its lag best.
         return all.stream()
                 .max(Comparator.comparing(BackupStatus::writing).thenComparing(BackupStatus::lag))
-                .map(writer -> {
-                    var backup = new Json();
-                    latest(all, BackupStatus::lastVerification).ifPresent(time -> backup.put("lastVerification", time));
-                    latest(all, BackupStatus::lastSnapshot).ifPresent(time -> backup.put("lastSnapshot", time));
-                    backup.put("lagMillis", writer.lag().toMillis());
-                    var problems = new ArrayList<Object>();
-                    all.stream()
-                            .flatMap(status -> status.problems().stream())
-                            .distinct()
-                            .forEach(problems::add);
-                    backup.put("problems", problems);
-                    return backup;
-                });
+                .map(writer -> new Json()
+                        .put("lastVerification", latest(all, BackupStatus::lastVerification))
+                        .put("lastSnapshot", latest(all, BackupStatus::lastSnapshot))
+                        .put("lagMillis", writer.lag().toMillis())
+                        .put(
+                                "problems",
+                                all.stream()
+                                        .flatMap(status -> status.problems().stream())
+                                        .distinct()
+                                        .toList()));
     }
 
     private static OptionalLong latest(List<BackupStatus> all, Function<BackupStatus, Optional<Instant>> time) {

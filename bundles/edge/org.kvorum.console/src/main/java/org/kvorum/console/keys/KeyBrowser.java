@@ -44,16 +44,11 @@ public record KeyBrowser(KvorumMember member) {
                 key = level.from(key.get().concat(NUL)).first(store);
             } else {
                 var below = level.below(group);
-                var branch = sums(store, below);
-                branch.put("prefix", Base64Text.encode(group));
-                entries.add(branch);
+                entries.add(sums(store, below).put("prefix", Base64Text.encode(group)));
                 key = level.from(below.asked().rangeEnd()).first(store);
             }
         }
-        var page = sums(store, level);
-        page.put("entries", entries);
-        key.ifPresent(next -> page.put("next", Base64Text.encode(next)));
-        return page;
+        return sums(store, level).put("entries", entries).put("next", key.map(Base64Text::encode));
     }
 
     /**
@@ -88,10 +83,6 @@ public record KeyBrowser(KvorumMember member) {
 
     private Json sums(KeyIndex store, VisibleKeys keys) {
         var usage = keys.usage(store);
-        var sums = new Json().put("keys", usage.keys()).put("bytes", usage.bytes());
-        if (keys.partly()) {
-            sums.put("partly", true);
-        }
-        return sums;
+        return new Json().put("keys", usage.keys()).put("bytes", usage.bytes()).putNonEmpty("partly", keys.partly());
     }
 }

@@ -106,12 +106,12 @@ public record LockList(KvorumMember member) {
     }
 
     private static Json lock(Bytes name, List<Client> queue) {
-        var keys = new ArrayList<Object>();
-        for (var client : queue) {
-            var key = new Json().put("lease", Long.toHexString(client.lease())).put("revision", client.revision());
-            key.put("value", client.value());
-            keys.add(key);
-        }
+        var keys = queue.stream()
+                .map(client -> new Json()
+                        .put("lease", Long.toHexString(client.lease()))
+                        .put("revision", client.revision())
+                        .put("value", client.value()))
+                .toList();
         return new Json().put("name", Base64Text.encode(name)).put("keys", keys);
     }
 }

@@ -155,9 +155,7 @@ public final class UndoAction implements AutoCloseable {
                 Undo.requirePast(at.time(), environment.clock().instant());
             }
             var undo = new UndoPreview(calls, prefix, target, planBytesMax);
-            var response = report(undo.planned());
-            response.put("plan", plans.keep(prefix, undo, undo.heapBytes()));
-            return response;
+            return report(undo.planned()).put("plan", plans.keep(prefix, undo, undo.heapBytes()));
         } catch (AdminException failure) {
             return refused(ConsoleException.sentence(failure.getMessage()));
         } catch (KvorumException error) {
@@ -199,21 +197,16 @@ public final class UndoAction implements AutoCloseable {
         response.put("reverted", report.counts().getOrDefault(UndoPreview.Action.REVERT, 0L));
         response.put("deleted", report.counts().getOrDefault(UndoPreview.Action.DELETE, 0L));
         response.put("skipped", report.counts().getOrDefault(UndoPreview.Action.SKIP, 0L));
-        var changes = report.changes().stream().map(change -> change(change)).toList();
-        response.put("changes", changes);
-        var notes = report.notes();
-        response.put("notes", notes);
-        return response;
+        response.put(
+                "changes", report.changes().stream().map(UndoAction::change).toList());
+        return response.put("notes", report.notes());
     }
 
     private static Json change(UndoPreview.Change change) {
-        var shown = new Json()
+        return new Json()
                 .put("key", Base64Text.encode(change.key()))
-                .put("action", change.action().name().toLowerCase(Locale.ROOT));
-        if (!change.reason().isEmpty()) {
-            shown.put("reason", change.reason());
-        }
-        return shown;
+                .put("action", change.action().name().toLowerCase(Locale.ROOT))
+                .putNonEmpty("reason", change.reason());
     }
 
     /** Stops all steps, and waits for their end. */

@@ -9,7 +9,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import java.util.function.Predicate;
-import java.util.function.Supplier;
 import org.kvorum.api.kv.KeyIndex;
 import org.kvorum.api.kv.KeyUsage;
 import org.kvorum.api.member.AdmissionRequest;
@@ -36,11 +35,6 @@ record VisibleKeys(KeyRange asked, List<KeyRange> ranges) {
     /** Admits a query that reads these keys, and runs its job outside of the event loops. */
     <T> CompletableFuture<T> read(KvorumMember member, Query query, Function<KeyIndex, T> job) {
         return member.keys().browse(request(query), query.caller(), job);
-    }
-
-    /** Admits a query that reads these keys. */
-    <T> CompletableFuture<T> admit(KvorumMember member, Query query, Supplier<CompletableFuture<T>> action) {
-        return member.admit(request(query), query.caller(), action);
     }
 
     private AdmissionRequest request(Query query) {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.console.keys;
 
+import java.time.Instant;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
@@ -51,9 +52,8 @@ public record WriteTimes(KvorumMember member) {
     }
 
     private static Json interval(RevisionTimes.Span span) {
-        var interval = new Json();
-        span.from().ifPresent(from -> interval.put("from", from.toEpochMilli()));
-        interval.put("to", span.to().toEpochMilli());
-        return interval;
+        return new Json()
+                .put("from", span.from().map(Instant::toEpochMilli))
+                .put("to", span.to().toEpochMilli());
     }
 }

@@ -85,22 +85,17 @@ public final class PlatformView {
     }
 
     static Json storage(StorageState storage) {
-        var engines = storage.engines();
-        var shown = new Json()
+        var progress = storage.progress().map(running -> new Json()
+                .put("target", running.target())
+                .put("recordsCopied", running.recordsCopied())
+                .put("fraction", running.fraction()));
+        return new Json()
                 .put("engine", storage.engine())
-                .put("engines", engines)
+                .put("engines", storage.engines())
                 .put("durable", storage.durable())
                 .put("diskBytes", storage.diskBytes())
                 .put("sizeBytes", storage.sizeBytes())
-                .put("sizeInUseBytes", storage.sizeInUseBytes());
-        storage.progress().ifPresent(running -> {
-            shown.put(
-                    "progress",
-                    new Json()
-                            .put("target", running.target())
-                            .put("recordsCopied", running.recordsCopied())
-                            .put("fraction", running.fraction()));
-        });
-        return shown;
+                .put("sizeInUseBytes", storage.sizeInUseBytes())
+                .put("progress", progress);
     }
 }

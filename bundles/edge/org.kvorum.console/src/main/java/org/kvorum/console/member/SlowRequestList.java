@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.console.member;
 
-import java.util.ArrayList;
 import java.util.List;
 import org.kvorum.api.rpc.SlowRequests.SlowRequest;
 import org.kvorum.text.Json;
@@ -11,17 +10,16 @@ public final class SlowRequestList {
     private SlowRequestList() {}
 
     public static Json of(List<SlowRequest> requests) {
-        var list = new ArrayList<Object>();
-        requests.forEach(slow -> {
-            list.add(new Json()
-                    .put("start", slow.start().toEpochMilli())
-                    .put("millis", slow.duration().toMillis())
-                    .put("client", slow.client())
-                    .put("method", slow.method())
-                    .put("content", slow.content())
-                    .put("requestBytes", slow.requestBytes())
-                    .put("responseBytes", slow.responseBytes()));
-        });
+        var list = requests.stream()
+                .map(slow -> new Json()
+                        .put("start", slow.start().toEpochMilli())
+                        .put("millis", slow.duration().toMillis())
+                        .put("client", slow.client())
+                        .put("method", slow.method())
+                        .put("content", slow.content())
+                        .put("requestBytes", slow.requestBytes())
+                        .put("responseBytes", slow.responseBytes()))
+                .toList();
         return new Json().put("requests", list);
     }
 }

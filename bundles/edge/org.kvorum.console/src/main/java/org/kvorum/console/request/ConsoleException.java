@@ -15,7 +15,6 @@ public final class ConsoleException extends RuntimeException {
     /** The page then asks for a login. */
     static final int UNAUTHORIZED = 401;
 
-    static final int FORBIDDEN = 403;
     static final int NOT_FOUND = 404;
     public static final int CONFLICT = 409;
     static final int UNAVAILABLE = 503;

@@ -64,11 +64,9 @@ public record ConsoleSessions(KvorumMember member, ConsoleServices services) {
     }
 
     private List<?> pages() {
-        var pages = new ArrayList<Object>();
-        services.pages().forEach(page -> {
-            pages.add(new Json().put("title", page.title()).put("path", page.path()));
-        });
-        return pages;
+        return services.pages().stream()
+                .map(page -> new Json().put("title", page.title()).put("path", page.path()))
+                .toList();
     }
 
     private Json self() {

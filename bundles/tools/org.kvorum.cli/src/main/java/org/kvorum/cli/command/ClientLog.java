@@ -4,12 +4,11 @@ package org.kvorum.cli.command;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
-import java.util.LinkedHashMap;
 import java.util.Locale;
-import java.util.Map;
 import java.util.function.Supplier;
 import org.kvorum.cli.text.BufferedOutput;
 import org.kvorum.cli.text.GoJson;
+import org.kvorum.text.Json;
 
 /** The log of the client: one line of JSON for each event, in the format of etcd's client. */
 public final class ClientLog {
@@ -25,18 +24,13 @@ public final class ClientLog {
 
     /** Writes a line. The fields are names and values in turn. */
     public void line(String level, String logger, String caller, String message, Object... fields) {
-        Map<String, Object> line = new LinkedHashMap<>();
-        line.put("level", level);
-        line.put(
-                "ts",
-                DateTimeFormatter.ofPattern(TIME, Locale.ROOT)
-                        .withZone(ZoneOffset.UTC)
-                        .format(clock.get()));
-        if (!logger.isEmpty()) {
-            line.put("logger", logger);
-        }
-        line.put("caller", caller);
-        line.put("msg", message);
+        var time = DateTimeFormatter.ofPattern(TIME, Locale.ROOT).withZone(ZoneOffset.UTC);
+        var line = new Json()
+                .put("level", level)
+                .put("ts", time.format(clock.get()))
+                .putNonEmpty("logger", logger)
+                .put("caller", caller)
+                .put("msg", message);
         for (int i = 0; i < fields.length; i += 2) {
             line.put(String.valueOf(fields[i]), fields[i + 1]);
         }

@@ -2,15 +2,12 @@
 package org.kvorum.cli.flags;
 
 import java.util.List;
-import java.util.Set;
 import org.kvorum.cli.text.GoQuote;
 import org.kvorum.text.GoDuration;
 import org.kvorum.text.GoInteger;
 
 /** Parses the values of flags. */
 public final class FlagValue {
-    private static final Set<String> TRUE = Set.of("1", "t", "T", "TRUE", "true", "True");
-    private static final Set<String> FALSE = Set.of("0", "f", "F", "FALSE", "false", "False");
 
     private FlagValue() {}
 
@@ -36,12 +33,10 @@ public final class FlagValue {
     }
 
     private static boolean truth(String text) {
-        if (TRUE.contains(text)) {
-            return true;
-        }
-        if (FALSE.contains(text)) {
-            return false;
-        }
-        throw new IllegalArgumentException("neither true nor false");
+        return switch (text) {
+            case "1", "t", "T", "true", "TRUE", "True" -> true;
+            case "0", "f", "F", "false", "FALSE", "False" -> false;
+            default -> throw new IllegalArgumentException("neither true nor false");
+        };
     }
 }

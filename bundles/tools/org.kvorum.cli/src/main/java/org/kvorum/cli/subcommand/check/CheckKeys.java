@@ -128,7 +128,6 @@ final class CheckKeys {
 
     private void defragment(String endpoint) {
         call.output().print("Defragmenting " + GoQuote.quote(endpoint));
-
         call.client()
                 .askOne(
                         endpoint,
@@ -136,7 +135,6 @@ final class CheckKeys {
                         ApiMethod.DEFRAGMENT,
                         DefragmentResponse.parser(),
                         DefragmentRequest.getDefaultInstance());
-
         call.output().print("Defragmented " + GoQuote.quote(endpoint));
     }
 }

@@ -48,13 +48,11 @@ public final class ElectCommand implements CommandHandler {
         boolean listen = call.values().is("listen");
         call.requireAtLeast(listen ? List.of("ELECTION") : List.of("ELECTION", "PROPOSAL"));
         call.requireAtMost(listen ? 1 : 2);
-
         if (listen) {
             observe(call, arguments.get(0));
         } else {
             campaign(call, arguments.get(0), arguments.get(1));
         }
-
         return 0;
     }
 

@@ -32,7 +32,6 @@ public final class MoveLeaderCommand implements CommandHandler {
     @Override
     public int run(Invocation call) {
         long target = Ids.member(call.only("ID"));
-
         for (String endpoint : call.client().endpoints()) {
             StatusResponse status = call.client()
                     .askOne(endpoint, ApiMethod.STATUS, StatusResponse.parser(), StatusRequest.getDefaultInstance());
@@ -41,7 +40,6 @@ public final class MoveLeaderCommand implements CommandHandler {
                 return 0;
             }
         }
-
         throw CommandFailure.badArguments("none of the endpoints is the leader: "
                 + String.join(",", call.client().endpoints()));
     }
