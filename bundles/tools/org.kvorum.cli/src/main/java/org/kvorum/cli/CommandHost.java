@@ -7,8 +7,8 @@ import java.util.Optional;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**
- * The operating system as commands see it, without streams and connections. The default methods use the clock and the
- * terminal of the process, and have no variables, external commands or passwords.
+ * The operating system as commands see it, without streams and connections. The default methods use the terminal of the
+ * process, and have no variables, external commands or passwords.
  */
 @ConsumerType
 public interface CommandHost {
@@ -18,14 +18,10 @@ public interface CommandHost {
     }
 
     /** Returns the wall-clock time, for log lines. */
-    default Instant now() {
-        return Instant.now();
-    }
+    Instant now();
 
     /** Returns a monotonic time in nanoseconds. */
-    default long nanoTime() {
-        return System.nanoTime();
-    }
+    long nanoTime();
 
     /** Returns the runner of external commands; empty if commands must not run any. */
     default Optional<ProcessRunner> processRunner() {

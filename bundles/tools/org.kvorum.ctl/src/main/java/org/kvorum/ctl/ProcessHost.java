@@ -4,6 +4,7 @@ package org.kvorum.ctl;
 import java.io.Console;
 import java.io.File;
 import java.io.IOException;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,6 +21,16 @@ final class ProcessHost implements CommandHost {
     @Override
     public Map<String, String> variables() {
         return variables;
+    }
+
+    @Override
+    public Instant now() {
+        return Instant.now();
+    }
+
+    @Override
+    public long nanoTime() {
+        return System.nanoTime();
     }
 
     @Override

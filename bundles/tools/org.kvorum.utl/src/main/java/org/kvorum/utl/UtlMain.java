@@ -4,6 +4,7 @@ package org.kvorum.utl;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.InputStream;
+import java.time.Instant;
 import java.util.List;
 import org.kvorum.cli.CommandHost;
 import org.kvorum.cli.Execution;
@@ -29,8 +30,21 @@ public final class UtlMain {
                     throw new IllegalStateException("kvorumutl does not connect to members");
                 },
                 streams,
-                new CommandHost() {},
+                new SystemHost(),
                 new Stop());
         return UtlCommands.commands().run(words, execution);
+    }
+
+    /** The clocks of the process. */
+    private static final class SystemHost implements CommandHost {
+        @Override
+        public Instant now() {
+            return Instant.now();
+        }
+
+        @Override
+        public long nanoTime() {
+            return System.nanoTime();
+        }
     }
 }

@@ -96,7 +96,11 @@ final class MaintenanceScheduler {
                                 // Each attempt reads the whole database.
                                 var max = Duration.ofNanos(5 * context.options().checkNanos());
                                 delay = new Backoff(context.options().logInterval(), max).delay(snapshotFailures++);
-                                context.problems().failed(Step.SNAPSHOT, "write a snapshot to the backup", Futures.unwrap(failure));
+                                context.problems()
+                                        .failed(
+                                                Step.SNAPSHOT,
+                                                "write a snapshot to the backup",
+                                                Futures.unwrap(failure));
                             }
                             after(delay, () -> snapshotting = false);
                         },
