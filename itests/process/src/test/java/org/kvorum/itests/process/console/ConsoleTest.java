@@ -144,7 +144,7 @@ final class ConsoleTest {
     @Test
     void aFullDatabaseIsNotShownAsRoomOrTolerance() throws Exception {
         console.open(member, "");
-        browser.find("[data-tile='Failures tolerated']", "writes continue");
+        browser.find("[data-tile='Failures tolerated']", "without quorum loss");
         var client = new PageClient(HttpClient.newHttpClient(), member.clientUrl(), "");
         var alarm = "{alarm:NOSPACE,memberID:'" + Long.toUnsignedString(cluster.idOf(leader)) + "',action:";
         client.v3("maintenance/alarm", alarm + "ACTIVATE}");
@@ -155,7 +155,7 @@ final class ConsoleTest {
         } finally {
             client.v3("maintenance/alarm", alarm + "DEACTIVATE}");
         }
-        browser.find("[data-tile='Failures tolerated']", "writes continue");
+        browser.find("[data-tile='Failures tolerated']", "without quorum loss");
     }
 
     @Test
@@ -436,7 +436,7 @@ final class ConsoleTest {
         long last = put("/undo/raced", "3");
         browser.click("button", "Undo 3 keys");
         console.confirm();
-        browser.find(".notice", "/undo/raced has stayed");
+        browser.find(".notice", "/undo/raced was skipped");
         browser.find(".notice", "To revert this, undo to revision " + last);
         assertThat(value("/undo/raced")).containsExactly("3");
         assertThat(value("/undo/lost")).containsExactly("1");
