@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# For bin/kvorum and bin/kvorumutl. Sets memory_options, the Java options that limit memory by the size of the machine
+# For the scripts in bin. Sets memory_options, the Java options that limit memory by the size of the machine
 # or container, and on_full_heap, a command that logs an error when the heap is full. Decision 3 in
 # docs/internals/decisions has the reasons.
 

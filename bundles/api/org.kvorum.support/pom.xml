@@ -36,5 +36,10 @@
       <groupId>org.kvorum</groupId>
       <artifactId>org.kvorum.api</artifactId>
     </dependency>
+    <dependency>
+      <groupId>org.osgi</groupId>
+      <artifactId>osgi.core</artifactId>
+      <scope>provided</scope>
+    </dependency>
   </dependencies>
 </project>

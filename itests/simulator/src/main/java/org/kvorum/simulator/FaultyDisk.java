@@ -170,7 +170,7 @@ final class FaultyDisk {
         long base =
                 switch (step) {
                     case SYNC, SYNC_DIRECTORY -> syncNanos;
-                    case WRITE, PREALLOCATE -> 20_000;
+                    case WRITE -> 20_000;
                     default -> 5_000;
                 };
         if (simulation.nanos() < stalledUntil && stalled.contain(path)) {

@@ -43,7 +43,7 @@ final class SimListener implements PeerListener {
     }
 
     @Override
-    public void idle(RecoveringPeerHandler handler) {
+    public void serveRecovering(RecoveringPeerHandler handler) {
         var now = new Idle(this, machine, newLoop(environment), handler);
         idle = now;
         network.idle(urls.get(0), now);

@@ -863,7 +863,7 @@ enum Mutant implements Sabotage {
     BOOTSTRAPPED_BESIDE_A_SILENT_MEMBER(repairs(Fault.MISPLACED_DISKS)) {
         @Override
         public MemberExtensionFactory onRepair(MemberExtensionFactory repairs) {
-            var empty = Optional.of(RepairReport.idle(RepairReport.State.BOOTSTRAP, "", true));
+            var empty = Optional.of(RepairReport.withoutData(RepairReport.State.BOOTSTRAP, "", true));
             return answers(
                     repairs,
                     (method, answer) ->

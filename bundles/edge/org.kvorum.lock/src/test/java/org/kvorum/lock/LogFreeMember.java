@@ -67,7 +67,11 @@ final class LogFreeMember implements KvorumMember, MemberKeys {
         lessor.promote(Duration.ZERO);
         store = new MvccStoreFactory().open(backend, lessor, KvOptions.DEFAULT, new InlineEventLoop());
         hub = new SpareHub(() -> new LoopWatchHubFactory()
-                .open(store, new WatchOptions(Duration.ofMinutes(10), 1 << 20), environment, new InlineEventLoop()));
+                .open(
+                        store,
+                        new WatchOptions(Duration.ofMinutes(10), 1 << 20, (caller, keys) -> ""),
+                        environment,
+                        new InlineEventLoop()));
     }
 
     /** Delays the responses to reads and writes until the future completes. They still run at once. */

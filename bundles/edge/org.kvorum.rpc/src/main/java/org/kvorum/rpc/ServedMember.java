@@ -8,6 +8,7 @@ import java.util.Deque;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.rpc.RpcChannel;
@@ -23,6 +24,7 @@ import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.http.EventLoops;
 import org.kvorum.http.grpc.Mounts;
 import org.kvorum.rpc.endpoints.PageMounts;
+import org.kvorum.support.MemberServiceTracker;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.ServiceReference;
@@ -114,8 +116,7 @@ final class ServedMember implements AutoCloseable {
                     definition.current(),
                     environment,
                     metrics,
-                    accept -> exposition
-                            .now()
+                    accept -> Optional.ofNullable(exposition.getService())
                             .orElseThrow(
                                     () -> new IllegalStateException("no bundle that provides /metrics is installed"))
                             .page(accept),

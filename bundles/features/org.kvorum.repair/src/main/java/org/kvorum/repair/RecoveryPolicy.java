@@ -401,9 +401,7 @@ final class RecoveryPolicy {
     }
 
     static String names(Stream<MemberInfo> members) {
-        var names = members.map(member -> member.name().isEmpty() ? Long.toHexString(member.id()) : member.name())
-                .sorted()
-                .toList();
+        var names = members.map(member -> member.label()).sorted().toList();
         return names.isEmpty() ? "none" : String.join(", ", names);
     }
 

@@ -117,7 +117,7 @@ final class BootstrapPolicyTest {
     }
 
     private static Optional<PeerObservation> idle(List<String> urls, State state, boolean blank) {
-        return Optional.of(new PeerObservation(urls, RepairReport.idle(state, "", blank), null, false));
+        return Optional.of(new PeerObservation(urls, RepairReport.withoutData(state, "", blank), null, false));
     }
 
     private static MemberInfo initialMember(int number) {

@@ -378,7 +378,7 @@ final class RecoveryPolicyTest {
     }
 
     private static PeerObservation idle(int number, State state) {
-        return new PeerObservation(urls(number), RepairReport.idle(state, "", true), null, false);
+        return new PeerObservation(urls(number), RepairReport.withoutData(state, "", true), null, false);
     }
 
     private RepairReport report(long id, State state) {

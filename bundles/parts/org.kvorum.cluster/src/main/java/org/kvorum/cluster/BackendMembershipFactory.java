@@ -70,8 +70,7 @@ public final class BackendMembershipFactory implements MembershipFactory {
                 requestId, new MemberInfo(id, "", peerUrls.stream().sorted().toList(), List.of(), learner));
     }
 
-    @Override
-    public ConfChange addition(long requestId, MemberInfo member) {
+    private ConfChange addition(long requestId, MemberInfo member) {
         var type = member.learner() ? ConfChangeType.ADD_LEARNER_NODE : ConfChangeType.ADD_NODE;
         return new ConfChange(requestId, type, member.id(), new MemberJson(member, false).encode());
     }

@@ -17,28 +17,24 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.util.tracker.ServiceTracker;
-import org.osgi.util.tracker.ServiceTrackerCustomizer;
 
 /** Creates a metrics registry, with its own page, for each member in the framework. */
 @Component(
         service = {},
         immediate = true)
-public final class Registries implements ServiceTrackerCustomizer<MemberDefinition, ServiceRegistration<?>> {
+public final class Registries extends ServiceTracker<MemberDefinition, ServiceRegistration<?>> {
     private static final String[] SERVICES = {
         Metrics.class.getName(), Exposition.class.getName(), MetricsSource.class.getName()
     };
 
-    private final BundleContext context;
     private final Environment environment;
-    private final ServiceTracker<MemberDefinition, ServiceRegistration<?>> members;
 
     /** Creates and registers the registries of all members. */
     @Activate
     public Registries(BundleContext context, @Reference Environment environment) {
-        this.context = context;
+        super(context, MemberDefinition.class, null);
         this.environment = environment;
-        this.members = new ServiceTracker<>(context, MemberDefinition.class, this);
-        members.open();
+        open();
     }
 
     @Override
@@ -50,15 +46,12 @@ public final class Registries implements ServiceTrackerCustomizer<MemberDefiniti
     }
 
     @Override
-    public void modifiedService(ServiceReference<MemberDefinition> reference, ServiceRegistration<?> registry) {}
-
-    @Override
     public void removedService(ServiceReference<MemberDefinition> reference, ServiceRegistration<?> registry) {
         registry.unregister();
     }
 
     @Deactivate
-    void close() {
-        members.close();
+    void deactivate() {
+        close();
     }
 }

@@ -26,17 +26,7 @@ public final class SeriesRegistry implements Metrics, Exposition, MetricsSource 
     @Override
     public Counter counter(String name, String help, String... labelNames) {
         var family = family(name, help, "counter", Series.Count.class, Series.Count::new, labelNames);
-        return new Counter() {
-            @Override
-            public void add(double amount, String... labelValues) {
-                family.with(labelValues).add(amount);
-            }
-
-            @Override
-            public CounterSeries with(String... labelValues) {
-                return family.with(labelValues);
-            }
-        };
+        return family::with;
     }
 
     @Override
@@ -82,17 +72,7 @@ public final class SeriesRegistry implements Metrics, Exposition, MetricsSource 
         }
         var family =
                 family(name, help, "histogram", Series.Buckets.class, () -> new Series.Buckets(bounds), labelNames);
-        return new Histogram() {
-            @Override
-            public void observe(double value, String... labelValues) {
-                family.with(labelValues).observe(value);
-            }
-
-            @Override
-            public HistogramSeries with(String... labelValues) {
-                return family.with(labelValues);
-            }
-        };
+        return family::with;
     }
 
     @Override

@@ -97,8 +97,8 @@ final class NettyListener implements PeerListener {
     }
 
     @Override
-    public void idle(RecoveringPeerHandler handler) {
-        port.idle(handler);
+    public void serveRecovering(RecoveringPeerHandler handler) {
+        port.serveRecovering(handler);
     }
 
     @Override

@@ -25,8 +25,8 @@ final class LoopWatchHubTest {
 
     private final FakeStore store = new FakeStore();
     private final ManualLoop loop = new ManualLoop();
-    private final WatchHub hub =
-            LoopWatchHub.open(store, new WatchOptions(INTERVAL, 300), new Random(7), loop, HubLimits.of(24 << 20));
+    private final WatchHub hub = LoopWatchHub.open(
+            store, new WatchOptions(INTERVAL, 300, (caller, keys) -> ""), new Random(7), loop, HubLimits.of(24 << 20));
     private final RecordingSink sink = new RecordingSink();
     private final WatchStream stream = hub.open(sink);
 

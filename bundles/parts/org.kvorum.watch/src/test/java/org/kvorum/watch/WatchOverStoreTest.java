@@ -52,7 +52,7 @@ final class WatchOverStoreTest {
             // With small limits, the hub uses all three sources: current events, the feed and the store.
             var hub = LoopWatchHub.open(
                     store,
-                    new WatchOptions(Duration.ofMinutes(10), 1 << 20),
+                    new WatchOptions(Duration.ofMinutes(10), 1 << 20, (caller, keys) -> ""),
                     new Random(3),
                     loop,
                     new HubLimits(200, 1 << 20, 50, 1 << 20));

@@ -56,7 +56,11 @@ final class WatchSimTest {
             // With small limits, the feed overflows and the hub must read from the store.
             var limits = new HubLimits(1 + random.nextInt(50), 10_000, 2 + random.nextInt(20), 10_000);
             hub = LoopWatchHub.open(
-                    store, new WatchOptions(Duration.ofMillis(100), 600), new Random(seed), loop, limits);
+                    store,
+                    new WatchOptions(Duration.ofMillis(100), 600, (caller, keys) -> ""),
+                    new Random(seed),
+                    loop,
+                    limits);
             for (int i = 0; i < 4; i++) {
                 clients.add(new Client());
             }

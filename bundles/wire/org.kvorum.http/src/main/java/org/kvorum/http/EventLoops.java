@@ -31,8 +31,8 @@ public final class EventLoops implements AutoCloseable {
 
     /** Starts the threads. Call this in the background. */
     public void startThreads() {
-        // Later, the process may have reached its
-        // limit, and the connections of a loop without a thread would fail.
+        // Later, the process may have reached its thread limit, and the connections of a loop without a thread would
+        // fail.
         workers.forEach(loop -> loop.execute(() -> {}));
     }
 

@@ -115,6 +115,7 @@ class ProcessContractTest {
             grpc-proxy start --max-send-bytes   | flag needs an argument: --max-send-bytes
             grpc-proxy start --max-send-bytes=a | --max-send-bytes must be a 64-bit integer, not "a"
             gateway start --retry-delay=x       | --retry-delay must be a duration
+            gateway start --endpoints= ignored  | no endpoints found
             """)
     void proxiesRejectWrongFlagsAsEtcdDoes(String words, String error) throws Exception {
         var ended = run(Map.of(), words.split(" ", -1));

@@ -48,9 +48,6 @@ public interface MembershipFactory {
      */
     ConfChange addition(long requestId, List<String> peerUrls, boolean learner, long unixSeconds);
 
-    /** Returns the configuration change that adds a member with a given id at run time. */
-    ConfChange addition(long requestId, MemberInfo member);
-
     /** Returns the configuration change by which a repair adds a learner. For etcd it is a plain addition. */
     ConfChange replacement(MemberInfo learner, Replacement mark);
 

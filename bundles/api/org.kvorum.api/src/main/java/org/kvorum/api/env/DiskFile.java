@@ -17,9 +17,6 @@ public interface DiskFile extends Closeable {
     /** Writes all that remains in the buffer at the position of the file. Durable only after {@link #sync}. */
     void write(ByteBuffer source, long position) throws IOException;
 
-    /** Grows the file to the size with zeros and reserves the space; fails now, not later, if the disk is full. */
-    void preallocate(long size) throws IOException;
-
     /** Truncates the file to the size. */
     void truncate(long size) throws IOException;
 

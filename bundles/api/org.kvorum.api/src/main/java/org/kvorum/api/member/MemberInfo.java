@@ -17,4 +17,18 @@ public record MemberInfo(long id, String name, List<String> peerUrls, List<Strin
         peerUrls = List.copyOf(peerUrls);
         clientUrls = List.copyOf(clientUrls);
     }
+
+    /** Returns the name for messages: the ID in hexadecimal if the member has no name yet. */
+    public String label() {
+        return name.isEmpty() ? Long.toHexString(id) : name;
+    }
+
+    /** Returns the {@link #label()} of the member with this ID, or the ID in hexadecimal if it is not listed. */
+    public static String label(List<MemberInfo> members, long id) {
+        return members.stream()
+                .filter(member -> member.id == id)
+                .findFirst()
+                .map(member -> member.label())
+                .orElse(Long.toHexString(id));
+    }
 }

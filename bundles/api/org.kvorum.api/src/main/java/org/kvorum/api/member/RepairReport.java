@@ -30,7 +30,7 @@ public record RepairReport(
         Cluster cluster,
         MaintenanceStatus maintenance) {
     /** Returns the report of a member that is recovering, and takes no part in Raft. */
-    public static RepairReport idle(State state, String detail, boolean blank) {
+    public static RepairReport withoutData(State state, String detail, boolean blank) {
         return new RepairReport(
                 0, state, detail, 0, blank, Data.NONE, false, false, Cluster.NONE, MaintenanceStatus.NONE);
     }

@@ -32,7 +32,9 @@ public interface Metrics {
     @ProviderType
     interface Counter {
         /** Adds to the series of the label values. */
-        void add(double amount, String... labelValues);
+        default void add(double amount, String... labelValues) {
+            with(labelValues).add(amount);
+        }
 
         /** Returns the series of the label values, for repeated use without a look-up. */
         CounterSeries with(String... labelValues);
@@ -41,7 +43,9 @@ public interface Metrics {
         @ProviderType
         interface CounterSeries {
             /** Adds one. */
-            void increment();
+            default void increment() {
+                add(1);
+            }
 
             /** Adds. */
             void add(double amount);
@@ -62,7 +66,9 @@ public interface Metrics {
     @ProviderType
     interface Histogram {
         /** Records a value in the series of the label values. */
-        void observe(double value, String... labelValues);
+        default void observe(double value, String... labelValues) {
+            with(labelValues).observe(value);
+        }
 
         /** Returns the series of the label values, for repeated use without a look-up. */
         HistogramSeries with(String... labelValues);

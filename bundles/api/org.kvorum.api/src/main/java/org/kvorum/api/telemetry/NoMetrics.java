@@ -8,7 +8,7 @@ import java.util.function.DoubleSupplier;
 final class NoMetrics implements Metrics {
     @Override
     public Counter counter(String name, String help, String... labelNames) {
-        return new NoCounter();
+        return labels -> amount -> {};
     }
 
     @Override
@@ -21,27 +21,11 @@ final class NoMetrics implements Metrics {
 
     @Override
     public Histogram histogram(String name, String help, double start, double factor, int count, String... labelNames) {
-        return new NoHistogram();
+        return labels -> value -> {};
     }
 
     @Override
     public void remove(String name) {}
-
-    private static final class NoCounter implements Counter, Counter.CounterSeries {
-        @Override
-        public void add(double amount, String... labelValues) {}
-
-        @Override
-        public CounterSeries with(String... labelValues) {
-            return this;
-        }
-
-        @Override
-        public void increment() {}
-
-        @Override
-        public void add(double amount) {}
-    }
 
     private static final class NoGauge implements Gauge {
         @Override
@@ -49,15 +33,5 @@ final class NoMetrics implements Metrics {
 
         @Override
         public void add(double amount, String... labelValues) {}
-    }
-
-    private static final class NoHistogram implements Histogram {
-        @Override
-        public void observe(double value, String... labelValues) {}
-
-        @Override
-        public HistogramSeries with(String... labelValues) {
-            return value -> {};
-        }
     }
 }

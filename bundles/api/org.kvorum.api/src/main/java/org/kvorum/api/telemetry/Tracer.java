@@ -31,9 +31,6 @@ public interface Tracer {
     /** A step of a sampled request. It lasts until {@link #end}, which any thread may call. */
     @ConsumerType
     public interface Span {
-        /** The length of each context. */
-        int CONTEXT_BYTES = 25;
-
         /**
          * Returns what other members need to continue the trace: the id of the trace (16 bytes), the id of the span (8
          * bytes), and the W3C trace flags.

@@ -23,10 +23,10 @@ public interface PeerListener extends AutoCloseable {
     Transport open(TransportOptions options, PeerHandler handler, PeerService service);
 
     /** Notifies the handler of each peer that connects, and responds with its report, until a transport is started. */
-    void idle(RecoveringPeerHandler handler);
+    void serveRecovering(RecoveringPeerHandler handler);
 
     /**
-     * Receives databases while the member is {@linkplain #idle idle}, but no other message of the consensus.
+     * Receives databases while the member is {@linkplain #serveRecovering recovering}, but no other message of the consensus.
      *
      * @param received called on a loop of the transport when a file is durable in the snap directory
      */

@@ -10,9 +10,4 @@ import java.time.Duration;
  * @param messageBytesMax the size above which a message is split, if the watcher allows it
  * @param access decides which callers may watch
  */
-public record WatchOptions(Duration progressNotifyInterval, int messageBytesMax, WatchAccess access) {
-    /** Returns options that allow every watch. */
-    public WatchOptions(Duration progressNotifyInterval, int messageBytesMax) {
-        this(progressNotifyInterval, messageBytesMax, (caller, keys) -> "");
-    }
-}
+public record WatchOptions(Duration progressNotifyInterval, int messageBytesMax, WatchAccess access) {}

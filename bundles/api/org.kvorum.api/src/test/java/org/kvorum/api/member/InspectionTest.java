@@ -24,7 +24,7 @@ final class InspectionTest {
                 List.of(new MemberInfo(-2, "m1", List.of("p1", "p2"), List.of("c1"), true)),
                 new RepairStatus(
                         true,
-                        Map.of(-2L, RepairReport.idle(RepairReport.State.BACKOFF, "for 15s", true)),
+                        Map.of(-2L, RepairReport.withoutData(RepairReport.State.BACKOFF, "for 15s", true)),
                         List.of("/d/quarantine/1")),
                 new SpaceStatus(
                         List.of(new SpaceStatus.Forecast(SpaceStatus.Limit.DISK, 5, SpaceStatus.Forecast.NEVER)),

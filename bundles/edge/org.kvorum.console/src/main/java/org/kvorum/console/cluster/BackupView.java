@@ -20,7 +20,6 @@ import org.kvorum.concurrent.Ticker;
 import org.kvorum.config.FlagSyntax;
 import org.kvorum.console.keys.WriteTimes;
 import org.kvorum.console.request.ConsoleException;
-import org.kvorum.console.request.MemberNames;
 import org.kvorum.settings.Setting;
 import org.kvorum.text.Json;
 
@@ -79,7 +78,7 @@ public final class BackupView {
         var queries = members.stream()
                 .map(info -> statusSources.inspect(info).thenAccept(told -> {
                     if (told.backup().writing() && told.backup().target().equals(target)) {
-                        writer.complete(Optional.of(new Writer(MemberNames.of(info), told.backup())));
+                        writer.complete(Optional.of(new Writer(info.label(), told.backup())));
                     }
                 }))
                 .toArray(CompletableFuture<?>[]::new);

@@ -8,7 +8,6 @@ import java.util.stream.Stream;
 import org.kvorum.api.member.MemberEvent;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.command.AlarmRequest;
-import org.kvorum.console.request.MemberNames;
 
 /**
  * The part of the cluster's state whose changes are events.
@@ -39,7 +38,7 @@ record ClusterState(long leader, long term, long compacted, List<AlarmRequest> a
                         members.stream().flatMap(member -> change(before.find(member.id()), member).stream()),
                         before.members.stream()
                                 .filter(member -> find(member.id()).isEmpty())
-                                .map(member -> "Member " + MemberNames.of(member) + " was removed."))
+                                .map(member -> "Member " + member.label() + " was removed."))
                 .forEach(text -> events.add(Events.of(time, Events.MEMBER, text, false)));
         return events;
     }
@@ -49,7 +48,7 @@ record ClusterState(long leader, long term, long compacted, List<AlarmRequest> a
         return Events.of(
                 time,
                 Events.LEADER,
-                MemberNames.of(members, leader) + " was elected leader in term " + term + ".",
+                MemberInfo.label(members, leader) + " was elected leader in term " + term + ".",
                 false);
     }
 
@@ -64,7 +63,7 @@ record ClusterState(long leader, long term, long compacted, List<AlarmRequest> a
                     + String.join(", ", now.peerUrls()) + ".");
         }
         return before.get().learner() && !now.learner()
-                ? Optional.of("Member " + MemberNames.of(now) + " was promoted to a voter.")
+                ? Optional.of("Member " + now.label() + " was promoted to a voter.")
                 : Optional.empty();
     }
 
@@ -75,6 +74,6 @@ record ClusterState(long leader, long term, long compacted, List<AlarmRequest> a
                     case AlarmRequest.CORRUPT -> "CORRUPT";
                     default -> Integer.toString(alarm.alarm());
                 };
-        return "Alarm " + kind + (alarm.memberId() == 0 ? "" : " of " + MemberNames.of(members, alarm.memberId()));
+        return "Alarm " + kind + (alarm.memberId() == 0 ? "" : " of " + MemberInfo.label(members, alarm.memberId()));
     }
 }

@@ -13,7 +13,6 @@ import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberStatus;
 import org.kvorum.concurrent.EventLoop;
 import org.kvorum.concurrent.Ticker;
-import org.kvorum.console.request.MemberNames;
 import org.kvorum.text.Json;
 
 /** The state of all members, for pages that wait for changes. Does nothing while no page waits. */
@@ -129,7 +128,7 @@ public final class ClusterView implements AutoCloseable {
                 .put("keys", member.keys().count())
                 .put("leases", member.leases().lessor().size());
         var members = member.cluster().members().stream()
-                .sorted(Comparator.comparing(MemberNames::of))
+                .sorted(Comparator.comparing(member -> member.label()))
                 .map(info -> member(info, responses));
         var alarms = own.alarms().stream()
                 .map(alarm -> new Json().put("member", id(alarm.memberId())).put("alarm", alarm.alarm()));

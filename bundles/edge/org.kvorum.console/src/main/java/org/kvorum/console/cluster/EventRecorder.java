@@ -10,8 +10,8 @@ import org.kvorum.api.env.Environment;
 import org.kvorum.api.member.EventLog;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MemberEvent;
+import org.kvorum.api.member.MemberInfo;
 import org.kvorum.concurrent.EventLoop;
-import org.kvorum.console.request.MemberNames;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -89,7 +89,7 @@ public final class EventRecorder {
     private void noteLeaderless(long time) {
         if (!leaderless && ledTerm != 0 && member.election().isDone()) {
             leaderless = true;
-            var name = MemberNames.of(member.cluster().members(), member.memberId());
+            var name = MemberInfo.label(member.cluster().members(), member.memberId());
             add(List.of(Events.of(time, Events.LEADER, name + " lost its leader, and has no new one.", true)));
         }
     }

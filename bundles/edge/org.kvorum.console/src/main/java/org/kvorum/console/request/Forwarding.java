@@ -14,6 +14,7 @@ import org.kvorum.api.auth.ClientCall;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.api.member.KvorumMember;
+import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.concurrent.Futures;
 import org.kvorum.text.Json;
@@ -39,7 +40,7 @@ public record Forwarding(KvorumMember member) {
                     }
                     if (route.writes()) {
                         var title = route.place() == ConsoleRoute.Place.LEADER ? "The leader " : "Member ";
-                        throw silence(title + MemberNames.of(member.cluster().members(), target), failure);
+                        throw silence(title + MemberInfo.label(member.cluster().members(), target), failure);
                     }
                     return answers(false, new Json());
                 });

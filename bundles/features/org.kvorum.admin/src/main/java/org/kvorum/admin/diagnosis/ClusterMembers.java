@@ -139,11 +139,7 @@ record ClusterMembers(List<MemberState> members, List<Observation> nonMembers) {
 
     /** Returns the name of a member, or else the id in hexadecimal. */
     String name(long id) {
-        return members.stream()
-                .filter(member -> member.id() == id)
-                .map(MemberState::name)
-                .findFirst()
-                .orElse(Long.toHexString(id));
+        return MemberInfo.label(members.stream().map(MemberState::info).toList(), id);
     }
 
     String names(Stream<Long> ids) {

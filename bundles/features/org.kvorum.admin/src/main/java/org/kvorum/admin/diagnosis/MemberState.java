@@ -46,7 +46,7 @@ public record MemberState(
 
     /** Returns its name, or its id in hexadecimal if it has none. */
     public String name() {
-        return info.name().isEmpty() ? Long.toHexString(id()) : info.name();
+        return info.label();
     }
 
     /** Returns whether it works, as far as is known. */

@@ -12,8 +12,6 @@ import org.kvorum.api.env.DiskFile;
  * during each operation, and set again afterwards.
  */
 final class ChannelFile implements DiskFile {
-    private static final int ZEROS_BYTES = 1 << 20;
-
     private final SystemDisk disk;
     private final Object identity;
     private final FileChannel channel;
@@ -39,25 +37,6 @@ final class ChannelFile implements DiskFile {
             }
             return at;
         });
-    }
-
-    /**
-     * Writes zeros, because the JDK has no {@code fallocate}. Later writes then change neither the size nor the blocks
-     * of the file, which makes their sync faster.
-     */
-    @Override
-    public void preallocate(long size) throws IOException {
-        long before = size();
-        var zeros = ByteBuffer.allocateDirect((int) Math.max(0, Math.min(ZEROS_BYTES, size - before)));
-        try {
-            for (long at = before; at < size; at += zeros.limit()) {
-                zeros.clear().limit((int) Math.min(zeros.capacity(), size - at));
-                write(zeros, at);
-            }
-        } catch (IOException e) {
-            truncate(before);
-            throw e;
-        }
     }
 
     @Override

@@ -42,15 +42,12 @@ final class SystemDiskTest {
     }
 
     @Test
-    void preallocatesZerosAndTruncatesThem() throws IOException {
+    void truncatesButNeverExtends() throws IOException {
         var path = dir.resolve("file");
         try (var file = disk.openForWriting(path)) {
             file.write(ByteBuffer.wrap(new byte[] {1, 2, 3}), 0);
-            file.preallocate((1 << 20) + 7);
-            assertThat(file.size()).isEqualTo((1 << 20) + 7);
-            file.preallocate(5);
-            assertThat(file.size()).isEqualTo((1 << 20) + 7);
-            assertThat(Files.readAllBytes(path)).startsWith(1, 2, 3, 0).endsWith(0);
+            file.truncate(5);
+            assertThat(file.size()).isEqualTo(3);
             file.truncate(2);
             assertThat(Files.readAllBytes(path)).containsExactly(1, 2);
         }

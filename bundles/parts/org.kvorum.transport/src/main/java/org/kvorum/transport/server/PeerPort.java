@@ -101,7 +101,7 @@ public final class PeerPort implements AutoCloseable {
     }
 
     /** Responds for a member that waits for its repair, from now on. */
-    public void idle(RecoveringPeerHandler handler) {
+    public void serveRecovering(RecoveringPeerHandler handler) {
         var endpoints = new RecoveringEndpoints(loop, handler);
         idle = endpoints;
         router = endpoints::open;

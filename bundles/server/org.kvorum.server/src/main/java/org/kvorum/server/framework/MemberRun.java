@@ -31,6 +31,7 @@ import org.kvorum.server.start.MemberParts;
 import org.kvorum.server.state.EngineRecord;
 import org.kvorum.settings.MemberSettings;
 import org.kvorum.settings.Setting;
+import org.kvorum.support.MemberServiceTracker;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
@@ -62,8 +63,8 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
     private final Disk disk;
     private final ServiceTracker<StorageEngine, StorageEngine> engines;
     private final MetricsRelay metrics = new MetricsRelay();
-    private final MemberServiceWatcher<Metrics> registries;
-    private final MemberServiceWatcher<Tracer> tracers;
+    private final MemberServiceTracker<Metrics> registries;
+    private final MemberServiceTracker<Tracer> tracers;
     private volatile @Nullable Tracer tracer;
     private final EventLoop watchdog;
 
@@ -100,8 +101,8 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
         this.disk = parts.part(Environment.class).disk();
         this.watchdog = parts.part(Environment.class).newEventLoop("kvorum-start", this::broken);
         this.engines = new ServiceTracker<>(context, StorageEngine.class, this);
-        this.registries = new MemberServiceWatcher<>(context, Metrics.class, name(), metrics::setTarget);
-        this.tracers = new MemberServiceWatcher<>(context, Tracer.class, name(), now -> tracer = now);
+        this.registries = new MemberServiceTracker<>(context, Metrics.class, name(), metrics::setTarget);
+        this.tracers = new MemberServiceTracker<>(context, Tracer.class, name(), now -> tracer = now);
     }
 
     /**

@@ -44,7 +44,14 @@ public final class Members implements ServiceTrackerCustomizer<MemberDefinition,
     private final HubRelay watches = new HubRelay();
     private final PartSource parts;
     private final ServiceTracker<MemberDefinition, MemberRun> settings;
+
+    /** Exits the process. A framework that also runs other applications does not have this service. */
+    @Reference(
+            target = "(kvorum.exit=true)",
+            cardinality = ReferenceCardinality.OPTIONAL,
+            policy = ReferencePolicy.DYNAMIC)
     private volatile @Nullable IntConsumer exit;
+
     private @Nullable ServiceRegistration<Runnable> beforeExit;
 
     /** Creates the component. The framework binds the optional references next, and then calls {@link #begin}. */
@@ -103,22 +110,6 @@ public final class Members implements ServiceTrackerCustomizer<MemberDefinition,
 
     void dropWatches(WatchHubFactory watches) {
         this.watches.drop(watches);
-    }
-
-    /** Binds the service that exits the process. A framework that also runs other applications does not have it. */
-    @Reference(
-            target = "(kvorum.exit=true)",
-            cardinality = ReferenceCardinality.OPTIONAL,
-            policy = ReferencePolicy.DYNAMIC,
-            unbind = "dropExit")
-    void bindExit(IntConsumer service) {
-        exit = service;
-    }
-
-    void dropExit(IntConsumer service) {
-        if (service.equals(exit)) {
-            exit = null;
-        }
     }
 
     private void failed(boolean main, int status) {

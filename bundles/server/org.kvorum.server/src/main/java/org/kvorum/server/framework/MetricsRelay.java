@@ -1,11 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server.framework;
 
+import static java.util.Objects.requireNonNull;
+
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.DoubleSupplier;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.telemetry.Metrics;
 
@@ -27,12 +32,32 @@ final class MetricsRelay implements Metrics {
 
     @Override
     public synchronized Counter counter(String name, String help, String... labelNames) {
-        return (Counter) families.computeIfAbsent(name, key -> new RelayedCounter(name, help, labelNames, target));
+        Labelled<Counter.CounterSeries> family =
+                labelled(name, registry -> registry.counter(name, help, labelNames)::with);
+        return labels -> {
+            var series = family.with(labels);
+            return amount -> requireNonNull(series.get()).add(amount);
+        };
     }
 
     @Override
     public synchronized Gauge gauge(String name, String help, String... labelNames) {
-        return (Gauge) families.computeIfAbsent(name, key -> new RelayedGauge(name, help, labelNames, target));
+        var current = labelled(name, registry -> {
+                    var gauge = registry.gauge(name, help, labelNames);
+                    return labels -> gauge;
+                })
+                .with(new String[0]);
+        return new Gauge() {
+            @Override
+            public void set(double value, String... labelValues) {
+                requireNonNull(current.get()).set(value, labelValues);
+            }
+
+            @Override
+            public void add(double amount, String... labelValues) {
+                requireNonNull(current.get()).add(amount, labelValues);
+            }
+        };
     }
 
     @Override
@@ -44,8 +69,17 @@ final class MetricsRelay implements Metrics {
     @Override
     public synchronized Histogram histogram(
             String name, String help, double start, double factor, int count, String... labelNames) {
-        return (Histogram) families.computeIfAbsent(
-                name, key -> new RelayedHistogram(name, help, new Bounds(start, factor, count), labelNames, target));
+        Labelled<Histogram.HistogramSeries> family =
+                labelled(name, registry -> registry.histogram(name, help, start, factor, count, labelNames)::with);
+        return labels -> {
+            var series = family.with(labels);
+            return value -> requireNonNull(series.get()).observe(value);
+        };
+    }
+
+    @SuppressWarnings("unchecked") // a name has one kind of metric
+    private <S> Labelled<S> labelled(String name, Function<Metrics, Function<String[], S>> register) {
+        return (Labelled<S>) families.computeIfAbsent(name, key -> new Labelled<>(register, target));
     }
 
     @Override
@@ -58,8 +92,6 @@ final class MetricsRelay implements Metrics {
     private interface Family {
         void setTarget(Metrics registry);
     }
-
-    private record Bounds(double start, double factor, int count) {}
 
     private static final class Readings implements Family {
         private final String name;
@@ -82,139 +114,30 @@ final class MetricsRelay implements Metrics {
         }
     }
 
-    private static final class RelayedCounter implements Counter, Family {
-        private final String name;
-        private final String help;
-        private final String[] labelNames;
-        private final Map<List<String>, RelayedCount> series = new ConcurrentHashMap<>();
-        private volatile Counter target;
+    /** A metric that is updated, not read. Each reference points to the series in the current registry. */
+    private static final class Labelled<S> implements Family {
+        private final Function<Metrics, Function<String[], S>> register;
+        private final Map<List<String>, AtomicReference<S>> series = new ConcurrentHashMap<>();
+        private volatile Function<String[], S> target;
 
-        RelayedCounter(String name, String help, String[] labelNames, Metrics registry) {
-            this.name = name;
-            this.help = help;
-            this.labelNames = labelNames.clone();
-            this.target = registry.counter(name, help, labelNames);
+        Labelled(Function<Metrics, Function<String[], S>> register, Metrics registry) {
+            this.register = register;
+            this.target = register.apply(registry);
         }
 
         @Override
-        public void setTarget(Metrics registry) {
-            target = registry.counter(name, help, labelNames);
-            series.forEach((labels, count) -> count.target = with(target, labels));
+        public synchronized void setTarget(Metrics registry) {
+            target = register.apply(registry);
+            series.forEach((labels, current) -> current.set(target.apply(labels.toArray(String[]::new))));
         }
 
-        @Override
-        public void add(double amount, String... labelValues) {
-            target.add(amount, labelValues);
+        AtomicReference<S> with(String[] labels) {
+            var known = series.get(Arrays.asList(labels));
+            return known == null ? add(labels) : known;
         }
 
-        @Override
-        public CounterSeries with(String... labelValues) {
-            return series.computeIfAbsent(List.of(labelValues), labels -> new RelayedCount(with(target, labels)));
-        }
-
-        private static CounterSeries with(Counter counter, List<String> labels) {
-            return counter.with(labels.toArray(String[]::new));
-        }
-    }
-
-    private static final class RelayedCount implements Counter.CounterSeries {
-        private volatile Counter.CounterSeries target;
-
-        RelayedCount(Counter.CounterSeries target) {
-            this.target = target;
-        }
-
-        @Override
-        public void increment() {
-            target.increment();
-        }
-
-        @Override
-        public void add(double amount) {
-            target.add(amount);
-        }
-    }
-
-    private static final class RelayedGauge implements Gauge, Family {
-        private final String name;
-        private final String help;
-        private final String[] labelNames;
-        private volatile Gauge target;
-
-        RelayedGauge(String name, String help, String[] labelNames, Metrics registry) {
-            this.name = name;
-            this.help = help;
-            this.labelNames = labelNames.clone();
-            this.target = registry.gauge(name, help, labelNames);
-        }
-
-        @Override
-        public void setTarget(Metrics registry) {
-            target = registry.gauge(name, help, labelNames);
-        }
-
-        @Override
-        public void set(double value, String... labelValues) {
-            target.set(value, labelValues);
-        }
-
-        @Override
-        public void add(double amount, String... labelValues) {
-            target.add(amount, labelValues);
-        }
-    }
-
-    private static final class RelayedHistogram implements Histogram, Family {
-        private final String name;
-        private final String help;
-        private final Bounds bounds;
-        private final String[] labelNames;
-        private final Map<List<String>, RelayedBuckets> series = new ConcurrentHashMap<>();
-        private volatile Histogram target;
-
-        RelayedHistogram(String name, String help, Bounds bounds, String[] labelNames, Metrics registry) {
-            this.name = name;
-            this.help = help;
-            this.bounds = bounds;
-            this.labelNames = labelNames.clone();
-            this.target = of(registry);
-        }
-
-        private Histogram of(Metrics registry) {
-            return registry.histogram(name, help, bounds.start(), bounds.factor(), bounds.count(), labelNames);
-        }
-
-        @Override
-        public void setTarget(Metrics registry) {
-            target = of(registry);
-            series.forEach((labels, buckets) -> buckets.target = with(target, labels));
-        }
-
-        @Override
-        public void observe(double value, String... labelValues) {
-            target.observe(value, labelValues);
-        }
-
-        @Override
-        public HistogramSeries with(String... labelValues) {
-            return series.computeIfAbsent(List.of(labelValues), labels -> new RelayedBuckets(with(target, labels)));
-        }
-
-        private static HistogramSeries with(Histogram histogram, List<String> labels) {
-            return histogram.with(labels.toArray(String[]::new));
-        }
-    }
-
-    private static final class RelayedBuckets implements Histogram.HistogramSeries {
-        private volatile Histogram.HistogramSeries target;
-
-        RelayedBuckets(Histogram.HistogramSeries target) {
-            this.target = target;
-        }
-
-        @Override
-        public void observe(double value) {
-            target.observe(value);
+        private synchronized AtomicReference<S> add(String[] labels) {
+            return series.computeIfAbsent(List.of(labels), key -> new AtomicReference<>(target.apply(labels)));
         }
     }
 }

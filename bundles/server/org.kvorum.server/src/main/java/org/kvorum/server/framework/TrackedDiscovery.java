@@ -12,35 +12,35 @@ import org.kvorum.api.discovery.Discovery;
 import org.kvorum.api.discovery.DiscoveryRequest;
 import org.kvorum.settings.MemberSettings;
 import org.kvorum.settings.Setting;
+import org.kvorum.support.MemberServiceTracker;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceReference;
 import org.osgi.util.tracker.ServiceTracker;
-import org.osgi.util.tracker.ServiceTrackerCustomizer;
 
 /**
  * Passes one request to the configured discovery mode, as soon as its bundle is available. Cancelling the response
  * stops the search.
  */
-final class TrackedDiscovery implements ServiceTrackerCustomizer<Discovery, Discovery> {
+final class TrackedDiscovery extends ServiceTracker<Discovery, Discovery> {
     private static final String DEFAULT_MODE = "static";
 
-    private final BundleContext context;
     private final DiscoveryRequest request;
     private final CompletableFuture<DiscoveredCluster> result = new CompletableFuture<>();
-    private final ServiceTracker<Discovery, Discovery> modes;
+
     /** All available services of the configured mode. Only one of them is queried at a time. */
     private final Map<ServiceReference<Discovery>, Discovery> present = new ConcurrentHashMap<>();
 
-    private final AtomicReference<@Nullable Question> asked = new AtomicReference<>();
+    private final AtomicReference<@Nullable Query> pending = new AtomicReference<>();
 
     /** A request to a discovery service. */
-    private record Question(ServiceReference<Discovery> mode, CompletableFuture<DiscoveredCluster> answer) {}
+    private record Query(ServiceReference<Discovery> mode, CompletableFuture<DiscoveredCluster> response) {}
 
     TrackedDiscovery(BundleContext context, DiscoveryRequest request) {
-        this.context = context;
+        super(
+                context,
+                MemberServiceTracker.filter(context, Discovery.class, Discovery.MODE, mode(request.settings())),
+                null);
         this.request = request;
-        var filter = MemberServiceWatcher.filter(context, Discovery.class, Discovery.MODE, mode(request.settings()));
-        this.modes = new ServiceTracker<>(context, filter, this);
     }
 
     /** Returns the name of the configured mode. */
@@ -51,14 +51,14 @@ final class TrackedDiscovery implements ServiceTrackerCustomizer<Discovery, Disc
 
     /** Begins the search; see {@link Discovery#discover}. */
     CompletableFuture<DiscoveredCluster> begin() {
-        modes.open();
-        var unused = result.whenComplete((cluster, failure) -> modes.close());
+        open();
+        var unused = result.whenComplete((cluster, failure) -> close());
         return result;
     }
 
     /** Returns whether a discovery service is being queried, or has responded. */
     boolean hasBegun() {
-        return asked.get() != null || result.isDone();
+        return pending.get() != null || result.isDone();
     }
 
     @Override
@@ -67,26 +67,26 @@ final class TrackedDiscovery implements ServiceTrackerCustomizer<Discovery, Disc
         // The framework returns null if it could not create the component.
         if (mode != null) {
             present.put(reference, mode);
-            ask(reference, mode);
+            send(reference, mode);
         }
         return mode;
     }
 
-    private void ask(ServiceReference<Discovery> reference, Discovery mode) {
-        if (result.isDone() || asked.get() != null) {
+    private void send(ServiceReference<Discovery> reference, Discovery mode) {
+        if (result.isDone() || pending.get() != null) {
             return;
         }
-        var question = new Question(reference, discover(mode));
-        if (!asked.compareAndSet(null, question)) {
-            question.answer().cancel(false);
+        var query = new Query(reference, discover(mode));
+        if (!pending.compareAndSet(null, query)) {
+            query.response().cancel(false);
             return;
         }
-        // Check this after setting `asked`: either removedService() sees the query, or we see its change. Do not
+        // Check this after setting `pending`: either removedService() sees the query, or we see its change. Do not
         // reorder.
         if (result.isDone() || !present.containsKey(reference)) {
-            askAnother(question);
+            queryAnother(query);
         } else {
-            var unused = question.answer().whenComplete(this::answered);
+            var unused = query.response().whenComplete(this::completed);
         }
     }
 
@@ -99,7 +99,7 @@ final class TrackedDiscovery implements ServiceTrackerCustomizer<Discovery, Disc
         }
     }
 
-    private void answered(@Nullable DiscoveredCluster cluster, @Nullable Throwable failure) {
+    private void completed(@Nullable DiscoveredCluster cluster, @Nullable Throwable failure) {
         if (cluster != null) {
             result.complete(cluster);
         } else if (failure != null && !(failure instanceof CancellationException)) {
@@ -107,24 +107,21 @@ final class TrackedDiscovery implements ServiceTrackerCustomizer<Discovery, Disc
         }
     }
 
-    @Override
-    public void modifiedService(ServiceReference<Discovery> reference, Discovery mode) {}
-
     /** If the service that was queried disappears, queries another one, or the next one that appears. */
     @Override
     public void removedService(ServiceReference<Discovery> reference, Discovery mode) {
         present.remove(reference);
-        var question = asked.get();
-        if (question != null && question.mode().equals(reference)) {
-            askAnother(question);
+        var query = pending.get();
+        if (query != null && query.mode().equals(reference)) {
+            queryAnother(query);
         }
         context.ungetService(reference);
     }
 
-    private void askAnother(Question question) {
-        if (asked.compareAndSet(question, null)) {
-            question.answer().cancel(false);
+    private void queryAnother(Query query) {
+        if (pending.compareAndSet(query, null)) {
+            query.response().cancel(false);
         }
-        present.forEach(this::ask);
+        present.forEach(this::send);
     }
 }

@@ -241,7 +241,7 @@ public final class RecoveryHost implements RecoveringMember, RecoveringPeerHandl
 
     private void listen(PeerListener opened) {
         listener = opened;
-        opened.idle(this);
+        opened.serveRecovering(this);
         if (is(Corruption.Part.STORE) && identity.memberId() != 0) {
             opened.receiveDatabases(options.transport(identity.memberId(), identity.clusterId()), message -> {
                 if (sources.contains(message.from())) {

@@ -92,7 +92,7 @@ public final class EventFile implements EventLog {
             return disk.exists(file)
                     ? SmallFiles.read(disk, file).lines().map(EventFile::parse).toList()
                     : List.of();
-        } catch (IOException | DateTimeException e) {
+        } catch (IOException | DateTimeException | ArithmeticException e) {
             warn("failed to read the event log; starting a new one", e);
             return List.of();
         }
@@ -114,7 +114,10 @@ public final class EventFile implements EventLog {
         if (fields.length < 5) {
             throw new DateTimeException("a line is incomplete");
         }
-        return new MemberEvent(Instant.parse(fields[0]), fields[2], fields[3], fields[4], fields[1].equals("warn"));
+        var time = Instant.parse(fields[0]);
+        // fails for a time that the status message cannot hold
+        var unused = time.toEpochMilli();
+        return new MemberEvent(time, fields[2], fields[3], fields[4], fields[1].equals("warn"));
     }
 
     private void warn(String message, Exception cause) {

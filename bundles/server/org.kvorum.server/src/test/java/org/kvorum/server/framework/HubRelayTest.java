@@ -66,8 +66,8 @@ final class HubRelayTest {
                     background);
     private final HubRelay relay = new HubRelay();
     private final LoopWatchHubFactory factory = new LoopWatchHubFactory();
-    private final WatchHub hub =
-            relay.open(store, new WatchOptions(Duration.ofMinutes(10), 1 << 20), environment, loop);
+    private final WatchHub hub = relay.open(
+            store, new WatchOptions(Duration.ofMinutes(10), 1 << 20, (caller, keys) -> ""), environment, loop);
 
     @AfterEach
     void close() {
@@ -278,7 +278,11 @@ final class HubRelayTest {
         var opened = new ArrayList<WatchHub>();
         var relayed = new RelayedHub(
                 of -> {
-                    var next = of.open(store, new WatchOptions(Duration.ofMinutes(10), 1 << 20), environment, loop);
+                    var next = of.open(
+                            store,
+                            new WatchOptions(Duration.ofMinutes(10), 1 << 20, (caller, keys) -> ""),
+                            environment,
+                            loop);
                     opened.add(next);
                     return next;
                 },

@@ -10,6 +10,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.telemetry.Metrics;
+import org.kvorum.support.MemberServiceTracker;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Filter;
 import org.osgi.framework.FrameworkUtil;
@@ -19,7 +20,7 @@ final class MemberServiceFilterTest {
     void escapesTheNameOfTheMemberInTheFilter() {
         for (var name : new String[] {"n1", "n(1)", "n*", "n\\1", ")(a=b"}) {
             var filter = new ArrayList<Filter>();
-            var unused = new MemberServiceWatcher<>(framework(filter), Metrics.class, name, now -> {});
+            var unused = new MemberServiceTracker<>(framework(filter), Metrics.class, name, now -> {});
 
             assertThat(filter.get(0).matches(service(name))).as(name).isTrue();
             assertThat(filter.get(0).matches(service("n2"))).as(name).isFalse();

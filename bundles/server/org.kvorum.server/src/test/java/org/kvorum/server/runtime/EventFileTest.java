@@ -9,6 +9,8 @@ import java.nio.file.Path;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.api.member.MemberEvent;
 import org.kvorum.env.system.SystemEnvironment;
 
@@ -53,9 +55,10 @@ final class EventFileTest {
         assertThat(log.events()).hasSize(51).startsWith(REPAIR, compaction(11)).endsWith(compaction(60));
     }
 
-    @Test
-    void aCorruptFileIsReplaced() throws IOException {
-        Files.writeString(directory.resolve("events"), "nonsense");
+    @ParameterizedTest
+    @ValueSource(strings = {"nonsense", "+1000000000-01-01T00:00:00Z\twarn\trepair\tx\tfar"})
+    void aCorruptFileIsReplaced(String content) throws IOException {
+        Files.writeString(directory.resolve("events"), content);
         var first = open();
         first.add(REPAIR);
         first.sync();

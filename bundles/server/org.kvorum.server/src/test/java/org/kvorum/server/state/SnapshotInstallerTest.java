@@ -414,7 +414,11 @@ class SnapshotInstallerTest {
                     .open(backend, new LessorOptions(1, false), environment.ticker(), environment.random());
             store = new MvccStoreFactory().open(backend, lessor, KvOptions.DEFAULT, background);
             hub = new LoopWatchHubFactory(Metrics.none())
-                    .open(store, new WatchOptions(Duration.ofMinutes(1), 1 << 20), environment, watchLoop);
+                    .open(
+                            store,
+                            new WatchOptions(Duration.ofMinutes(1), 1 << 20, (caller, keys) -> ""),
+                            environment,
+                            watchLoop);
             Membership membership = new BackendMembershipFactory().open(backend, 1);
             var auth = new BackendAuthStoreFactory()
                     .open(backend, new AuthOptions("simple", Duration.ofMinutes(5), 4), environment);

@@ -9,8 +9,6 @@ public enum DiskStep {
     READ(false),
     /** Writes to a file. */
     WRITE(true),
-    /** Grows a file. */
-    PREALLOCATE(true),
     /** Truncates a file. */
     TRUNCATE(true),
     /** Syncs a file. */

@@ -468,23 +468,6 @@ public final class MemoryDisk implements Disk {
         }
 
         @Override
-        public void preallocate(long size) throws IOException {
-            synchronized (MemoryDisk.this) {
-                begin(DiskStep.PREALLOCATE);
-                long before = content.size();
-                if (size <= before) {
-                    return;
-                }
-                var zeros = ByteBuffer.allocate(Math.toIntExact(size - before));
-                content.write(zeros, before, sectorsLeft());
-                if (zeros.hasRemaining()) {
-                    content.resize(before);
-                    throw new IOException("No space left on device");
-                }
-            }
-        }
-
-        @Override
         public void truncate(long size) throws IOException {
             synchronized (MemoryDisk.this) {
                 begin(DiskStep.TRUNCATE);

@@ -36,7 +36,7 @@ final class MemoryDiskTest {
         assertThat(file.size()).isEqualTo(1300);
         assertThat(content(file)).startsWith(new byte[300]).endsWith(7, 7);
         file.truncate(600);
-        file.preallocate(2000);
+        file.write(filled(1, 0), 1999);
         file.truncate(5000);
         assertThat(file.size()).isEqualTo(2000);
         var expected = new byte[2000];
@@ -111,12 +111,11 @@ final class MemoryDiskTest {
                 .isInstanceOf(IOException.class)
                 .hasMessage("No space left on device");
         assertThat(file.size()).isEqualTo(2048);
-        assertThatThrownBy(() -> file.preallocate(4096)).isInstanceOf(IOException.class);
-        assertThat(file.size()).isEqualTo(2048);
+
         file.write(filled(2048, 3), 0);
         assertThat(disk.usedBytes()).isEqualTo(2048);
         disk.setCapacity(1 << 20);
-        file.preallocate(4096);
+        file.write(filled(2048, 4), 2048);
     }
 
     @Test

@@ -7,24 +7,24 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
 import org.osgi.util.tracker.ServiceTracker;
-import org.osgi.util.tracker.ServiceTrackerCustomizer;
 
 /** Waits for the service that marks that clients are served. */
-public final class Readiness implements ServiceTrackerCustomizer<Object, Object> {
+public final class Readiness extends ServiceTracker<Object, Object> {
     /** The class name as text, because the launcher and the bundles may load the class twice. */
     private static final String MARK = "org.kvorum.api.rpc.ClientEndpointReady";
 
     private final Runnable action;
     private final AtomicBoolean notified = new AtomicBoolean();
 
-    private Readiness(Runnable action) {
+    private Readiness(BundleContext context, Runnable action) {
+        super(context, MARK, null);
         this.action = action;
     }
 
     /** Runs an action once, on its own thread, when the first member listens for clients. */
     static void watch(BundleContext context, Runnable action) {
         // all services: otherwise the framework hides those whose class is not the launcher's
-        new ServiceTracker<>(context, MARK, new Readiness(action)).open(true);
+        new Readiness(context, action).open(true);
     }
 
     /** Waits until a member listens for clients. */
@@ -49,9 +49,6 @@ public final class Readiness implements ServiceTrackerCustomizer<Object, Object>
         }
         return reference;
     }
-
-    @Override
-    public void modifiedService(ServiceReference<Object> reference, Object service) {}
 
     @Override
     public void removedService(ServiceReference<Object> reference, Object service) {}

@@ -20,7 +20,7 @@ public interface ProxyHandler {
     /** Returns a handler that logs every other failure, and then returns the exit code 1. */
     static CommandHandler of(ProxyHandler proxy) {
         return call -> {
-            call.refuseArguments();
+            // as in etcd, arguments are ignored
             try {
                 proxy.run(call.values());
                 return 0;

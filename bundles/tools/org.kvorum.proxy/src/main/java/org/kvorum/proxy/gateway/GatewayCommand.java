@@ -94,6 +94,9 @@ public final class GatewayCommand {
         try {
             if (discovery.domain().isEmpty()) {
                 flags.list("endpoints").forEach(endpoint -> targets.add(Target.parse(endpoint.strip(), 0, 0)));
+                if (targets.isEmpty()) {
+                    throw misuse("no endpoints found");
+                }
                 return targets;
             }
             var found = discovery.find();

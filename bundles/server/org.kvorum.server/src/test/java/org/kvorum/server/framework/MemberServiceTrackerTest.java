@@ -12,15 +12,16 @@ import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.telemetry.Metrics.Counter.CounterSeries;
 import org.kvorum.env.system.SystemEnvironment;
 import org.kvorum.metrics.SeriesRegistry;
+import org.kvorum.support.MemberServiceTracker;
 
 /** Registries that appear and disappear. */
-final class MemberServiceWatcherTest {
+final class MemberServiceTrackerTest {
     private static final Map<String, String> OF_THE_MEMBER = Map.of(KvorumMember.NAME, "m");
 
     private final FakeFramework framework = new FakeFramework();
     private final MetricsRelay relay = new MetricsRelay();
-    private final MemberServiceWatcher<Metrics> tracker =
-            new MemberServiceWatcher<>(framework.context(), Metrics.class, "m", relay::setTarget);
+    private final MemberServiceTracker<Metrics> tracker =
+            new MemberServiceTracker<>(framework.context(), Metrics.class, "m", relay::setTarget);
     private final CounterSeries counter =
             relay.counter("events", "What happened.").with();
     private final SeriesRegistry first = new SeriesRegistry(new SystemEnvironment());

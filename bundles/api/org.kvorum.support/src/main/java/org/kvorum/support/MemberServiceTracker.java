@@ -1,32 +1,34 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.server.framework;
+package org.kvorum.support;
 
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.member.KvorumMember;
-import org.kvorum.support.FilterValue;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Filter;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceReference;
 import org.osgi.util.tracker.ServiceTracker;
 
-/** Tracks the services of a type that belong to a member, and reports the newest one whenever that changes. */
-final class MemberServiceWatcher<T> extends ServiceTracker<T, T> {
+/**
+ * Tracks the services of a type that belong to a member, and reports the newest one whenever it changes or is modified.
+ */
+public final class MemberServiceTracker<T> extends ServiceTracker<T, T> {
     private final Consumer<@Nullable T> changed;
 
     /** The last one is in use. Guarded by itself. */
     private final List<T> services = new ArrayList<>();
 
     /** Creates the tracker; {@code changed} gets {@code null} when the last service has gone. */
-    MemberServiceWatcher(BundleContext context, Class<T> type, String member, Consumer<@Nullable T> changed) {
+    public MemberServiceTracker(BundleContext context, Class<T> type, String member, Consumer<@Nullable T> changed) {
         super(context, filter(context, type, KvorumMember.NAME, member), null);
         this.changed = changed;
     }
 
-    static Filter filter(BundleContext context, Class<?> type, String property, String name) {
+    /** Returns the filter for the services of a type that have a property with this value. */
+    public static Filter filter(BundleContext context, Class<?> type, String property, String name) {
         try {
             return context.createFilter(
                     "(&(objectClass=" + type.getName() + ")(" + property + "=" + FilterValue.of(name) + "))");
@@ -46,6 +48,15 @@ final class MemberServiceWatcher<T> extends ServiceTracker<T, T> {
             }
         }
         return service;
+    }
+
+    @Override
+    public void modifiedService(ServiceReference<T> reference, T service) {
+        synchronized (services) {
+            if (services.lastIndexOf(service) == services.size() - 1) {
+                changed.accept(service);
+            }
+        }
     }
 
     @Override
