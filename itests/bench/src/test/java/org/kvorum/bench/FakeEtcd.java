@@ -37,14 +37,14 @@ public final class FakeEtcd implements AutoCloseable {
     private @Nullable Server server;
 
     /** Answers each request with the result of {@code answer}. */
-    public FakeEtcd unary(String path, UnaryOperator<byte[]> answer) {
+    public FakeEtcd unary(String path, UnaryOperator<byte[]> reply) {
         return add(
                 path,
                 MethodType.UNARY,
                 ServerCalls.asyncUnaryCall((byte[] request, StreamObserver<byte[]> responses) -> {
                     byte[] response;
                     try {
-                        response = answer.apply(request);
+                        response = reply.apply(request);
                     } catch (StatusRuntimeException refused) {
                         responses.onError(refused);
                         return;

@@ -132,18 +132,18 @@ final class Claims {
     }
 
     private void notePuts(Operation operation, Request request, Response response, long revision) {
-        Effects.parts(request, response, (part, answer) -> {
+        Effects.parts(request, response, (part, reply) -> {
             if (part instanceof Request.Put put) {
                 evidence.put(put.key(), revision);
-                KeyValue before = answer instanceof Response.Written written ? written.prevKv() : null;
+                KeyValue before = reply instanceof Response.Written written ? written.prevKv() : null;
                 if (before != null) {
                     evidence.saw(before, Math.max(before.modRevision(), revision - 1));
                 }
-            } else if (answer instanceof Response.Deleted deleted) {
+            } else if (reply instanceof Response.Deleted deleted) {
                 for (KeyValue kv : deleted.prevKvs()) {
                     evidence.saw(kv, Math.max(kv.modRevision(), revision - 1));
                 }
-            } else if (part instanceof Request.Range range && answer instanceof Response.Ranged ranged) {
+            } else if (part instanceof Request.Range range && reply instanceof Response.Ranged ranged) {
                 boolean old = range.revision() > 0;
                 for (KeyValue kv : ranged.kvs()) {
                     evidence.saw(kv, old ? range.revision() : Math.max(kv.modRevision(), revision - 1));
@@ -159,8 +159,8 @@ final class Claims {
         if (!(request instanceof Request.Range)) {
             read(revision, new Reading(operation, request, response));
         }
-        Effects.parts(request, response, (part, answer) -> {
-            if (part instanceof Request.Range range && answer instanceof Response.Ranged ranged) {
+        Effects.parts(request, response, (part, reply) -> {
+            if (part instanceof Request.Range range && reply instanceof Response.Ranged ranged) {
                 long at = range.revision() > 0 ? range.revision() : revision;
                 if (at > revision) {
                     contradict(

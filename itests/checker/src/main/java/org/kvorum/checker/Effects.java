@@ -21,7 +21,7 @@ final class Effects {
         }
         var wrote = new boolean[1];
         if (request instanceof Request.Txn) {
-            parts(request, response, (part, answer) -> wrote[0] |= wrote(part, answer));
+            parts(request, response, (part, reply) -> wrote[0] |= wrote(part, reply));
         }
         return wrote[0];
     }

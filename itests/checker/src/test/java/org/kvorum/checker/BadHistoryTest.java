@@ -39,10 +39,10 @@ class BadHistoryTest {
                 + ")";
     }
 
-    private static String txn(int id, long from, String answer) {
+    private static String txn(int id, long from, String response) {
         return "op " + id + " client 3 from " + from + " to " + (from + 5)
                 + " (txn ((MOD EQUAL (a %) 2 %)) ((put a z" + id + " lease 0 prev no) (put b z" + id
-                + " lease 0 prev no)) ((range (a %) at 0 serializable no limit 0))) " + answer;
+                + " lease 0 prev no)) ((range (a %) at 0 serializable no limit 0))) " + response;
     }
 
     @Test
@@ -265,9 +265,9 @@ class BadHistoryTest {
             op 1 client 1 from 30 to 40 (put b x lease 7 prev no) (written 3 -)
             """;
 
-    private static String all(long at, String answer) {
+    private static String all(long at, String response) {
         return "op 20 client 4 from " + at + " to " + (at + 10) + " (range (%00 %00) at 0 serializable no limit 0) "
-                + answer;
+                + response;
     }
 
     @Test

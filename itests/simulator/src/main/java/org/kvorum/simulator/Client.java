@@ -146,16 +146,16 @@ final class Client {
 
         void begin(KvorumMember member) {
             loop.schedule(dice.oneOf(TIMEOUT), () -> end(Outcome.UNKNOWN));
-            CompletableFuture<Response> answer;
+            CompletableFuture<Response> reply;
             try {
                 sent = world.authorization().send(member, caller(member, request), request);
-                answer = Translation.call(member, request, sent.caller());
+                reply = Translation.call(member, request, sent.caller());
             } catch (RuntimeException e) {
-                answer = CompletableFuture.failedFuture(e);
+                reply = CompletableFuture.failedFuture(e);
             }
             var machine = home;
             int incarnation = machine.incarnation();
-            var unused = answer.whenComplete((response, failure) -> {
+            var unused = reply.whenComplete((response, failure) -> {
                 if (response != null && isLinearizable(request)) {
                     world.freshness().acknowledged(response.revision());
                 }

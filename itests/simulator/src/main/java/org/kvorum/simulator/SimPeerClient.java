@@ -58,58 +58,58 @@ final class SimPeerClient implements PeerClient {
     }
 
     private <T> CompletionStage<T> ask(
-            List<String> urls, Duration timeout, Function<SimTransport, CompletionStage<T>> question) {
-        return loop().map(here -> ask(urls, timeout, question, here)).orElseGet(() -> askNow(urls, question));
+            List<String> urls, Duration timeout, Function<SimTransport, CompletionStage<T>> query) {
+        return loop().map(here -> ask(urls, timeout, query, here)).orElseGet(() -> askNow(urls, query));
     }
 
-    private <T> CompletionStage<T> askNow(List<String> urls, Function<SimTransport, CompletionStage<T>> question) {
+    private <T> CompletionStage<T> askNow(List<String> urls, Function<SimTransport, CompletionStage<T>> query) {
         var target = network.at(urls);
         if (target != null && network.passes(machine, target.machine()) && network.passes(target.machine(), machine)) {
-            var answer = question.apply(target).toCompletableFuture();
-            if (answer.isDone()) {
-                return answer;
+            var response = query.apply(target).toCompletableFuture();
+            if (response.isDone()) {
+                return response;
             }
         }
         return CompletableFuture.failedFuture(new PeerUnavailableException("no response from " + urls));
     }
 
     private <T> CompletionStage<T> ask(
-            List<String> urls, Duration timeout, Function<SimTransport, CompletionStage<T>> question, EventLoop here) {
+            List<String> urls, Duration timeout, Function<SimTransport, CompletionStage<T>> query, EventLoop here) {
         var target = network.at(urls);
         if (target != null) {
-            return exchange(target.machine(), target.loop(), timeout, () -> question.apply(target), here);
+            return exchange(target.machine(), target.loop(), timeout, () -> query.apply(target), here);
         }
-        var answer = new CompletableFuture<T>();
+        var response = new CompletableFuture<T>();
         here.schedule(
                 network.delay(),
-                () -> answer.completeExceptionally(new PeerUnavailableException("no member listens at " + urls)));
-        return answer;
+                () -> response.completeExceptionally(new PeerUnavailableException("no member listens at " + urls)));
+        return response;
     }
 
     private <T> CompletionStage<T> exchange(
-            String target, EventLoop there, Duration timeout, Supplier<CompletionStage<T>> question, EventLoop here) {
-        var answer = new CompletableFuture<T>();
+            String target, EventLoop there, Duration timeout, Supplier<CompletionStage<T>> query, EventLoop here) {
+        var response = new CompletableFuture<T>();
         var timer = here.schedule(
                 timeout,
-                () -> answer.completeExceptionally(new PeerUnavailableException("no response from " + target)));
+                () -> response.completeExceptionally(new PeerUnavailableException("no response from " + target)));
         BiConsumer<T, @Nullable Throwable> reply = (value, failure) -> network.carry(
                 target,
                 machine,
                 () -> here.execute(() -> {
                     timer.cancel();
                     if (failure == null) {
-                        answer.complete(value);
+                        response.complete(value);
                     } else {
-                        answer.completeExceptionally(new PeerUnavailableException("internal error: " + failure));
+                        response.completeExceptionally(new PeerUnavailableException("internal error: " + failure));
                     }
                 }));
         network.carry(
                 machine,
                 target,
                 () -> there.execute(() -> {
-                    var unused = question.get().whenComplete(reply);
+                    var unused = query.get().whenComplete(reply);
                 }));
-        return answer;
+        return response;
     }
 
     @Override
@@ -160,7 +160,7 @@ final class SimPeerClient implements PeerClient {
         var report = network.idleAt(urls)
                 .map(idle -> exchange(idle.machine(), idle.loop(), timeout, () -> report(idle), loop().orElseThrow()))
                 .orElseGet(() -> ask(urls, timeout, target -> inspection(target.service())));
-        return report.whenComplete((answer, failure) -> {
+        return report.whenComplete((response, failure) -> {
             if (owner != null) {
                 owner.answered(urls, failure == null);
             }
@@ -185,16 +185,16 @@ final class SimPeerClient implements PeerClient {
     }
 
     @Override
-    public CompletionStage<Optional<Bytes>> answer(List<String> urls, PeerQuery question, Duration timeout) {
-        return ask(urls, timeout, target -> target.service().answer(question));
+    public CompletionStage<Optional<Bytes>> respond(List<String> urls, PeerQuery query, Duration timeout) {
+        return ask(urls, timeout, target -> target.service().respond(query));
     }
 
     @Override
-    public CompletionStage<Optional<String>> question(List<String> urls, PeerQuery question, Duration timeout) {
+    public CompletionStage<Optional<String>> fetchQuery(List<String> urls, PeerQuery query, Duration timeout) {
         return ask(
                 urls,
                 timeout,
-                target -> CompletableFuture.completedFuture(target.service().question(question)));
+                target -> CompletableFuture.completedFuture(target.service().fetchQuery(query)));
     }
 
     @Override

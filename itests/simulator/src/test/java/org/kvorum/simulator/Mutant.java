@@ -866,8 +866,8 @@ enum Mutant implements Sabotage {
             var empty = Optional.of(RepairReport.withoutData(RepairReport.State.BOOTSTRAP, "", true));
             return answers(
                     repairs,
-                    (method, answer) ->
-                            method.equals("repairReport") ? answer.exceptionally(silence -> empty) : answer);
+                    (method, response) ->
+                            method.equals("repairReport") ? response.exceptionally(silence -> empty) : response);
         }
     },
 
@@ -913,15 +913,15 @@ enum Mutant implements Sabotage {
     REPAIR_WITHOUT_A_MAJORITY(repairs(Fault.MISPLACED_DISKS).and(Scenario.PRE_VOTE, true)) {
         @Override
         public MemberExtensionFactory onRepair(MemberExtensionFactory repairs) {
-            return opening(
-                    repairs, (settings, parts, tools, metrics) -> answers(repairs, (method, answer) -> switch (method) {
+            return opening(repairs, (settings, parts, tools, metrics) -> answers(
+                            repairs, (method, response) -> switch (method) {
                                 case "downgradeEnabled" -> CompletableFuture.completedFuture(false);
                                 case "members" ->
-                                    answer.thenApply(list ->
+                                    response.thenApply(list ->
                                             withOneVoter((PeerClient.MemberList) list, settings.get(Setting.NAME)));
-                                default -> answer;
+                                default -> response;
                             })
-                            .open(settings.with(Setting.MAX_LEARNERS, 3L), parts, tools, metrics));
+                    .open(settings.with(Setting.MAX_LEARNERS, 3L), parts, tools, metrics));
         }
 
         private PeerClient.MemberList withOneVoter(PeerClient.MemberList list, String own) {
@@ -1193,8 +1193,8 @@ enum Mutant implements Sabotage {
             var peers = wrap(
                     PeerClient.class,
                     idle.peers(),
-                    (method, arguments, call) -> call.with(arguments) instanceof CompletionStage<?> answer
-                            ? change.apply(method, answer.thenApply(Object.class::cast))
+                    (method, arguments, call) -> call.with(arguments) instanceof CompletionStage<?> response
+                            ? change.apply(method, response.thenApply(Object.class::cast))
                             : null);
             return repair.recover(wrap(
                     RecoveringMember.class,
@@ -1271,9 +1271,9 @@ enum Mutant implements Sabotage {
                     var result = call.with(arguments);
                     if (method.equals("send") && arguments[0] instanceof List<?> messages) {
                         for (var message : messages) {
-                            var answer = message instanceof Message sent ? answers.to(sent) : null;
-                            if (answer != null) {
-                                handler.process(answer);
+                            var response = message instanceof Message sent ? answers.to(sent) : null;
+                            if (response != null) {
+                                handler.process(response);
                             }
                         }
                     }

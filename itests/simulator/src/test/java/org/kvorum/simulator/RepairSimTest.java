@@ -137,9 +137,9 @@ final class RepairSimTest {
             public MemberExtensionFactory onRepair(MemberExtensionFactory repairs) {
                 var hiding = Mutant.answers(
                         repairs,
-                        (method, answer) -> method.equals("members")
-                                ? answer.thenApply(list -> hideStart((PeerClient.MemberList) list, unstarted, mutant))
-                                : answer);
+                        (method, response) -> method.equals("members")
+                                ? response.thenApply(list -> hideStart((PeerClient.MemberList) list, unstarted, mutant))
+                                : response);
                 return Mutant.recoveries(
                         hiding,
                         (idle, repair) -> repair.recover(

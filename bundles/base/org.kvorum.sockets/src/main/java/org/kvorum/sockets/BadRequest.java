@@ -34,7 +34,7 @@ public final class BadRequest extends Exception {
     }
 
     /** Returns the response, after which the connection must be closed. */
-    public FullHttpResponse answer() {
+    public FullHttpResponse respond() {
         var text = Unpooled.copiedBuffer(getMessage(), StandardCharsets.US_ASCII);
         var response = new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, HttpResponseStatus.valueOf(status), text);
         response.headers()

@@ -13,7 +13,7 @@ class UrlTest {
     /** The file contains the responses of etcd 3.7.5. */
     @ParameterizedTest
     @CsvFileSource(resources = "urls.txt", delimiter = '\t', quoteCharacter = '`')
-    void parsesTheUrlsOfMembersAsEtcdDoes(String text, String answer) {
+    void parsesTheUrlsOfMembersAsEtcdDoes(String text, String response) {
         String ours;
         try {
             var url = Url.ofMember(text);
@@ -24,7 +24,7 @@ class UrlTest {
             ours = String.valueOf(e.getMessage());
         }
 
-        assertThat(ours).isEqualTo(answer);
+        assertThat(ours).isEqualTo(response);
     }
 
     @ParameterizedTest

@@ -21,7 +21,7 @@ final class FirstBytes extends ByteToMessageDecoder {
     private static final int HANDSHAKE = 22;
 
     /** The response of Go's server to plain HTTP on a TLS port. */
-    private static final String HTTP_ANSWER =
+    private static final String HTTP_RESPONSE =
             "HTTP/1.0 400 Bad Request\r\n\r\nClient sent an HTTP request to an HTTPS server.\n";
 
     private static final String PLAIN = "tls: first record does not look like a TLS handshake";
@@ -111,7 +111,7 @@ final class FirstBytes extends ByteToMessageDecoder {
         if (http2) {
             close(ctx);
         } else {
-            var unused = ctx.writeAndFlush(Unpooled.copiedBuffer(HTTP_ANSWER, StandardCharsets.US_ASCII))
+            var unused = ctx.writeAndFlush(Unpooled.copiedBuffer(HTTP_RESPONSE, StandardCharsets.US_ASCII))
                     .addListener(ChannelFutureListener.CLOSE);
         }
     }

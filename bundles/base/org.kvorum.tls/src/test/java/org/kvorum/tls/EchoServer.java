@@ -79,17 +79,17 @@ final class EchoServer implements AutoCloseable {
     }
 
     String ask(Supplier<ChannelHandler> client) throws IOException {
-        var answer = new CompletableFuture<String>();
+        var response = new CompletableFuture<String>();
         var channel = new Bootstrap()
                 .group(loop)
                 .channel(NioSocketChannel.class)
-                .handler(pipeline(client, () -> new Answer(answer)))
+                .handler(pipeline(client, () -> new Answer(response)))
                 .connect(address())
                 .syncUninterruptibly()
                 .channel();
         channel.writeAndFlush(Unpooled.copiedBuffer("hello", StandardCharsets.US_ASCII));
         try {
-            return answer.get();
+            return response.get();
         } catch (ExecutionException e) {
             throw new IOException(e.getCause());
         } catch (InterruptedException e) {
@@ -120,11 +120,11 @@ final class EchoServer implements AutoCloseable {
     }
 
     private static final class Answer extends ChannelInboundHandlerAdapter {
-        private final CompletableFuture<String> answer;
+        private final CompletableFuture<String> response;
         private final StringBuilder text = new StringBuilder();
 
-        Answer(CompletableFuture<String> answer) {
-            this.answer = answer;
+        Answer(CompletableFuture<String> response) {
+            this.response = response;
         }
 
         @Override
@@ -132,18 +132,18 @@ final class EchoServer implements AutoCloseable {
             text.append(((ByteBuf) message).toString(StandardCharsets.US_ASCII));
             ReferenceCountUtil.release(message);
             if (text.indexOf("\n") >= 0) {
-                answer.complete(text.toString().strip());
+                response.complete(text.toString().strip());
             }
         }
 
         @Override
         public void exceptionCaught(ChannelHandlerContext ctx, Throwable cause) {
-            answer.completeExceptionally(cause);
+            response.completeExceptionally(cause);
         }
 
         @Override
         public void channelInactive(ChannelHandlerContext ctx) {
-            answer.completeExceptionally(new IOException("closed"));
+            response.completeExceptionally(new IOException("closed"));
         }
     }
 

@@ -128,7 +128,7 @@ final class EtcdVerdicts extends Verdicts {
         var verdict = Probe.CLOSED;
         // etcd closes connections without a verdict, if they have waited for too long.
         for (int i = 0; i < 1000 && verdict.equals(Probe.CLOSED); i++) {
-            verdict = probe.answer(peers.connections.take());
+            verdict = probe.respond(peers.connections.take());
         }
         return verdict;
     }
@@ -185,7 +185,7 @@ final class EtcdVerdicts extends Verdicts {
                         listener.close();
                         return true;
                     }));
-            return probe.answer(listener.accept()).equals(Probe.ACCEPTED);
+            return probe.respond(listener.accept()).equals(Probe.ACCEPTED);
         } catch (SocketException refusedTheFile) {
             return false;
         } finally {

@@ -93,7 +93,7 @@ final class OwnVerdicts extends Verdicts {
             }
         });
         try {
-            return probe.answer(listener.accept());
+            return probe.respond(listener.accept());
         } finally {
             channel.close().sync();
         }

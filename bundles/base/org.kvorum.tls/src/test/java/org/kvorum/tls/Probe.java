@@ -67,7 +67,7 @@ final class Probe {
     }
 
     /** Serves a handshake, which a client completes only if it accepts the certificate. */
-    String answer(Socket plain) throws IOException {
+    String respond(Socket plain) throws IOException {
         try (plain) {
             plain.setTcpNoDelay(true);
             var socket = (SSLSocket) context.getSocketFactory().createSocket(plain, null, true);

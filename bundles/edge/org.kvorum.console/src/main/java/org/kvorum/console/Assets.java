@@ -78,7 +78,7 @@ final class Assets {
         return "{\"imports\":" + imports + "}";
     }
 
-    WebResponse answer(String path, WebRequest request) {
+    WebResponse respond(String path, WebRequest request) {
         if (path.isEmpty()) {
             return new WebResponse(308, "", Map.of("Location", Console.PATH + "/"), Bytes.EMPTY);
         }

@@ -79,8 +79,8 @@ final class Console implements WebPages, AutoCloseable {
         this.sessions = new ConsoleSessions(member, services);
         this.router = new ConsoleRouter(member, sessions, routes());
         this.topics = List.of(
-                member.cluster().handleQueries(Forwarding.TOPIC, router::answerForwarded),
-                member.cluster().handleQueries(StatusSource.TOPIC, statusSource::answer));
+                member.cluster().handleQueries(Forwarding.TOPIC, router::respondToForwarded),
+                member.cluster().handleQueries(StatusSource.TOPIC, statusSource::respond));
     }
 
     /** Returns all kinds of requests. Those for root show keys or settings without a check of permissions. */
@@ -104,7 +104,7 @@ final class Console implements WebPages, AutoCloseable {
                 ConsoleRoute.ofKeys("data/lease", USERS, query -> new LeaseList(member).one(query)),
                 ConsoleRoute.of("data/times", USERS, query -> new WriteTimes(member).list(query)),
                 ConsoleRoute.of("data/backups", ROOT, query -> backups.show()),
-                ConsoleRoute.ofKeys("action/undo", USERS, undo::answer),
+                ConsoleRoute.ofKeys("action/undo", USERS, undo::respond),
                 ConsoleRoute.ofMember(
                         "data/platform", ROOT, query -> CompletableFuture.supplyAsync(this::platform, loop)),
                 ConsoleRoute.ofMember("data/settings", ROOT, atOnce(query -> SettingsTable.of(services.settings()))));
@@ -115,17 +115,17 @@ final class Console implements WebPages, AutoCloseable {
     }
 
     @Override
-    public CompletionStage<WebResponse> answer(WebRequest request) {
+    public CompletionStage<WebResponse> respond(WebRequest request) {
         var refusal = refusal(request);
         if (refusal != null) {
             return CompletableFuture.completedFuture(refusal);
         }
         var path = request.path().substring(PATH.length());
         if (path.startsWith("/data/") || path.startsWith("/action/")) {
-            return router.answer(path.substring(1), request);
+            return router.respond(path.substring(1), request);
         }
         return request.method().equals("GET")
-                ? CompletableFuture.supplyAsync(() -> assets.answer(path, request), loop)
+                ? CompletableFuture.supplyAsync(() -> assets.respond(path, request), loop)
                 : CompletableFuture.completedFuture(WebResponse.text(405, "Use GET.\n"));
     }
 

@@ -26,7 +26,7 @@ final class MemberHealthCheck implements HealthCheck {
     @Override
     public Result execute() {
         try {
-            return check.ask(member)
+            return check.run(member)
                     .get(TIMEOUT.toSeconds(), TimeUnit.SECONDS)
                     .map(wrong -> new Result(Result.Status.CRITICAL, wrong))
                     .orElseGet(() -> new Result(Result.Status.OK, check.id() + " ok"));

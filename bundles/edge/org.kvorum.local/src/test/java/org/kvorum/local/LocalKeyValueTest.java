@@ -176,8 +176,8 @@ final class LocalKeyValueTest {
                 .toList();
     }
 
-    private static void refused(CompletableFuture<?> answer, ErrorCode code, String text) {
-        assertThatThrownBy(answer::join)
+    private static void refused(CompletableFuture<?> response, ErrorCode code, String text) {
+        assertThatThrownBy(response::join)
                 .isInstanceOf(CompletionException.class)
                 .cause()
                 .isInstanceOf(KvorumException.class)

@@ -69,8 +69,8 @@ final class ResponseGate implements InvocationHandler {
             return opens;
         }
         try {
-            var answer = method.invoke(target, arguments);
-            return answersLater ? opens.thenCompose(open -> (CompletableFuture<?>) answer) : answer;
+            var response = method.invoke(target, arguments);
+            return answersLater ? opens.thenCompose(open -> (CompletableFuture<?>) response) : response;
         } catch (InvocationTargetException e) {
             throw e.getCause();
         }

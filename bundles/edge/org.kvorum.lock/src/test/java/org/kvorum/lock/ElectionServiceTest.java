@@ -114,9 +114,9 @@ final class ElectionServiceTest {
         var again = won(campaign(0xa, "two"));
         assertThat(again.getLeader().getRev()).isEqualTo(2);
         assertThat(again.getHeader().getRevision()).isEqualTo(2);
-        var answer = LeaderResponse.parseFrom(leader().response());
-        assertThat(answer.getKv().getValue().toStringUtf8()).isEqualTo("two");
-        assertThat(answer.getHeader().getRevision()).isEqualTo(3);
+        var reply = LeaderResponse.parseFrom(leader().response());
+        assertThat(reply.getKv().getValue().toStringUtf8()).isEqualTo("two");
+        assertThat(reply.getHeader().getRevision()).isEqualTo(3);
     }
 
     @Test

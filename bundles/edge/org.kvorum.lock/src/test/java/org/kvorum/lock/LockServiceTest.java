@@ -57,12 +57,12 @@ final class LockServiceTest {
     @Test
     void givesAFreeLockAtOnce() throws Exception {
         grant(0x1f);
-        var answer = locked(lock("jobs", 0x1f));
-        assertThat(answer.getKey().toStringUtf8()).isEqualTo("jobs/1f");
-        assertThat(answer.getHeader().getClusterId()).isEqualTo(0xcd);
-        assertThat(answer.getHeader().getMemberId()).isEqualTo(0xab);
-        assertThat(answer.getHeader().getRaftTerm()).isEqualTo(5);
-        assertThat(answer.getHeader().getRevision()).isEqualTo(2);
+        var response = locked(lock("jobs", 0x1f));
+        assertThat(response.getKey().toStringUtf8()).isEqualTo("jobs/1f");
+        assertThat(response.getHeader().getClusterId()).isEqualTo(0xcd);
+        assertThat(response.getHeader().getMemberId()).isEqualTo(0xab);
+        assertThat(response.getHeader().getRaftTerm()).isEqualTo(5);
+        assertThat(response.getHeader().getRevision()).isEqualTo(2);
         var again = locked(lock("jobs", 0x1f));
         assertThat(again.getKey().toStringUtf8()).isEqualTo("jobs/1f");
         assertThat(again.getHeader().getRevision()).isEqualTo(2);

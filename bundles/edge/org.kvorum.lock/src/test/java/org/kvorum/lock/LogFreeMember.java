@@ -79,7 +79,7 @@ final class LogFreeMember implements KvorumMember, MemberKeys {
         gate = until;
     }
 
-    private <T> CompletableFuture<T> answer(T value) {
+    private <T> CompletableFuture<T> respond(T value) {
         return gate == null ? CompletableFuture.completedFuture(value) : gate.thenApply(open -> value);
     }
 
@@ -119,12 +119,12 @@ final class LogFreeMember implements KvorumMember, MemberKeys {
         } else {
             throw new UnsupportedOperationException(command.toString());
         }
-        return answer(result);
+        return respond(result);
     }
 
     @Override
     public CompletableFuture<RangeResult> range(RangeRequest request, Caller caller) {
-        return answer(store.range(request));
+        return respond(store.range(request));
     }
 
     @Override
@@ -135,7 +135,7 @@ final class LogFreeMember implements KvorumMember, MemberKeys {
         if (result instanceof WriteResult.Refused refused) {
             return CompletableFuture.failedFuture(new RequestException(refused.error()));
         }
-        return answer(result);
+        return respond(result);
     }
 
     @Override

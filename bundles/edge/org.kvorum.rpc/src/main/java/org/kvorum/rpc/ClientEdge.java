@@ -58,7 +58,7 @@ final class ClientEdge implements ClientEdgeFactory.Edge {
     private final EventLoop scrapes;
 
     private final CompletableFuture<Void> ready;
-    private final LargeMessageSender longAnswers;
+    private final LargeMessageSender largeResponses;
     private final MemberGate gate;
     private final GrpcMethods methods;
     private final @Nullable Profiles profiles;
@@ -82,7 +82,8 @@ final class ClientEdge implements ClientEdgeFactory.Edge {
             EventLoops loops) {
         var options = ClientPortOptions.of(settings);
         int messageBytesMax = options.limits().messageBytesMax();
-        this.longAnswers = new LargeMessageSender(environment.memory().part(Share.LONG_ANSWERS), MemberGate.ERRORS);
+        this.largeResponses =
+                new LargeMessageSender(environment.memory().part(Share.LARGE_RESPONSES), MemberGate.ERRORS);
         this.profiles = settings.get(Setting.ENABLE_PPROF) ? new Profiles(environment) : null;
         this.loop = environment.newEventLoop("client-edge", failure -> LOG.error("the client port failed", failure));
         this.scrapes =
@@ -91,7 +92,7 @@ final class ClientEdge implements ClientEdgeFactory.Edge {
                 settings.get(Setting.WARNING_UNARY_REQUEST_DURATION), environment.clock(), environment.ticker());
         this.gate = new MemberGate(
                 member, metrics, slowCalls, loop, Duration.ofMillis(settings.get(Setting.ELECTION_TIMEOUT)));
-        this.methods = new GrpcMethods(mounts, gate, longAnswers, environment.ticker());
+        this.methods = new GrpcMethods(mounts, gate, largeResponses, environment.ticker());
         this.localChannel = new LocalChannel(methods, loop);
         if (settings.get(Setting.METRICS).equals("extensive")) {
             mounts.timeCalls();
@@ -101,7 +102,7 @@ final class ClientEdge implements ClientEdgeFactory.Edge {
                 member,
                 metrics,
                 exposition,
-                () -> new JsonGateway(mounts, gate, longAnswers, messageBytesMax),
+                () -> new JsonGateway(mounts, gate, largeResponses, messageBytesMax),
                 new HttpEndpoints.Options(
                         settings.get(Setting.ENABLE_GRPC_GATEWAY),
                         settings.get(Setting.CORS),
@@ -204,7 +205,7 @@ final class ClientEdge implements ClientEdgeFactory.Edge {
         if (profiles != null) {
             profiles.close();
         }
-        longAnswers.close();
+        largeResponses.close();
         loop.close();
         scrapes.close();
     }

@@ -211,7 +211,7 @@ final class LocalChannel implements RpcChannel, CallerChannels, AutoCloseable {
         }
 
         @Override
-        public synchronized void answer(Bytes message) {
+        public synchronized void respond(Bytes message) {
             send(message, Bytes.EMPTY);
             end(StatusCode.OK, "");
         }

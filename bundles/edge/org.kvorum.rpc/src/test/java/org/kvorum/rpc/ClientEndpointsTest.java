@@ -92,7 +92,7 @@ final class ClientEndpointsTest {
             if (name.equals("ungetService") && arguments[0] == member) {
                 return released.incrementAndGet();
             }
-            return settings.answer(name, arguments);
+            return settings.respond(name, arguments);
         });
     }
 

@@ -225,7 +225,7 @@ final class GrpcEdgeTest {
         call.start(
                 new ClientCall.Listener<>() {
                     @Override
-                    public void onMessage(LeaseKeepAliveResponse answer) {
+                    public void onMessage(LeaseKeepAliveResponse response) {
                         answers.incrementAndGet();
                     }
 
@@ -483,10 +483,10 @@ final class GrpcEdgeTest {
                 .setFullMethodName("grpc.health.v1.Health/List")
                 .build();
 
-        var answer = ClientCalls.blockingUnaryCall(fixture.channel, method, CallOptions.DEFAULT, new byte[0]);
+        var response = ClientCalls.blockingUnaryCall(fixture.channel, method, CallOptions.DEFAULT, new byte[0]);
 
         // statuses: {"": {status: SERVING}}
-        assertThat(answer).containsExactly(0x0a, 6, 0x0a, 0, 0x12, 2, 0x08, 1);
+        assertThat(response).containsExactly(0x0a, 6, 0x0a, 0, 0x12, 2, 0x08, 1);
     }
 
     @Test
@@ -513,9 +513,9 @@ final class GrpcEdgeTest {
     void zeroMeansNoPingsAndNoLimit() {
         for (var zero : List.of("grpc-keepalive-interval", "grpc-keepalive-timeout", "max-concurrent-streams")) {
             try (var served = new EdgeFixture(new FakeMember(), Map.of(zero, "0"))) {
-                var answer = KVGrpc.newBlockingStub(served.channel).put(put("a", "1"));
+                var response = KVGrpc.newBlockingStub(served.channel).put(put("a", "1"));
 
-                assertThat(answer.getHeader().getRevision()).as(zero).isEqualTo(2);
+                assertThat(response.getHeader().getRevision()).as(zero).isEqualTo(2);
             }
         }
     }

@@ -32,7 +32,7 @@ final class KeepaliveTest {
             var in = new DataInputStream(socket.getInputStream());
             for (int i = 0; i < 5; i++) {
                 write(out, PING, PING_BYTES);
-                assertThat(answer(in)).as("ping %s", i).isEqualTo(PING);
+                assertThat(respond(in)).as("ping %s", i).isEqualTo(PING);
                 // The server tolerates one ping in a tenth of the configured second.
                 Thread.sleep(110);
             }
@@ -48,7 +48,7 @@ final class KeepaliveTest {
     }
 
     /** Returns the type of the next frame that could be the response to a ping. */
-    private static int answer(DataInputStream in) throws IOException {
+    private static int respond(DataInputStream in) throws IOException {
         while (true) {
             int length = in.readUnsignedByte() << 16 | in.readUnsignedShort();
             int type = in.readUnsignedByte();

@@ -89,9 +89,9 @@ final class MemberStatesTest {
         try (var fixture = new EdgeFixture(member, Map.of())) {
             member.suffer(new MemberFault(false, "the disk hangs"));
             for (var path : new String[] {"/health", "/health?serializable=true", "/livez", "/readyz"}) {
-                var answer = get(fixture, path);
-                assertThat(answer.statusCode()).as(path).isEqualTo(503);
-                assertThat(answer.body()).contains("the disk hangs");
+                var response = get(fixture, path);
+                assertThat(response.statusCode()).as(path).isEqualTo(503);
+                assertThat(response.body()).contains("the disk hangs");
             }
             assertThat(status(fixture).getErrorsList()).containsExactly("the disk hangs");
             assertThat(get(fixture, "/readyz/data_corruption").statusCode()).isEqualTo(200);

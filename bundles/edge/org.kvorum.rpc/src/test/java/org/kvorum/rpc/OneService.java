@@ -42,7 +42,7 @@ final class OneService {
 
     /** Implements the calls of {@link #context}. */
     @Nullable
-    Object answer(String method, Object[] arguments) throws Exception {
+    Object respond(String method, Object[] arguments) throws Exception {
         return answers.to(method, arguments);
     }
 

@@ -174,7 +174,7 @@ final class MvccStore implements KvStore {
         while (true) {
             var now = published;
             try {
-                return TxnRun.reading(records, reads, now, series).run(request, options.txnAnswerBytesMax());
+                return TxnRun.reading(records, reads, now, series).run(request, options.txnResponseBytesMax());
             } catch (RecordGoneException gone) {
                 if (published().compactRevision() == now.compactRevision()) {
                     throw backend.corrupt(gone.lost());
@@ -225,7 +225,7 @@ final class MvccStore implements KvStore {
     @Override
     public WriteResult txn(TxnRequest request, boolean wantReads) {
         var result = TxnRun.writing(records, reads, writer, compactRevision, leases, wantReads, series)
-                .run(request, options.txnAnswerBytesMax());
+                .run(request, options.txnResponseBytesMax());
         writer.close();
         return result;
     }

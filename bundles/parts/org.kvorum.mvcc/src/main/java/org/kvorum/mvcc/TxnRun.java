@@ -40,9 +40,9 @@ final class TxnRun {
      * The memory that further results may use. A short transaction can read the same keys many times, so its own size
      * is no limit.
      */
-    private long answerBytesLeft;
+    private long responseBytesLeft;
 
-    private boolean answerTooLarge;
+    private boolean responseTooLarge;
 
     private int steps;
     /** The number of reads that the writer does not count: conditions, and reads of a transaction without writes. */
@@ -87,8 +87,8 @@ final class TxnRun {
      * Runs the transaction; the caller closes the writer's revision. If the response is too large, the writes are made
      * nevertheless, as on all other members.
      */
-    WriteResult run(TxnRequest txn, long answerBytesMax) {
-        answerBytesLeft = answerBytesMax;
+    WriteResult run(TxnRequest txn, long responseBytesMax) {
+        responseBytesLeft = responseBytesMax;
         choose(txn);
         steps = 0;
         var refused = writer == null ? null : checkPuts(txn);
@@ -102,9 +102,9 @@ final class TxnRun {
         steps = 0;
         var result = execute(txn);
         series.ended(readOperations);
-        if (answerTooLarge) {
+        if (responseTooLarge) {
             stored.forEach(StoredPairs::release);
-            return new WriteResult.Refused(ErrorCode.TXN_ANSWER_TOO_LARGE);
+            return new WriteResult.Refused(ErrorCode.TXN_RESPONSE_TOO_LARGE);
         }
         return result;
     }
@@ -250,17 +250,17 @@ final class TxnRun {
      * ends with an error.
      */
     private boolean dropsPairs() {
-        answerTooLarge |= answerBytesLeft < 0;
-        return answerTooLarge;
+        responseTooLarge |= responseBytesLeft < 0;
+        return responseTooLarge;
     }
 
     private void count(List<Bytes> pairs) {
         if (pairs instanceof StoredPairs later) {
             stored.add(later);
-            answerBytesLeft -= (long) StoredPairs.ROW_BYTES * later.size();
+            responseBytesLeft -= (long) StoredPairs.ROW_BYTES * later.size();
         } else {
             for (int i = 0; i < pairs.size(); i++) {
-                answerBytesLeft -= pairs.get(i).length();
+                responseBytesLeft -= pairs.get(i).length();
             }
         }
     }
@@ -296,7 +296,7 @@ final class TxnRun {
             if (dropsPairs()) {
                 return new WriteResult.Put(result.revision(), null);
             }
-            answerBytesLeft -= previous.length();
+            responseBytesLeft -= previous.length();
             return result;
         } else if (op instanceof RequestOp.DeleteRange delete) {
             var result =

@@ -255,7 +255,7 @@ final class MvccStoreTest {
     void refusesTheAnswerOfATransactionThatReadsTheSamePairsTooOften() {
         bench.put("k", "v".repeat(60_000));
         var ops = new ArrayList<RequestOp>(Collections.nCopies(100_000, Bench.op(Bench.rangeOf("k", ""))));
-        var refused = new WriteResult.Refused(ErrorCode.TXN_ANSWER_TOO_LARGE);
+        var refused = new WriteResult.Refused(ErrorCode.TXN_RESPONSE_TOO_LARGE);
 
         assertThat(bench.store.readTxn(Bench.txnOf(List.of(), ops.subList(0, 128), List.of())))
                 .isInstanceOf(WriteResult.Txn.class);

@@ -117,8 +117,8 @@ final class NettyTransportTest {
             try (var socket = SocketChannel.open(UnixDomainSocketAddress.of(directory.resolve("socket")))) {
                 socket.write(ByteBuffer.wrap(
                         "GET /members HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n".getBytes(US_ASCII)));
-                var answer = new String(Channels.newInputStream(socket).readAllBytes(), US_ASCII);
-                assertThat(answer).startsWith("HTTP/1.1 503 ").contains("the member is starting");
+                var response = new String(Channels.newInputStream(socket).readAllBytes(), US_ASCII);
+                assertThat(response).startsWith("HTTP/1.1 503 ").contains("the member is starting");
             }
         }
     }
@@ -140,7 +140,7 @@ final class NettyTransportTest {
 
     @Test
     void reconnectsToAPeerThatEndsEveryStreamAtOnceWithPauses() throws Exception {
-        var answer =
+        var response =
                 "HTTP/1.1 200 OK\r\nX-Server-Version: 3.7.5\r\nX-Etcd-Cluster-ID: c1\r\nTransfer-Encoding: chunked\r\n\r\n";
         try (var a = Node.start(0xa, directory);
                 var hasty = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
@@ -155,7 +155,7 @@ final class NettyTransportTest {
                     var request = lines.readLine();
                     while (request != null && !lines.readLine().isEmpty()) {}
                     if (request != null && request.startsWith("GET /raft/stream/")) {
-                        connection.getOutputStream().write(answer.getBytes(StandardCharsets.US_ASCII));
+                        connection.getOutputStream().write(response.getBytes(StandardCharsets.US_ASCII));
                         streams++;
                     }
                 }

@@ -279,12 +279,12 @@ final class Node implements PeerHandler, PeerService, AutoCloseable {
     }
 
     @Override
-    public CompletionStage<Optional<Bytes>> answer(PeerQuery question) {
+    public CompletionStage<Optional<Bytes>> respond(PeerQuery query) {
         return CompletableFuture.completedFuture(Optional.empty());
     }
 
     @Override
-    public Optional<String> question(PeerQuery question) {
+    public Optional<String> fetchQuery(PeerQuery query) {
         return Optional.empty();
     }
 

@@ -44,10 +44,10 @@ final class PeerPortTest {
 
     @Test
     void validMessageIsAccepted() throws IOException, InterruptedException {
-        var answer = wire().post("/raft", BODY);
-        assertThat(answer.statusCode()).isEqualTo(204);
-        assertThat(answer.body()).isEmpty();
-        assertThat(answer.headers().firstValue("X-Etcd-Cluster-ID")).contains("c1");
+        var response = wire().post("/raft", BODY);
+        assertThat(response.statusCode()).isEqualTo(204);
+        assertThat(response.body()).isEmpty();
+        assertThat(response.headers().firstValue("X-Etcd-Cluster-ID")).contains("c1");
         assertThat(node.messages).containsExactly(HEARTBEAT);
     }
 
@@ -145,8 +145,8 @@ final class PeerPortTest {
     @Test
     void snapshotIsDurableBeforeTheMemberReceivesIt() throws IOException, InterruptedException {
         var snapshot = snapshot(0xa);
-        var answer = wire().post("/raft/snapshot", framed(snapshot).concat(Bytes.utf8("database")));
-        assertThat(answer.statusCode()).isEqualTo(204);
+        var response = wire().post("/raft/snapshot", framed(snapshot).concat(Bytes.utf8("database")));
+        assertThat(response.statusCode()).isEqualTo(204);
         assertThat(node.messages).containsExactly(snapshot);
         assertThat(node.snapDirectory.resolve("00000000000000ff.snap.db")).hasContent("database");
         try (var files = Files.list(node.snapDirectory)) {
@@ -217,8 +217,8 @@ final class PeerPortTest {
         return Bytes.bigEndian(bytes.length()).concat(bytes);
     }
 
-    private static void assertAnswer(HttpResponse<String> answer, int status, String body) {
-        assertThat(answer.statusCode()).isEqualTo(status);
-        assertThat(answer.body()).isEqualTo(body);
+    private static void assertAnswer(HttpResponse<String> response, int status, String body) {
+        assertThat(response.statusCode()).isEqualTo(status);
+        assertThat(response.body()).isEqualTo(body);
     }
 }

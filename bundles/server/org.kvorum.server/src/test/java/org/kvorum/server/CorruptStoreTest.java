@@ -37,8 +37,8 @@ class CorruptStoreTest {
                     .hasCauseInstanceOf(CorruptStoreException.class);
 
             assertThat(member.fault()).get().extracting(MemberFault::corrupt).isEqualTo(true);
-            assertThat(get(MemberCheck.DATA_CORRUPTION.ask(member))).isPresent();
-            assertThat(get(MemberCheck.SERIALIZABLE_READ.ask(member))).isPresent();
+            assertThat(get(MemberCheck.DATA_CORRUPTION.run(member))).isPresent();
+            assertThat(get(MemberCheck.SERIALIZABLE_READ.run(member))).isPresent();
             assertThatThrownBy(() -> put(member, "k", "v")).hasMessageContaining(ErrorCode.MEMBER_CORRUPT.text());
             assertThat(LocalCluster.keys(member)).isEqualTo(50);
         }

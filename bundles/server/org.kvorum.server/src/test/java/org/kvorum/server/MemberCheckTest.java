@@ -51,7 +51,7 @@ class MemberCheckTest {
     private static Map<MemberCheck, String> wrong(KvorumMember member, List<MemberCheck> checks) throws Exception {
         var wrong = new TreeMap<MemberCheck, String>();
         for (var check : checks) {
-            LocalCluster.get(check.ask(member)).ifPresent(text -> wrong.put(check, text));
+            LocalCluster.get(check.run(member)).ifPresent(text -> wrong.put(check, text));
         }
         return wrong;
     }

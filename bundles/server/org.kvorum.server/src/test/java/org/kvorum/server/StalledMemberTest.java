@@ -81,14 +81,14 @@ final class StalledMemberTest {
 
             await(() -> member.fault().isPresent());
             for (var check : List.of(MemberCheck.SERIALIZABLE_READ, MemberCheck.LINEARIZABLE_READ)) {
-                assertThat(check.ask(member).getNow(null)).get().asString().contains(APPLIER);
+                assertThat(check.run(member).getNow(null)).get().asString().contains(APPLIER);
             }
             // The lease would have expired by now, and the renewal does not wait for the put.
             assertThat(get(member.leases().renewLease(LEASE, Caller.process()))).isEqualTo(4);
 
             stalls.release();
             await(() -> member.fault().isEmpty());
-            assertThat(get(MemberCheck.LINEARIZABLE_READ.ask(member))).isEmpty();
+            assertThat(get(MemberCheck.LINEARIZABLE_READ.run(member))).isEmpty();
             await(() -> !member.leases().lessor().exists(LEASE));
         }
     }

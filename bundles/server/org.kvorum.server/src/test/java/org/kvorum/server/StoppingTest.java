@@ -68,13 +68,13 @@ final class StoppingTest {
             var member = cluster.foundWithout("b", "a");
             var questions = questions(member);
             var waiting = new ArrayList<CompletableFuture<?>>();
-            questions.forEach(question -> waiting.add(question.get()));
+            questions.forEach(query -> waiting.add(query.get()));
             assertThat(waiting).noneMatch(CompletableFuture::isDone);
 
             cluster.stop("a");
 
             waiting.forEach(StoppingTest::assertStopped);
-            questions.forEach(question -> assertStopped(question.get()));
+            questions.forEach(query -> assertStopped(query.get()));
             assertStopped(member.diagnostics().raft());
             assertStopped(member.offload(() -> 1));
             assertStopped(member.maintenance().snapshot(Caller.process()));
@@ -91,7 +91,7 @@ final class StoppingTest {
 
             cluster.stop("m");
 
-            questions(member).forEach(question -> assertStopped(question.get()));
+            questions(member).forEach(query -> assertStopped(query.get()));
             assertStopped(member.leases().leaseIds(Caller.process()));
         }
     }
@@ -439,8 +439,8 @@ final class StoppingTest {
                 .orElseThrow();
     }
 
-    private static void assertStopped(CompletableFuture<?> answer) {
-        assertThat(answer)
+    private static void assertStopped(CompletableFuture<?> response) {
+        assertThat(response)
                 .failsWithin(TIMEOUT)
                 .withThrowableOfType(ExecutionException.class)
                 .havingCause()

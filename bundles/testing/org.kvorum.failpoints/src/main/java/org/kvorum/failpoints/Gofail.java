@@ -139,21 +139,21 @@ public final class Gofail implements FailPoints {
         Runnable change = () -> {};
         try {
             switch (exchange.getRequestMethod()) {
-                case "GET" -> answer(exchange, 200, get(path));
+                case "GET" -> respond(exchange, 200, get(path));
                 case "PUT" -> {
                     change = path.equals(SEVERAL) ? parsed(body) : parsed(path, body.strip());
-                    answer(exchange, 204, "");
+                    respond(exchange, 204, "");
                 }
                 case "DELETE" -> {
                     change = parsed(path, "");
-                    answer(exchange, 204, "");
+                    respond(exchange, 204, "");
                 }
-                default -> answer(exchange, 405, "use GET, PUT or DELETE\n");
+                default -> respond(exchange, 405, "use GET, PUT or DELETE\n");
             }
         } catch (UnknownPointException e) {
-            answer(exchange, 404, e.getMessage() + "\n");
+            respond(exchange, 404, e.getMessage() + "\n");
         } catch (IllegalArgumentException e) {
-            answer(exchange, 400, e.getMessage() + "\n");
+            respond(exchange, 400, e.getMessage() + "\n");
         } finally {
             exchange.close();
         }
@@ -161,7 +161,7 @@ public final class Gofail implements FailPoints {
         change.run();
     }
 
-    private static void answer(HttpExchange exchange, int status, String text) throws IOException {
+    private static void respond(HttpExchange exchange, int status, String text) throws IOException {
         var bytes = text.getBytes(StandardCharsets.UTF_8);
         exchange.sendResponseHeaders(status, bytes.length == 0 ? -1 : bytes.length);
         if (bytes.length != 0) {

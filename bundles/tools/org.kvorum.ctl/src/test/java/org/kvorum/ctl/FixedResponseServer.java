@@ -136,13 +136,13 @@ final class FixedResponseServer implements AutoCloseable {
             int stream = in.readInt();
             in.skipNBytes(lengthAndType >>> 8);
             if ((lengthAndType & 0xff) == Frames.DATA && (flags & Frames.END_STREAM) != 0) {
-                answer(out, stream);
+                respond(out, stream);
             }
         }
     }
 
     /** The other responses read the pair as a field of their own, or as an unknown one. */
-    private static void answer(FrameOutput out, int stream) {
+    private static void respond(FrameOutput out, int stream) {
         var message = RangeResponse.newBuilder()
                 .setHeader(ResponseHeader.newBuilder().setRevision(2))
                 .addKvs(KeyValue.newBuilder().setKey(ByteString.copyFromUtf8("key")))

@@ -181,9 +181,9 @@ final class AdmissionCoverageTest {
                 // As in etcd, an observer gets no reason: its stream only ends. The audit log shows why.
                 boolean silent = method.equals(ApiMethod.OBSERVE);
                 for (var user : List.of("", "eve")) {
-                    var answer = call(way, method, route, request(method), user.isEmpty() ? "" : eve);
-                    assertThat(DENIALS.stream().anyMatch(answer::contains))
-                            .as("%s by '%s': %s", method, user, answer)
+                    var reply = call(way, method, route, request(method), user.isEmpty() ? "" : eve);
+                    assertThat(DENIALS.stream().anyMatch(reply::contains))
+                            .as("%s by '%s': %s", method, user, reply)
                             .isEqualTo(isDenied(method, user) && !silent);
                 }
                 var limited = call(way, method, route, request(method), slow);
@@ -292,9 +292,9 @@ final class AdmissionCoverageTest {
                 })
                 .get();
         var unused = socket.sendText(json, true);
-        var answer = first.get();
+        var reply = first.get();
         socket.abort();
-        return answer;
+        return reply;
     }
 
     private String grpc(ApiMethod method, String json, String token) throws Exception {
@@ -329,8 +329,8 @@ final class AdmissionCoverageTest {
         call.request(1);
         call.sendMessage(request.build());
         call.halfClose();
-        var answer = first.get();
+        var reply = first.get();
         call.cancel("enough", null);
-        return answer;
+        return reply;
     }
 }

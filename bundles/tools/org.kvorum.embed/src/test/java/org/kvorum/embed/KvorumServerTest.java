@@ -167,10 +167,10 @@ class KvorumServerTest {
             var other =
                     servers.stream().filter(KvorumServer::isLeader).findFirst().orElseThrow();
             // a voter can only be removed after all members have been connected for a while
-            String answer = "";
-            for (int round = 0; round < 1_200 && !answer.contains("members"); round++) {
+            String response = "";
+            for (int round = 0; round < 1_200 && !response.contains("members"); round++) {
                 TimeUnit.MILLISECONDS.sleep(100);
-                answer = Gateway.of(other)
+                response = Gateway.of(other)
                         .post(
                                 "/v3/cluster/member/remove",
                                 "{\"ID\":\"" + Long.toUnsignedString(gone.memberId()) + "\"}");

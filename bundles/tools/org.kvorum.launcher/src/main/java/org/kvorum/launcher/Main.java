@@ -101,12 +101,12 @@ public final class Main {
             refusal.notices().forEach(Main::log);
             System.exit(REFUSED);
         } else {
-            System.exit(answer(outcome));
+            System.exit(respond(outcome));
         }
     }
 
     /** Prints the response of an outcome that does not start a member; returns the exit status. */
-    private static int answer(CommandLineAction outcome) {
+    private static int respond(CommandLineAction outcome) {
         // always UTF-8, because the help text contains other characters than ASCII
         var out = new PrintStream(System.out, true, StandardCharsets.UTF_8);
         if (outcome instanceof CommandLineAction.Misuse misuse) {

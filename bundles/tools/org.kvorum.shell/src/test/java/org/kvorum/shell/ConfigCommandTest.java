@@ -87,8 +87,8 @@ final class ConfigCommandTest {
     private static <T> T fake(Class<T> type, Map<String, Function<Object[], Object>> answers) {
         return type.cast(
                 Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (self, method, arguments) -> {
-                    var answer = answers.get(method.getName());
-                    return answer == null ? null : answer.apply(arguments);
+                    var response = answers.get(method.getName());
+                    return response == null ? null : response.apply(arguments);
                 }));
     }
 }

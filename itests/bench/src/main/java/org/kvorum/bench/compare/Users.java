@@ -75,7 +75,7 @@ final class Users {
 
     /** Sends a request of the service {@code Auth}, and returns the response. */
     private static ByteBuf ask(Link link, String name, ByteBuf request) throws IOException, InterruptedException {
-        CompletableFuture<ByteBuf> answer = new CompletableFuture<>();
+        CompletableFuture<ByteBuf> reply = new CompletableFuture<>();
         Method method = new Method("/etcdserverpb.Auth/" + name);
         Call call = new Call() {
             private ByteBuf response = Unpooled.EMPTY_BUFFER;
@@ -88,9 +88,9 @@ final class Users {
             @Override
             protected void onClosed(int grpcStatus, String message) {
                 if (grpcStatus == GrpcStatus.OK) {
-                    answer.complete(response);
+                    reply.complete(response);
                 } else {
-                    answer.completeExceptionally(new IOException(method.path() + ": " + message));
+                    reply.completeExceptionally(new IOException(method.path() + ": " + message));
                 }
             }
         };
@@ -100,7 +100,7 @@ final class Users {
                     connection.flush();
                 }));
         try {
-            return answer.get(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
+            return reply.get(ANSWER_SECONDS_MAX, TimeUnit.SECONDS);
         } catch (ExecutionException refused) {
             throw new IOException(refused.getCause());
         } catch (TimeoutException none) {

@@ -47,7 +47,7 @@ final class Fill implements Load {
             }
 
             @Override
-            public boolean answer(ByteBuf in, int offset, int length) {
+            public boolean respond(ByteBuf in, int offset, int length) {
                 long revision = Txns.revisionIfSucceeded(new WireReader().reset(in, offset, length));
                 Objects.requireNonNull(write).object().modRevision = revision;
                 return revision != 0;

@@ -60,7 +60,7 @@ final class HistoryFill implements Load {
             }
 
             @Override
-            public boolean answer(ByteBuf in, int offset, int length) {
+            public boolean respond(ByteBuf in, int offset, int length) {
                 long revision = Txns.revisionIfSucceeded(new WireReader().reset(in, offset, length));
                 history.written(revision, PUTS);
                 return revision != 0;

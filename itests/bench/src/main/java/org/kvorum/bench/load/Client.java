@@ -102,7 +102,7 @@ final class Client extends Call {
 
     private boolean understood(ByteBuf in, int offset, int length) {
         try {
-            return session.answer(in, offset, length);
+            return session.respond(in, offset, length);
         } catch (IllegalArgumentException | IndexOutOfBoundsException malformed) {
             return false;
         }

@@ -69,7 +69,7 @@ public final class FillLoad implements Load {
             }
 
             @Override
-            public boolean answer(ByteBuf in, int offset, int length) {
+            public boolean respond(ByteBuf in, int offset, int length) {
                 return length > 0;
             }
         };

@@ -54,7 +54,7 @@ public final class KeepAliveLoad implements Load {
 
             /** A time to live of 0 means that the lease is gone; proto3 omits the field then. */
             @Override
-            public boolean answer(ByteBuf in, int offset, int length) {
+            public boolean respond(ByteBuf in, int offset, int length) {
                 reader.reset(in, offset, length);
                 while (reader.next()) {
                     if (reader.field() == 3) {

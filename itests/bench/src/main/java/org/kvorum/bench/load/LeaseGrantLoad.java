@@ -48,7 +48,7 @@ public final class LeaseGrantLoad implements Load {
             }
 
             @Override
-            public boolean answer(ByteBuf in, int offset, int length) {
+            public boolean respond(ByteBuf in, int offset, int length) {
                 reader.reset(in, offset, length);
                 while (reader.next()) {
                     if (reader.field() == 2) {

@@ -59,7 +59,7 @@ public final class MixedLoad implements Load {
             }
 
             @Override
-            public boolean answer(ByteBuf in, int offset, int length) {
+            public boolean respond(ByteBuf in, int offset, int length) {
                 return read ? RangeLoad.found(reader.reset(in, offset, length)) : length > 0;
             }
         };

@@ -41,7 +41,7 @@ public final class PutLoad implements Load {
             }
 
             @Override
-            public boolean answer(ByteBuf in, int offset, int length) {
+            public boolean respond(ByteBuf in, int offset, int length) {
                 return length > 0;
             }
         };

@@ -77,7 +77,7 @@ public final class RangeLoad implements Load {
             }
 
             @Override
-            public boolean answer(ByteBuf in, int offset, int length) {
+            public boolean respond(ByteBuf in, int offset, int length) {
                 return found(reader.reset(in, offset, length));
             }
         };

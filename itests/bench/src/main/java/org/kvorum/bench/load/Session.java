@@ -15,7 +15,7 @@ public interface Session extends Payload {
     Method method();
 
     /** Checks the response; returns {@code false} if it is not the expected one. */
-    boolean answer(ByteBuf in, int offset, int length);
+    boolean respond(ByteBuf in, int offset, int length);
 
     /** Returns whether the client sends all requests on one long call, one message for each. */
     default boolean streaming() {

@@ -85,7 +85,7 @@ public final class TxnLoad implements Load {
         }
 
         @Override
-        public boolean answer(ByteBuf in, int offset, int length) {
+        public boolean respond(ByteBuf in, int offset, int length) {
             response.reset(in, offset, length);
             long revision = 0;
             long modRevision = 0;

@@ -81,7 +81,7 @@ class RequestsTest {
         Wire.head(succeeded, 1, Wire.numberBytes(70_000));
         Wire.number(succeeded, 3, 70_000);
         Wire.number(succeeded, 2, 1);
-        assertThat(session.answer(succeeded, 0, succeeded.readableBytes())).isTrue();
+        assertThat(session.respond(succeeded, 0, succeeded.readableBytes())).isTrue();
         assertThat(comparedModRevision(written(session))).isEqualTo(70_000);
 
         // TxnResponse{header{revision 90}, responses{response_range{kvs{mod_revision 80}}}}
@@ -92,7 +92,7 @@ class RequestsTest {
         Wire.head(refused, 1, 4);
         Wire.head(refused, 2, 2);
         Wire.number(refused, 3, 80);
-        assertThat(session.answer(refused, 0, refused.readableBytes())).isTrue();
+        assertThat(session.respond(refused, 0, refused.readableBytes())).isTrue();
         assertThat(comparedModRevision(written(session))).isEqualTo(80);
     }
 

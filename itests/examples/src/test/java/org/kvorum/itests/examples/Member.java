@@ -106,10 +106,10 @@ final class Member implements AutoCloseable {
         var request = HttpRequest.newBuilder(URI.create(clientUrl + path))
                 .POST(HttpRequest.BodyPublishers.ofString(body))
                 .build();
-        var answer = client.send(request, HttpResponse.BodyHandlers.ofString());
-        if (answer.statusCode() != 200) {
-            throw new AssertionError(path + " was answered with " + answer.statusCode() + " " + answer.body());
+        var response = client.send(request, HttpResponse.BodyHandlers.ofString());
+        if (response.statusCode() != 200) {
+            throw new AssertionError(path + " was answered with " + response.statusCode() + " " + response.body());
         }
-        return answer.body();
+        return response.body();
     }
 }

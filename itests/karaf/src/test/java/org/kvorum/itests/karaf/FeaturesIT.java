@@ -171,11 +171,11 @@ public class FeaturesIT {
         while (true) {
             Exception failure;
             try {
-                var answer = action.call();
-                if (answer.contains(text)) {
+                var response = action.call();
+                if (response.contains(text)) {
                     return;
                 }
-                failure = new IllegalStateException("the last answer was " + answer);
+                failure = new IllegalStateException("the last answer was " + response);
             } catch (Exception e) {
                 failure = e;
             }

@@ -96,8 +96,8 @@ final class Admin {
     Hash hash(long revision) throws IOException, InterruptedException {
         var request = new JsonObject();
         request.addProperty("revision", Long.toString(revision));
-        var answer = post("maintenance/hashkv", request);
-        return new Hash(text(answer, "hash"), text(answer, "compact_revision"));
+        var reply = post("maintenance/hashkv", request);
+        return new Hash(text(reply, "hash"), text(reply, "compact_revision"));
     }
 
     /** Returns a new token. */
@@ -111,7 +111,7 @@ final class Admin {
     /** Returns the names of all users, which needs the token of an administrator. */
     List<String> users(String token) throws IOException, InterruptedException {
         return strings(
-                answer(HttpRequest.newBuilder(URI.create(url + "/v3/auth/user/list"))
+                respond(HttpRequest.newBuilder(URI.create(url + "/v3/auth/user/list"))
                         .timeout(TIMEOUT)
                         .header("Authorization", token)
                         .POST(HttpRequest.BodyPublishers.ofString("{}"))
@@ -120,20 +120,20 @@ final class Admin {
     }
 
     Versions versions() throws IOException, InterruptedException {
-        var answer = answer(HttpRequest.newBuilder(URI.create(url + "/version"))
+        var reply = respond(HttpRequest.newBuilder(URI.create(url + "/version"))
                 .timeout(TIMEOUT)
                 .build());
-        return new Versions(text(answer, "etcdserver"), text(answer, "etcdcluster"));
+        return new Versions(text(reply, "etcdserver"), text(reply, "etcdcluster"));
     }
 
     private JsonObject post(String path, JsonObject body) throws IOException, InterruptedException {
-        return answer(HttpRequest.newBuilder(URI.create(url + "/v3/" + path))
+        return respond(HttpRequest.newBuilder(URI.create(url + "/v3/" + path))
                 .timeout(TIMEOUT)
                 .POST(HttpRequest.BodyPublishers.ofString(body.toString()))
                 .build());
     }
 
-    private JsonObject answer(HttpRequest request) throws IOException, InterruptedException {
+    private JsonObject respond(HttpRequest request) throws IOException, InterruptedException {
         var response = http.send(request, HttpResponse.BodyHandlers.ofString());
         if (response.statusCode() != 200) {
             throw new IOException(request.uri() + ": " + response.statusCode() + " " + response.body());

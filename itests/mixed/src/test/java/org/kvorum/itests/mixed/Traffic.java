@@ -53,7 +53,7 @@ final class Traffic {
             permits.acquire();
             var alive = members.get();
             var operation = next(alive.get(random.nextInt(alive.size())).client());
-            var unused = operation.orTimeout(30, TimeUnit.SECONDS).whenComplete((answer, failure) -> {
+            var unused = operation.orTimeout(30, TimeUnit.SECONDS).whenComplete((reply, failure) -> {
                 (failure == null ? done : failed).incrementAndGet();
                 permits.release();
             });

@@ -15,16 +15,16 @@ final class Waiting {
     private Waiting() {}
 
     /** Repeats the call until its result is right; ignores failures until then. */
-    static <T> T until(String what, Callable<T> question, Predicate<T> right) {
+    static <T> T until(String what, Callable<T> query, Predicate<T> right) {
         long deadline = System.nanoTime() + TIMEOUT.toNanos();
-        @Nullable T answer = null;
+        @Nullable T response = null;
         @Nullable Exception failure = null;
         while (System.nanoTime() < deadline) {
             try {
-                answer = question.call();
+                response = query.call();
                 failure = null;
-                if (right.test(answer)) {
-                    return answer;
+                if (right.test(response)) {
+                    return response;
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
@@ -34,7 +34,7 @@ final class Waiting {
             }
             pause(Duration.ofMillis(50));
         }
-        throw new AssertionError("timeout while waiting until " + what + "; last answer: " + answer, failure);
+        throw new AssertionError("timeout while waiting until " + what + "; last answer: " + response, failure);
     }
 
     static <T> T get(CompletableFuture<T> future) throws Exception {

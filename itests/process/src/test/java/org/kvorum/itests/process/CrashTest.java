@@ -223,7 +223,7 @@ class CrashTest {
                 var key = "crash/" + number + (overwrite ? OVERWRITTEN : "/" + next);
                 PutResponse response;
                 try {
-                    response = answer(client.getKVClient().put(bytes(key), bytes(value(next))));
+                    response = respond(client.getKVClient().put(bytes(key), bytes(value(next))));
                 } catch (Exception unknown) {
                     // Without an acknowledgement, the write may have happened or not.
                     continue;
@@ -239,7 +239,7 @@ class CrashTest {
          * Waits as long as the member is running. Otherwise a cancelled put could be applied after the next write to
          * the same key.
          */
-        private PutResponse answer(CompletableFuture<PutResponse> put) throws Exception {
+        private PutResponse respond(CompletableFuture<PutResponse> put) throws Exception {
             while (true) {
                 try {
                     return put.get(100, TimeUnit.MILLISECONDS);

@@ -51,9 +51,9 @@ public final class SrvServer implements AutoCloseable {
             var packet = new DatagramPacket(buffer, buffer.length);
             try {
                 socket.receive(packet);
-                var answer = answer(new Message(Arrays.copyOf(buffer, packet.getLength())))
+                var response = respond(new Message(Arrays.copyOf(buffer, packet.getLength())))
                         .toWire();
-                socket.send(new DatagramPacket(answer, answer.length, packet.getSocketAddress()));
+                socket.send(new DatagramPacket(response, response.length, packet.getSocketAddress()));
             } catch (SocketException e) {
                 return;
             } catch (IOException e) {
@@ -62,17 +62,17 @@ public final class SrvServer implements AutoCloseable {
         }
     }
 
-    private Message answer(Message query) {
-        var question = query.getQuestion();
-        var answer = new Message(query.getHeader().getID());
-        answer.getHeader().setFlag(Flags.QR);
-        answer.addRecord(question, Section.QUESTION);
-        if (!question.getName().equals(service)) {
-            answer.getHeader().setRcode(Rcode.NXDOMAIN);
-        } else if (question.getType() == Type.SRV) {
-            records.forEach(record -> answer.addRecord(record, Section.ANSWER));
+    private Message respond(Message query) {
+        var request = query.getQuestion();
+        var response = new Message(query.getHeader().getID());
+        response.getHeader().setFlag(Flags.QR);
+        response.addRecord(request, Section.QUESTION);
+        if (!request.getName().equals(service)) {
+            response.getHeader().setRcode(Rcode.NXDOMAIN);
+        } else if (request.getType() == Type.SRV) {
+            records.forEach(record -> response.addRecord(record, Section.ANSWER));
         }
-        return answer;
+        return response;
     }
 
     @Override

@@ -97,7 +97,7 @@ final class Calls {
             var arguments = given == null ? new Object[0] : given;
             record.add(method.getName()
                     + Arrays.stream(arguments).map(Calls::describe).toList());
-            return answer(method.getName(), method.getReturnType(), arguments);
+            return respond(method.getName(), method.getReturnType(), arguments);
         }));
     }
 
@@ -110,7 +110,7 @@ final class Calls {
     }
 
     /** Lets a service go on until it has used all fields of the request. */
-    private @Nullable Object answer(String method, Class<?> type, Object[] arguments) {
+    private @Nullable Object respond(String method, Class<?> type, Object[] arguments) {
         if (type == CompletableFuture.class) {
             return switch (method) {
                 case "proposeWithPassword" -> {

@@ -28,7 +28,9 @@ final class EchoPages {
             case "/w" -> HttpBody.IGNORED;
             case "/" ->
                 HttpBody.whole(
-                        1024, body -> exchange.answer(200, "text/plain", body), refusal -> exchange.text(413, refusal));
+                        1024,
+                        body -> exchange.respond(200, "text/plain", body),
+                        refusal -> exchange.text(413, refusal));
             default -> {
                 var unused = exchange.query();
                 if (!exchange.redirectToCleanPath()) {

@@ -97,13 +97,13 @@ final class FramesTarget implements FuzzTarget {
                     connection.pass(100L * in.u8());
                 }
             }
-            var answer = connection.received;
-            while (answer.isReadable()) {
-                int length = answer.readUnsignedMedium();
-                if (answer.readByte() != DATA && length > 16_384) {
+            var response = connection.received;
+            while (response.isReadable()) {
+                int length = response.readUnsignedMedium();
+                if (response.readByte() != DATA && length > 16_384) {
                     throw new AssertionError("a frame has " + length + " bytes");
                 }
-                answer.skipBytes(5 + length);
+                response.skipBytes(5 + length);
             }
         }
     }

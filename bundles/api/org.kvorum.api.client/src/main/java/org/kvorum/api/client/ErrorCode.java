@@ -63,7 +63,7 @@ public enum ErrorCode {
     DOWNGRADE_IN_PROGRESS(StatusCode.FAILED_PRECONDITION, "etcdserver: cluster has a downgrade job in progress"),
     NO_INFLIGHT_DOWNGRADE(StatusCode.FAILED_PRECONDITION, "etcdserver: no inflight downgrade job"),
     DELETION_TOO_LARGE(StatusCode.RESOURCE_EXHAUSTED, "etcdserver: the deletion needs too much memory"),
-    TXN_ANSWER_TOO_LARGE(
+    TXN_RESPONSE_TOO_LARGE(
             StatusCode.RESOURCE_EXHAUSTED,
             "etcdserver: the transaction's response needs too much memory; its writes, if any, were"
                     + " applied: read less in one transaction"),

@@ -21,7 +21,7 @@ public final class KvorumException extends RuntimeException {
             ErrorCode.TIMEOUT_WAIT_APPLIED,
             ErrorCode.DEADLINE_EXCEEDED,
             ErrorCode.REQUEST_CANCELED,
-            ErrorCode.TXN_ANSWER_TOO_LARGE,
+            ErrorCode.TXN_RESPONSE_TOO_LARGE,
             ErrorCode.MEMBER_CORRUPT,
             ErrorCode.CONNECTION_LOST,
             ErrorCode.CLIENT_CLOSED);

@@ -21,7 +21,7 @@ public final class MemoryBudget {
         /** Connections, their requests until they are answered, their watchers, and responses that are not read yet. */
         CONNECTIONS(6, 2048 * MIB),
         /** Responses that are read from the store while they are sent. */
-        LONG_ANSWERS(32, 256 * MIB),
+        LARGE_RESPONSES(32, 256 * MIB),
         /** Log entries that are proposed and not applied yet. */
         PROPOSALS(16, 256 * MIB),
         /** Log entries that a follower has received and not written to its disk yet. */

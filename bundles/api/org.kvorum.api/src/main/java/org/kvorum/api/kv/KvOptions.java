@@ -13,7 +13,7 @@ import org.kvorum.api.storage.Hints;
  *     before the heap is full
  * @param cacheBytesMax the maximum size of the pairs that stay in memory after they were read or written
  * @param historyBytesMax the size of one part of the history; the part ends with the revision that reaches it
- * @param txnAnswerBytesMax the memory for the results of a transaction, above which it gets no further ones
+ * @param txnResponseBytesMax the memory for the results of a transaction, above which it gets no further ones
  * @param hints where the store keeps a copy of its index, so that it need not read all values when it is opened
  */
 public record KvOptions(
@@ -22,7 +22,7 @@ public record KvOptions(
         long indexBytesMax,
         long cacheBytesMax,
         long historyBytesMax,
-        long txnAnswerBytesMax,
+        long txnResponseBytesMax,
         Hints hints) {
     /** etcd's defaults: 1,000 revisions, 10 ms, and no limit for the index. The other sizes fit a large heap. */
     public static final KvOptions DEFAULT =

@@ -51,17 +51,17 @@ public enum MemberCheck {
      * Runs the check. Completes with etcd's error message, or with empty if the member is healthy. Never fails.
      * Dependent stages must not block.
      */
-    public CompletableFuture<Optional<String>> ask(KvorumMember member) {
+    public CompletableFuture<Optional<String>> run(KvorumMember member) {
         var fault = member.fault().filter(this::failsFor);
         if (fault.isPresent()) {
             return CompletableFuture.completedFuture(fault.map(MemberFault::reason));
         }
         return switch (this) {
             case DATA_CORRUPTION ->
-                answer(!member.maintenance().alarms(AlarmRequest.CORRUPT).isEmpty(), "alarm activated: CORRUPT");
+                respond(!member.maintenance().alarms(AlarmRequest.CORRUPT).isEmpty(), "alarm activated: CORRUPT");
             case SERIALIZABLE_READ -> read(member, true);
             case LINEARIZABLE_READ -> read(member, false);
-            case NON_LEARNER -> answer(member.status().learner(), "not supported for learner");
+            case NON_LEARNER -> respond(member.status().learner(), "not supported for learner");
         };
     }
 
@@ -88,7 +88,7 @@ public enum MemberCheck {
         return message == null ? failure.toString() : message;
     }
 
-    private static CompletableFuture<Optional<String>> answer(boolean wrong, String what) {
+    private static CompletableFuture<Optional<String>> respond(boolean wrong, String what) {
         return CompletableFuture.completedFuture(wrong ? Optional.of(what) : Optional.empty());
     }
 }

@@ -60,10 +60,10 @@ public interface PeerClient extends AutoCloseable {
      * Notifies a Kvorum member that it should fetch a query and respond to it ({@code POST /kvorum/query}). Completes
      * with the response; empty if the member accepts no such queries.
      */
-    CompletionStage<Optional<Bytes>> answer(List<String> urls, PeerQuery question, Duration timeout);
+    CompletionStage<Optional<Bytes>> respond(List<String> urls, PeerQuery query, Duration timeout);
 
     /** Fetches a query from the member that has named it ({@code POST /kvorum/ticket}); empty if it has none. */
-    CompletionStage<Optional<String>> question(List<String> urls, PeerQuery question, Duration timeout);
+    CompletionStage<Optional<String>> fetchQuery(List<String> urls, PeerQuery query, Duration timeout);
 
     /**
      * Sends a proposal for a process that takes no part in the consensus ({@code POST /raft}). Completes when the

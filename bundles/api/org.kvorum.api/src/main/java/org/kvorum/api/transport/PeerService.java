@@ -52,8 +52,8 @@ public interface PeerService {
     CompletionStage<Void> sendDatabase(long to);
 
     /** Fetches a query from its sender, and responds to it; empty if there is no such topic, member or query. */
-    CompletionStage<Optional<Bytes>> answer(PeerQuery question);
+    CompletionStage<Optional<Bytes>> respond(PeerQuery query);
 
     /** Returns a query that this member has for the sender, and forgets it; empty if there is none. */
-    Optional<String> question(PeerQuery question);
+    Optional<String> fetchQuery(PeerQuery query);
 }

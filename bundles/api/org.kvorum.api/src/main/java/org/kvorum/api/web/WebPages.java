@@ -26,12 +26,13 @@ public interface WebPages {
     String TITLE = "kvorum.console.title";
 
     /** Responds to a request. If the stage fails, the client gets status 500, and the reason is logged. */
-    CompletionStage<WebResponse> answer(WebRequest request);
+    CompletionStage<WebResponse> respond(WebRequest request);
 
     /**
-     * Decides whether the member's JSON gateway responds to a request below {@code PATH/v3/}; otherwise {@link #answer}
-     * does. Unlike at {@code /v3/}, a certificate identifies its user there, as over gRPC. A browser sends its
-     * certificate for other sites too, so require something that they cannot send, such as a header of your own.
+     * Decides whether the member's JSON gateway responds to a request below {@code PATH/v3/}; otherwise
+     * {@link #respond} does. Unlike at {@code /v3/}, a certificate identifies its user there, as over gRPC. A browser
+     * sends its certificate for other sites too, so require something that they cannot send, such as a header of your
+     * own.
      *
      * @param head the request without its body
      */

@@ -64,7 +64,7 @@ public final class BackupView {
         var writer = writer();
         return CompletableFuture.allOf(listing, times, writer).thenApply(all -> {
             timeout.cancel();
-            return answer(listing.join(), times.join(), writer.join());
+            return respond(listing.join(), times.join(), writer.join());
         });
     }
 
@@ -104,7 +104,7 @@ public final class BackupView {
         return ConsoleException.sentence(String.valueOf(Futures.unwrap(failure).getMessage()));
     }
 
-    private Json answer(Listing listing, RevisionTimes times, Optional<Writer> writer) {
+    private Json respond(Listing listing, RevisionTimes times, Optional<Writer> writer) {
         var own = member.diagnostics().backup();
         var status = writer.map(Writer::status).orElse(own);
         var response = new Json()

@@ -111,7 +111,7 @@ public final class ClusterView implements AutoCloseable {
         newest = state(responses);
         var tag = Integer.toHexString(newest.toString().hashCode());
         newest.put("tag", tag);
-        waiting.answer(seen -> !seen.equals(tag));
+        waiting.respond(seen -> !seen.equals(tag));
     }
 
     private Json state(Round responses) {

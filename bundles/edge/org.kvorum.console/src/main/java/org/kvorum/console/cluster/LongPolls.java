@@ -46,21 +46,21 @@ final class LongPolls<S> implements AutoCloseable {
         pages.add(page);
         loop.schedule(TIMEOUT, () -> {
             if (pages.remove(page)) {
-                answer(page);
+                respond(page);
             }
         });
     }
 
-    private void answer(Page<S> page) {
+    private void respond(Page<S> page) {
         page.response().complete(data.apply(page.seen()));
     }
 
     /** Responds to the pages whose data are old. */
-    void answer(Predicate<S> isOld) {
+    void respond(Predicate<S> isOld) {
         pages.removeIf(page -> {
             boolean old = isOld.test(page.seen());
             if (old) {
-                answer(page);
+                respond(page);
             }
             return old;
         });

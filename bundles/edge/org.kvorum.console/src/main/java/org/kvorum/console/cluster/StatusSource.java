@@ -36,7 +36,7 @@ public record StatusSource(ConsoleServices services, Environment environment, Ev
     static final String METRICS = "/metrics";
 
     /** Serves {@link #METRICS}, or the path of a method with its encoded response. */
-    public CompletionStage<Bytes> answer(String query) {
+    public CompletionStage<Bytes> respond(String query) {
         if (query.equals(METRICS)) {
             return CompletableFuture.supplyAsync(() -> Bytes.utf8(metrics()), loop);
         }

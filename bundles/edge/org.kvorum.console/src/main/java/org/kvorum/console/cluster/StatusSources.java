@@ -71,7 +71,7 @@ record StatusSources(KvorumMember member, List<MemberInfo> members, StatusSource
             return failed("this member does not know it yet");
         }
         if (asked.get().id() == member.memberId()) {
-            return own.answer(query).toCompletableFuture();
+            return own.respond(query).toCompletableFuture();
         }
         return member.cluster()
                 .query(asked.get().id(), StatusSource.TOPIC, query, StatusSource.TIMEOUT)

@@ -26,7 +26,7 @@ final class LeaseTimes {
 
     /**
      * Gives an object the {@code ttl} of a lease, and requests {@code remaining}, both in seconds. Do not use the
-     * object again before {@link #answer}.
+     * object again before {@link #respond}.
      */
     void addTo(Json shown, Lessor.LeaseInfo lease) {
         shown.put("ttl", lease.grantedTtlSeconds());
@@ -47,7 +47,7 @@ final class LeaseTimes {
     }
 
     /** Completes with the response when the leader has returned all times, or has failed to. */
-    CompletableFuture<Json> answer() {
+    CompletableFuture<Json> respond() {
         return CompletableFuture.allOf(queries.toArray(CompletableFuture<?>[]::new))
                 .thenApply(all -> whole);
     }

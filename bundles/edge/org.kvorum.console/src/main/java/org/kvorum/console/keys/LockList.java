@@ -40,7 +40,7 @@ public record LockList(KvorumMember member) {
     public CompletableFuture<Json> list(Query query) {
         var visible = VisibleKeys.of(member, query, Bytes.EMPTY);
         return visible.read(member, query, store -> first(store, find(visible), visible.partly()))
-                .thenCompose(LeaseTimes::answer);
+                .thenCompose(LeaseTimes::respond);
     }
 
     /** Returns the keys of each lock. Looks at all leases, since any of them may be that of a holder. */

@@ -83,7 +83,7 @@ public final class UndoAction implements AutoCloseable {
     /**
      * Responds with the preview for {@code prefix} at {@code time} or {@code revision}, or carries out {@code plan}.
      */
-    public CompletableFuture<Json> answer(Query query) {
+    public CompletableFuture<Json> respond(Query query) {
         var prefix = query.bytes("prefix");
         if (prefix.isEmpty()) {
             throw new ConsoleException(

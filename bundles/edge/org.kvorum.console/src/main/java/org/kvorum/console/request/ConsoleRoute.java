@@ -41,7 +41,7 @@ public record ConsoleRoute(String path, MethodAccess access, Place place, boolea
         /**
          * Returns the response. It may throw, or fail with, a {@link ConsoleException} or a {@link RequestException}.
          */
-        CompletionStage<Json> answer(Query query);
+        CompletionStage<Json> respond(Query query);
     }
 
     /** Returns a route that this member serves. */

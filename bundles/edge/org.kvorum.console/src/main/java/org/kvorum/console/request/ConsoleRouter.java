@@ -40,7 +40,7 @@ public final class ConsoleRouter {
      *
      * @param path below {@code /console/}
      */
-    public CompletionStage<WebResponse> answer(String path, WebRequest request) {
+    public CompletionStage<WebResponse> respond(String path, WebRequest request) {
         var route = routes.get(path);
         if (route == null) {
             return CompletableFuture.completedFuture(unknown().response());
@@ -61,7 +61,7 @@ public final class ConsoleRouter {
     }
 
     /** Responds to a request that the console of another member has forwarded, after admitting it here too. */
-    public CompletionStage<Bytes> answerForwarded(String forwarded) {
+    public CompletionStage<Bytes> respondToForwarded(String forwarded) {
         var request = JsonParser.parseString(forwarded).getAsJsonObject();
         var route = routes.get(Forwarding.path(request));
         CompletableFuture<String> response = route == null || route.place() == ConsoleRoute.Place.HERE
@@ -111,7 +111,7 @@ public final class ConsoleRouter {
     }
 
     private static CompletionStage<?> here(ConsoleRoute route, Query query) {
-        var response = route.handler().answer(query);
+        var response = route.handler().respond(query);
         return route.place() == ConsoleRoute.Place.NAMED && !route.writes()
                 ? response.thenApply(json -> Forwarding.answers(true, json))
                 : response;

@@ -35,7 +35,7 @@ public record Forwarding(KvorumMember member) {
                 .query(target, TOPIC, forwarded, route.writes() ? ACTION_TIMEOUT : DATA_TIMEOUT)
                 .handle((reply, failure) -> {
                     if (failure == null && reply.isPresent()) {
-                        return answerIn(JsonParser.parseString(reply.get().toStringUtf8())
+                        return responseIn(JsonParser.parseString(reply.get().toStringUtf8())
                                 .getAsJsonObject());
                     }
                     if (route.writes()) {
@@ -108,7 +108,7 @@ public record Forwarding(KvorumMember member) {
     /** Returns the reply for a response in JSON, or for a failure. */
     static String reply(@Nullable String json, @Nullable Throwable failure) {
         if (failure == null) {
-            return "{\"answer\":" + json + "}";
+            return "{\"response\":" + json + "}";
         }
         var refusal = ConsoleException.of(failure);
         return new Json()
@@ -117,11 +117,11 @@ public record Forwarding(KvorumMember member) {
                 .toString();
     }
 
-    private static JsonElement answerIn(JsonObject reply) {
+    private static JsonElement responseIn(JsonObject reply) {
         if (reply.has("refusal")) {
             throw new ConsoleException(
                     reply.get("status").getAsInt(), reply.get("refusal").getAsString());
         }
-        return reply.get("answer");
+        return reply.get("response");
     }
 }

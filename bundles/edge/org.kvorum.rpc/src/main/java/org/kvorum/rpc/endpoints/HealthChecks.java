@@ -52,7 +52,7 @@ final class HealthChecks {
             health(exchange, "RAFT NO LEADER");
         } else {
             var read = serializable ? MemberCheck.SERIALIZABLE_READ : MemberCheck.LINEARIZABLE_READ;
-            var unused = read.ask(member)
+            var unused = read.run(member)
                     .thenAccept(error -> health(
                             exchange, error.map(text -> "RANGE ERROR:" + text).orElse(OK)));
         }
@@ -61,7 +61,7 @@ final class HealthChecks {
     private void health(HttpExchange exchange, String reason) {
         if (reason.isEmpty()) {
             successes.add(1);
-            exchange.answer(200, "text/plain; charset=utf-8", Bytes.utf8("{\"health\":\"true\",\"reason\":\"\"}"));
+            exchange.respond(200, "text/plain; charset=utf-8", Bytes.utf8("{\"health\":\"true\",\"reason\":\"\"}"));
         } else {
             failures.add(1);
             exchange.text(503, "{\"health\":\"false\",\"reason\":" + Json.encode(reason) + "}\n");
@@ -92,7 +92,7 @@ final class HealthChecks {
         var results = new LinkedHashMap<String, CompletableFuture<Optional<String>>>();
         wanted.stream()
                 .filter(check -> !excluded.contains(check.id()))
-                .forEach(check -> results.put(check.id(), check.ask(member)));
+                .forEach(check -> results.put(check.id(), check.run(member)));
         var unused = CompletableFuture.allOf(results.values().toArray(CompletableFuture[]::new))
                 .thenRun(() -> report(exchange, type, results));
     }

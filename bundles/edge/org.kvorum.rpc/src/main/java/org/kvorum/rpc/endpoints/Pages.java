@@ -58,7 +58,7 @@ final class Pages {
 
     void version(HttpExchange exchange) {
         var status = member.status();
-        exchange.answer(
+        exchange.respond(
                 200,
                 "application/json",
                 Bytes.utf8(new Json()
@@ -90,7 +90,7 @@ final class Pages {
                         if (gzip) {
                             exchange.header("content-encoding", "gzip");
                         }
-                        exchange.answer(200, page.contentType(), page.body());
+                        exchange.respond(200, page.contentType(), page.body());
                     }
                 }));
     }
@@ -153,7 +153,7 @@ final class Pages {
                 .put("applied", status.appliedIndex())
                 .put("progress", new Json())
                 .put("leadtransferee", "0");
-        exchange.answer(
+        exchange.respond(
                 200,
                 "application/json; charset=utf-8",
                 Bytes.utf8("{\n\"cmdline\": " + Json.encode(command) + ",\n\"file_descriptor_limit\": " + fileLimit

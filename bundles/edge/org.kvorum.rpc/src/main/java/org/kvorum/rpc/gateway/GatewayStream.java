@@ -192,7 +192,7 @@ final class GatewayStream extends GatewayCall implements ResponseStream, Interce
             if (begun) {
                 exchange.end();
             } else {
-                exchange.answer(200, "application/json", Bytes.EMPTY);
+                exchange.respond(200, "application/json", Bytes.EMPTY);
             }
         }
         over();
@@ -211,7 +211,7 @@ final class GatewayStream extends GatewayCall implements ResponseStream, Interce
                 exchange.part(Bytes.utf8("{\"error\":" + JsonGateway.status(error) + "}\n"));
                 exchange.end();
             } else {
-                JsonGateway.answer(exchange, error, true);
+                JsonGateway.respond(exchange, error, true);
             }
         }
         over();

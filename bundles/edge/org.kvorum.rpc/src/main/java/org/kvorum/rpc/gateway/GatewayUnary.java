@@ -50,7 +50,7 @@ final class GatewayUnary extends GatewayCall implements UnaryReply, LargeMessage
         startDeadline(error -> {
             // The member may still work on the request.
             abandon();
-            answer(error);
+            respond(error);
         });
     }
 
@@ -113,7 +113,7 @@ final class GatewayUnary extends GatewayCall implements UnaryReply, LargeMessage
             mounted.metrics().sent(response.length());
             mounted.metrics().handled(StatusCode.OK);
             exchange.header("Grpc-Metadata-Content-Type", "application/grpc");
-            exchange.answer(200, "application/json", Bytes.utf8(json));
+            exchange.respond(200, "application/json", Bytes.utf8(json));
         }
     }
 
@@ -121,7 +121,7 @@ final class GatewayUnary extends GatewayCall implements UnaryReply, LargeMessage
     public void send(LargeMessage response) {
         var charged = charge(response, this);
         if (charged != null) {
-            gateway.longAnswers.stream(charged, this);
+            gateway.largeResponses.stream(charged, this);
         }
     }
 
@@ -155,7 +155,7 @@ final class GatewayUnary extends GatewayCall implements UnaryReply, LargeMessage
         exchange.header("Grpc-Metadata-Content-Type", "application/grpc");
         exchange.begin(200, "application/json");
         try {
-            var out = gateway.longAnswers.output(exchange::part, exchange::isReady, this);
+            var out = gateway.largeResponses.output(exchange::part, exchange::isReady, this);
             paced = out;
             var input = CodedInputStream.newInstance(new PartsInput(response.parts()));
             new JsonStream(input, out).write(descriptor.getOutputType());
@@ -175,16 +175,16 @@ final class GatewayUnary extends GatewayCall implements UnaryReply, LargeMessage
     public void fail(RpcException error) {
         logDefect(error);
         release();
-        answer(error);
+        respond(error);
     }
 
-    private void answer(RpcException error) {
+    private void respond(RpcException error) {
         counted().end();
         if (answered.compareAndSet(false, true)) {
             stopDeadline();
             mounted.metrics().sent(0);
             mounted.metrics().handled(error.code());
-            JsonGateway.answer(exchange, error, false);
+            JsonGateway.respond(exchange, error, false);
         }
     }
 }

@@ -16,7 +16,7 @@ import org.kvorum.text.Json;
 /** The JSON gateway. Each path is a method, and calls the same handler as over gRPC. */
 public final class JsonGateway {
     final Interceptor interceptor;
-    final LargeMessageSender longAnswers;
+    final LargeMessageSender largeResponses;
     final int requestBytesMax;
     private final Mounts mounts;
 
@@ -26,10 +26,10 @@ public final class JsonGateway {
     private final GatewayRoutes routes = new GatewayRoutes();
 
     /** Creates the gateway for messages of at most {@code requestBytesMax}. */
-    public JsonGateway(Mounts mounts, Interceptor interceptor, LargeMessageSender longAnswers, int requestBytesMax) {
+    public JsonGateway(Mounts mounts, Interceptor interceptor, LargeMessageSender largeResponses, int requestBytesMax) {
         this.mounts = mounts;
         this.interceptor = interceptor;
-        this.longAnswers = longAnswers;
+        this.largeResponses = largeResponses;
         this.requestBytesMax = requestBytesMax;
         this.bodyBytesMax = (int) Math.min(4L * requestBytesMax, Integer.MAX_VALUE);
     }
@@ -76,12 +76,12 @@ public final class JsonGateway {
                 "grpc: received message larger than max (" + bytes + " vs. " + bytesMax + ")");
     }
 
-    static void answer(HttpExchange exchange, RpcException error, boolean stream) {
+    static void respond(HttpExchange exchange, RpcException error, boolean stream) {
         if (error.code() == StatusCode.UNAUTHENTICATED) {
             exchange.header("WWW-Authenticate", error.text());
         }
         var status = status(error);
-        exchange.answer(
+        exchange.respond(
                 error.code().httpStatus(),
                 "application/json",
                 Bytes.utf8(stream ? "{\"error\":" + status + "}\n" : status));
@@ -93,7 +93,7 @@ public final class JsonGateway {
     }
 
     private static HttpBody refuse(HttpExchange exchange, RpcException error) {
-        answer(exchange, error, false);
+        respond(exchange, error, false);
         return HttpBody.IGNORED;
     }
 }

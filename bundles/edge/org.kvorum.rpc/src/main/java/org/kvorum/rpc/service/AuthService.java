@@ -71,14 +71,14 @@ public final class AuthService extends MemberRpcService {
 
     private void status(RpcContext context, Bytes message, UnaryReply reply) {
         WireReader.check(message);
-        UnaryReplies.answer(member.linearizableRead(), reply, read -> begin(NAME_BYTES)
+        UnaryReplies.respond(member.linearizableRead(), reply, read -> begin(NAME_BYTES)
                 .bool(AuthStatusResponse.ENABLED_FIELD_NUMBER, auth().isEnabled())
                 .varint(AuthStatusResponse.AUTHREVISION_FIELD_NUMBER, auth().revision())
                 .toBytes());
     }
 
     private void authenticate(RpcContext context, Bytes message, UnaryReply reply) {
-        UnaryReplies.answer(
+        UnaryReplies.respond(
                 member.users()
                         .authenticate(
                                 WireReader.findText(AuthenticateRequest.NAME_FIELD_NUMBER, message),
@@ -95,7 +95,7 @@ public final class AuthService extends MemberRpcService {
     /** Returns a method whose requests are commands. */
     private RpcMethod change(ApiMethod method) {
         return UnaryReplies.passed(
-                method, (context, message, reply) -> answer(propose(decode(method, message), context), reply));
+                method, (context, message, reply) -> respond(propose(decode(method, message), context), reply));
     }
 
     private static AuthCommand decode(ApiMethod method, Bytes message) {
@@ -104,7 +104,7 @@ public final class AuthService extends MemberRpcService {
 
     private void addUser(RpcContext context, Bytes message, UnaryReply reply) {
         var request = (AuthCommand.UserAdd) decode(ApiMethod.USER_ADD, message);
-        answer(
+        respond(
                 request.noPassword()
                         ? propose(new AuthCommand.UserAdd(request.name(), true, ""), context)
                         : member.users()
@@ -119,7 +119,7 @@ public final class AuthService extends MemberRpcService {
         var request = (AuthCommand.UserChangePassword) decode(ApiMethod.USER_CHANGE_PASSWORD, message);
         var password = WireReader.findText(AuthUserChangePasswordRequest.PASSWORD_FIELD_NUMBER, message);
         // As in etcd, a client may send a hash instead of a password.
-        answer(
+        respond(
                 password.isEmpty()
                         ? propose(request, context)
                         : member.users()
@@ -134,8 +134,8 @@ public final class AuthService extends MemberRpcService {
         return member.propose(command, context.caller());
     }
 
-    private void answer(CompletableFuture<ApplyResult> result, UnaryReply reply) {
-        UnaryReplies.answer(result, reply, applied -> headers.only(((ApplyResult.Done) applied).revision()));
+    private void respond(CompletableFuture<ApplyResult> result, UnaryReply reply) {
+        UnaryReplies.respond(result, reply, applied -> headers.only(((ApplyResult.Done) applied).revision()));
     }
 
     // ------------------------------------------------------------ users and roles
@@ -170,7 +170,7 @@ public final class AuthService extends MemberRpcService {
     private RpcMethod list(ApiMethod method, int field, Function<AuthView, List<String>> names) {
         return UnaryReplies.admitted(method, (context, message, reply) -> {
             WireReader.check(message);
-            UnaryReplies.answer(member.linearizableRead(), reply, read -> names(field, names.apply(auth()))
+            UnaryReplies.respond(member.linearizableRead(), reply, read -> names(field, names.apply(auth()))
                     .toBytes());
         });
     }
@@ -189,7 +189,7 @@ public final class AuthService extends MemberRpcService {
                         AdmissionRequest.withoutKeys(own.test(caller) ? method.forAnyUser() : method, text),
                         caller,
                         () -> CompletableFuture.completedFuture(response.get())));
-        UnaryReplies.answer(admitted, reply, WireWriter::toBytes);
+        UnaryReplies.respond(admitted, reply, WireWriter::toBytes);
     }
 
     private WireWriter names(int field, List<String> names) {

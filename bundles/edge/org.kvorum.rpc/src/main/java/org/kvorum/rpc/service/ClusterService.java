@@ -58,7 +58,7 @@ public final class ClusterService extends MemberRpcService {
     private void add(RpcContext context, Bytes message, UnaryReply reply) {
         var peerUrls = urls(MemberAddRequest.PEERURLS_FIELD_NUMBER, message);
         boolean learner = WireReader.findNumber(MemberAddRequest.ISLEARNER_FIELD_NUMBER, message) != 0;
-        UnaryReplies.answer(member.cluster().addMember(peerUrls, learner, context.caller()), reply, change -> {
+        UnaryReplies.respond(member.cluster().addMember(peerUrls, learner, context.caller()), reply, change -> {
             var out = headers.begin(0, (change.members().size() + 1) * MEMBER_BYTES);
             change.member()
                     .ifPresent(added -> out.message(MemberAddResponse.MEMBER_FIELD_NUMBER, body -> write(body, added)));
@@ -68,7 +68,7 @@ public final class ClusterService extends MemberRpcService {
 
     private void remove(RpcContext context, Bytes message, UnaryReply reply) {
         long id = WireReader.findNumber(MemberRemoveRequest.ID_FIELD_NUMBER, message);
-        UnaryReplies.answer(
+        UnaryReplies.respond(
                 member.cluster().removeMember(id, context.caller()),
                 reply,
                 members(MemberRemoveResponse.MEMBERS_FIELD_NUMBER));
@@ -78,7 +78,7 @@ public final class ClusterService extends MemberRpcService {
     private void update(RpcContext context, Bytes message, UnaryReply reply) {
         var peerUrls = urls(MemberUpdateRequest.PEERURLS_FIELD_NUMBER, message);
         long id = WireReader.findNumber(MemberUpdateRequest.ID_FIELD_NUMBER, message);
-        UnaryReplies.answer(
+        UnaryReplies.respond(
                 member.cluster().updateMember(id, peerUrls, context.caller()),
                 reply,
                 members(MemberUpdateResponse.MEMBERS_FIELD_NUMBER));
@@ -86,7 +86,7 @@ public final class ClusterService extends MemberRpcService {
 
     private void promote(RpcContext context, Bytes message, UnaryReply reply) {
         long id = WireReader.findNumber(MemberPromoteRequest.ID_FIELD_NUMBER, message);
-        UnaryReplies.answer(
+        UnaryReplies.respond(
                 member.cluster().promoteMember(id, context.caller()),
                 reply,
                 members(MemberPromoteResponse.MEMBERS_FIELD_NUMBER));
@@ -96,7 +96,7 @@ public final class ClusterService extends MemberRpcService {
         boolean linearizable = WireReader.findNumber(MemberListRequest.LINEARIZABLE_FIELD_NUMBER, message) != 0;
         CompletableFuture<?> caughtUp =
                 linearizable ? member.linearizableRead() : CompletableFuture.completedFuture(Boolean.TRUE);
-        UnaryReplies.answer(caughtUp, reply, done -> {
+        UnaryReplies.respond(caughtUp, reply, done -> {
             var members = member.cluster().members();
             return members(
                     headers.begin(0, members.size() * MEMBER_BYTES), MemberListResponse.MEMBERS_FIELD_NUMBER, members);

@@ -40,13 +40,13 @@ public final class InspectionService extends MemberRpcService {
 
     private void revisionTimes(RpcContext context, Bytes message, UnaryReply reply) {
         WireReader.check(message);
-        UnaryReplies.answer(member.keys().revisionTimes(context.caller()), reply, RevisionTimes::encode);
+        UnaryReplies.respond(member.keys().revisionTimes(context.caller()), reply, RevisionTimes::encode);
     }
 
     private void rangeBackup(RpcContext context, Bytes message, UnaryReply reply) {
         var request = BackupRange.decode(message);
         if (!UnaryReplies.refused(request.keys().key().isEmpty() ? ErrorCode.EMPTY_KEY : null, reply)) {
-            UnaryReplies.answer(
+            UnaryReplies.respond(
                     member.keys().rangeBackup(request, context.caller()), reply, new KvResponses(headers)::range);
         }
     }
@@ -59,7 +59,7 @@ public final class InspectionService extends MemberRpcService {
         CompletableFuture<Long> lastIndex = fault.isPresent()
                 ? CompletableFuture.completedFuture(0L)
                 : member.diagnostics().raft().thenApply(RaftStatus::lastIndex);
-        UnaryReplies.answer(lastIndex, reply, index -> {
+        UnaryReplies.respond(lastIndex, reply, index -> {
             var inspection = new Inspection(
                     clock.instant(),
                     member.joined().isDone(),

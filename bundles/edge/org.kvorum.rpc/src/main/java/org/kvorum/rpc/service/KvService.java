@@ -63,7 +63,7 @@ public final class KvService extends MemberRpcService {
     private void range(RpcContext context, Bytes message, UnaryReply reply) {
         var request = RangeRequest.decode(message);
         if (!UnaryReplies.refused(RequestChecks.range(request), reply)) {
-            UnaryReplies.answer(
+            UnaryReplies.respond(
                     keys.range(request, context.caller()),
                     reply,
                     result -> longResponses.of(rows(result)),
@@ -74,14 +74,14 @@ public final class KvService extends MemberRpcService {
     private void put(RpcContext context, Bytes message, UnaryReply reply) {
         var request = PutRequest.decode(message);
         if (!UnaryReplies.refused(RequestChecks.put(request), reply)) {
-            UnaryReplies.answer(member.propose(request, context.caller()), reply, this::written);
+            UnaryReplies.respond(member.propose(request, context.caller()), reply, this::written);
         }
     }
 
     private void deleteRange(RpcContext context, Bytes message, UnaryReply reply) {
         var request = DeleteRangeRequest.decode(message);
         if (!UnaryReplies.refused(RequestChecks.deleteRange(request), reply)) {
-            UnaryReplies.answer(
+            UnaryReplies.respond(
                     member.propose(request, context.caller()),
                     reply,
                     result -> longResponses.of(((ApplyResult.Kv) result).result()),
@@ -92,7 +92,7 @@ public final class KvService extends MemberRpcService {
     private void txn(RpcContext context, Bytes message, UnaryReply reply) {
         var request = TxnRequest.decode(message);
         if (!UnaryReplies.refused(checks.txn(request), reply)) {
-            UnaryReplies.answer(keys.txn(request, context.caller()), reply, longResponses::of, this::written);
+            UnaryReplies.respond(keys.txn(request, context.caller()), reply, longResponses::of, this::written);
         }
     }
 
@@ -104,7 +104,7 @@ public final class KvService extends MemberRpcService {
                     ? accepted.removed().thenApply(done -> accepted)
                     : CompletableFuture.completedFuture(accepted);
         });
-        UnaryReplies.answer(compacted, reply, accepted -> headers.only(accepted.revision()));
+        UnaryReplies.respond(compacted, reply, accepted -> headers.only(accepted.revision()));
     }
 
     private Bytes written(ApplyResult result) {

@@ -62,7 +62,7 @@ public final class LeaseService extends MemberRpcService {
         if (request.id() == 0) {
             request = new LeaseGrantRequest(request.ttlSeconds(), random.nextLong(1, Long.MAX_VALUE));
         }
-        UnaryReplies.answer(member.propose(request, context.caller()), reply, result -> {
+        UnaryReplies.respond(member.propose(request, context.caller()), reply, result -> {
             var granted = (ApplyResult.LeaseGranted) result;
             return headers.begin(granted.revision(), 2 * LEASE_BYTES)
                     .varint(LeaseGrantResponse.ID_FIELD_NUMBER, granted.id())
@@ -73,7 +73,7 @@ public final class LeaseService extends MemberRpcService {
 
     private void revoke(RpcContext context, Bytes message, UnaryReply reply) {
         var request = LeaseRevokeRequest.decode(message);
-        UnaryReplies.answer(
+        UnaryReplies.respond(
                 member.propose(request, context.caller()),
                 reply,
                 result -> headers.only(((ApplyResult.LeaseRevoked) result).revision()));
@@ -82,7 +82,7 @@ public final class LeaseService extends MemberRpcService {
     private void timeToLive(RpcContext context, Bytes message, UnaryReply reply) {
         long id = WireReader.findNumber(LeaseTimeToLiveRequest.ID_FIELD_NUMBER, message);
         boolean keys = WireReader.findNumber(LeaseTimeToLiveRequest.KEYS_FIELD_NUMBER, message) != 0;
-        UnaryReplies.answer(member.leases().leaseTimeToLive(id, keys, context.caller()), reply, lease -> {
+        UnaryReplies.respond(member.leases().leaseTimeToLive(id, keys, context.caller()), reply, lease -> {
             var out = begin(4 * LEASE_BYTES)
                     .varint(LeaseTimeToLiveResponse.ID_FIELD_NUMBER, lease.id())
                     .varint(LeaseTimeToLiveResponse.TTL_FIELD_NUMBER, lease.remainingSeconds())
@@ -94,7 +94,7 @@ public final class LeaseService extends MemberRpcService {
 
     private void leases(RpcContext context, Bytes message, UnaryReply reply) {
         WireReader.check(message);
-        UnaryReplies.answer(member.leases().leaseIds(context.caller()), reply, ids -> {
+        UnaryReplies.respond(member.leases().leaseIds(context.caller()), reply, ids -> {
             var out = begin(ids.size() * LEASE_BYTES);
             for (long id : ids) {
                 out.message(

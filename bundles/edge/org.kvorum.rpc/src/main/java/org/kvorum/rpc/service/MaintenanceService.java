@@ -63,9 +63,9 @@ public final class MaintenanceService extends MemberRpcService {
                     AdmissionRequest.of(request),
                     caller,
                     () -> CompletableFuture.completedFuture(member.keys().revision()));
-            UnaryReplies.answer(nothing, reply, headers::only);
+            UnaryReplies.respond(nothing, reply, headers::only);
         } else {
-            UnaryReplies.answer(member.propose(request, caller), reply, result -> {
+            UnaryReplies.respond(member.propose(request, caller), reply, result -> {
                 var changed = (ApplyResult.Alarms) result;
                 return alarms(changed.alarms(), changed.revision());
             });
@@ -73,7 +73,7 @@ public final class MaintenanceService extends MemberRpcService {
     }
 
     private void moveLeader(RpcContext context, Bytes message, UnaryReply reply) {
-        UnaryReplies.answer(
+        UnaryReplies.respond(
                 member.maintenance()
                         .moveLeader(
                                 WireReader.findNumber(MoveLeaderRequest.TARGETID_FIELD_NUMBER, message),
@@ -90,7 +90,7 @@ public final class MaintenanceService extends MemberRpcService {
             reply.fail(RpcException.of(ErrorCode.UNKNOWN_METHOD));
             return;
         }
-        UnaryReplies.answer(
+        UnaryReplies.respond(
                 member.maintenance().downgrade(actions[action], target, context.caller()),
                 reply,
                 clusterVersion -> begin(2 * clusterVersion.length() + ALARM_BYTES)
@@ -159,19 +159,19 @@ public final class MaintenanceService extends MemberRpcService {
 
     private void defragment(RpcContext context, Bytes message, UnaryReply reply) {
         WireReader.check(message);
-        UnaryReplies.answer(member.maintenance().defragment(context.caller()), reply, done -> Bytes.EMPTY);
+        UnaryReplies.respond(member.maintenance().defragment(context.caller()), reply, done -> Bytes.EMPTY);
     }
 
     private void hash(RpcContext context, Bytes message, UnaryReply reply) {
         WireReader.check(message);
-        UnaryReplies.answer(member.offload(() -> member.keys().hash()), reply, hash -> begin(ALARM_BYTES)
+        UnaryReplies.respond(member.offload(() -> member.keys().hash()), reply, hash -> begin(ALARM_BYTES)
                 .varint(HashResponse.HASH_FIELD_NUMBER, Integer.toUnsignedLong(hash))
                 .toBytes());
     }
 
     private void hashKv(RpcContext context, Bytes message, UnaryReply reply) {
         long revision = WireReader.findNumber(HashKVRequest.REVISION_FIELD_NUMBER, message);
-        UnaryReplies.answer(member.offload(() -> member.keys().hashKv(revision)), reply, this::hashKv);
+        UnaryReplies.respond(member.offload(() -> member.keys().hashKv(revision)), reply, this::hashKv);
     }
 
     private Bytes hashKv(KvHash hash) {

@@ -30,16 +30,16 @@ final class UnaryReplies {
     }
 
     /** Encodes and sends the result when it is complete. Sends the error if the result fails or the encoder throws. */
-    static <T> void answer(CompletableFuture<T> result, UnaryReply reply, Function<T, Bytes> encoder) {
-        answer(result, reply, value -> null, encoder);
+    static <T> void respond(CompletableFuture<T> result, UnaryReply reply, Function<T, Bytes> encoder) {
+        respond(result, reply, value -> null, encoder);
     }
 
     /**
-     * Responds like {@link #answer(CompletableFuture, UnaryReply, Function)}.
+     * Responds like {@link #respond(CompletableFuture, UnaryReply, Function)}.
      *
      * @param longEncoder returns the response if it is a long one, otherwise {@code null}
      */
-    static <T> void answer(
+    static <T> void respond(
             CompletableFuture<T> result,
             UnaryReply reply,
             Function<T, @Nullable LargeMessage> longEncoder,

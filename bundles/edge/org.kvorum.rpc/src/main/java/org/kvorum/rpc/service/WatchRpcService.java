@@ -99,7 +99,7 @@ public final class WatchRpcService extends MemberRpcService {
         private List<WatchMessage> batch = new ArrayList<>(4);
         private int batchBytes;
         private int batchEvents;
-        private boolean batchAnswers;
+        private boolean batchResponses;
 
         /** Whether the last attempt to get memory has failed. */
         private volatile boolean shortOfMemory;
@@ -123,7 +123,7 @@ public final class WatchRpcService extends MemberRpcService {
             batchBytes +=
                     Headers.BYTES_MAX + FIELDS_BYTES + message.encodedEvents().length();
             batchEvents += message.events().size();
-            batchAnswers |= message.created() || message.canceled();
+            batchResponses |= message.created() || message.canceled();
             if (batchBytes >= BATCH_BYTES) {
                 flush();
             }
@@ -146,11 +146,11 @@ public final class WatchRpcService extends MemberRpcService {
                 for (var message : batch) {
                     responses.send(head(message), message.encodedEvents());
                 }
-                times.sent(begun, batchEvents, batchAnswers);
+                times.sent(begun, batchEvents, batchResponses);
                 batch = new ArrayList<>(4);
                 batchBytes = 0;
                 batchEvents = 0;
-                batchAnswers = false;
+                batchResponses = false;
             }
         }
 

@@ -113,8 +113,8 @@ public final class FakeMember
     }
 
     /** Sets the response to the next renewal of a lease. */
-    public synchronized void answerNextRenewalWith(CompletableFuture<Long> answer) {
-        nextRenewal = answer;
+    public synchronized void answerNextRenewalWith(CompletableFuture<Long> response) {
+        nextRenewal = response;
     }
 
     /** Changes the leader, 0 for none. */
@@ -585,7 +585,7 @@ public final class FakeMember
     }
 
     @Override
-    public CompletableFuture<Optional<Bytes>> query(long id, String topic, String question, Duration timeout) {
+    public CompletableFuture<Optional<Bytes>> query(long id, String topic, String query, Duration timeout) {
         throw new UnsupportedOperationException();
     }
 

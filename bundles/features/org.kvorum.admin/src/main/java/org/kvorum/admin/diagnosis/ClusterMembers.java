@@ -80,7 +80,7 @@ record ClusterMembers(List<MemberState> members, List<Observation> nonMembers) {
     }
 
     int answering() {
-        return (int) voters().stream().filter(MemberState::answers).count();
+        return (int) voters().stream().filter(MemberState::isReachable).count();
     }
 
     boolean hasLeader() {

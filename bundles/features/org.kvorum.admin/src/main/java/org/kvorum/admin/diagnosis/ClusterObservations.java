@@ -25,9 +25,9 @@ public record ClusterObservations(
     /**
      * Why an endpoint has not responded.
      *
-     * @param asked false if the observer cannot query it, which does not indicate a failure
+     * @param queried false if the observer cannot query it, which does not indicate a failure
      */
-    public record Failure(String reason, boolean asked) {}
+    public record Failure(String reason, boolean queried) {}
 
     /** Copies the collections. */
     public ClusterObservations {

@@ -132,7 +132,7 @@ final class MemberChecks {
 
     private static Optional<Finding> connected(ClusterObservations facts, MemberState member) {
         return facts.failureOf(member.info())
-                        .filter(failure -> !failure.asked())
+                        .filter(failure -> !failure.queried())
                         .isPresent()
                 ? about(
                         member,

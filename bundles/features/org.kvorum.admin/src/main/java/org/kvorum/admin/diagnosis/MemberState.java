@@ -55,7 +55,7 @@ public record MemberState(
     }
 
     /** Returns whether it runs with its Raft log, healthy or not. */
-    public boolean answers() {
+    public boolean isReachable() {
         return observation.isPresent() || votes() || condition == Condition.STALLED;
     }
 }

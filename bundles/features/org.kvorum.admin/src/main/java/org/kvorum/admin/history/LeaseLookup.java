@@ -10,7 +10,7 @@ import org.kvorum.proto.etcdserverpb.LeaseTimeToLiveResponse;
 
 /** Queries whether leases exist, and remembers a bounded number of responses. Not thread-safe. */
 final class LeaseLookup {
-    private static final int ANSWERS_MAX = 100_000;
+    private static final int RESPONSES_MAX = 100_000;
 
     private final BlockingRpc client;
     private final Map<Long, Boolean> responses = new HashMap<>();
@@ -20,7 +20,7 @@ final class LeaseLookup {
     }
 
     boolean lives(long lease) {
-        if (ANSWERS_MAX <= responses.size()) {
+        if (RESPONSES_MAX <= responses.size()) {
             responses.clear();
         }
         return responses.computeIfAbsent(lease, this::ask);

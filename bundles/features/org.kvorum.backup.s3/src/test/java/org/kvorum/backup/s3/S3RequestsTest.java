@@ -118,16 +118,16 @@ final class S3RequestsTest {
 
     @Test
     void closingEndsACallThatGetsNoAnswer() {
-        var answer = new CompletableFuture<Boolean>();
+        var response = new CompletableFuture<Boolean>();
         answers = exchange -> {
             store.close();
-            answer.join();
+            response.join();
         };
         try {
             assertThatThrownBy(() -> store.list("f", "", 1)).hasMessageEndingWith("the backup target is closed");
             assertThat(requests).hasSize(1);
         } finally {
-            answer.complete(true);
+            response.complete(true);
         }
     }
 

@@ -102,7 +102,7 @@ public final class HttpPeerClient implements PeerClient {
         return ask(
                 urls,
                 timeout,
-                () -> post("/leases/internal", LeaseMessages.question(leaseId, withKeys)),
+                () -> post("/leases/internal", LeaseMessages.fetchQuery(leaseId, withKeys)),
                 reply -> lease(reply, LeaseMessages::readAlive));
     }
 
@@ -203,13 +203,13 @@ public final class HttpPeerClient implements PeerClient {
     }
 
     @Override
-    public CompletionStage<Optional<Bytes>> answer(List<String> urls, PeerQuery question, Duration timeout) {
-        return bodyAt(urls, timeout, QueryPath.write(QueryPath.ANSWER, question));
+    public CompletionStage<Optional<Bytes>> respond(List<String> urls, PeerQuery query, Duration timeout) {
+        return bodyAt(urls, timeout, QueryPath.write(QueryPath.ANSWER, query));
     }
 
     @Override
-    public CompletionStage<Optional<String>> question(List<String> urls, PeerQuery question, Duration timeout) {
-        return bodyAt(urls, timeout, QueryPath.write(QueryPath.FETCH, question))
+    public CompletionStage<Optional<String>> fetchQuery(List<String> urls, PeerQuery query, Duration timeout) {
+        return bodyAt(urls, timeout, QueryPath.write(QueryPath.FETCH, query))
                 .thenApply(body -> body.map(Bytes::toStringUtf8));
     }
 
@@ -245,11 +245,11 @@ public final class HttpPeerClient implements PeerClient {
      */
     private <T> CompletionStage<T> ask(
             List<String> urls, Duration timeout, Supplier<FullHttpRequest> request, Function<HttpReply, T> read) {
-        var answer = new CompletableFuture<T>();
+        var response = new CompletableFuture<T>();
         loop.run(
-                () -> askNext(urls, 0, timeout, request, read, answer),
-                () -> answer.completeExceptionally(new PeerUnavailableException("the client is closed")));
-        return answer;
+                () -> askNext(urls, 0, timeout, request, read, response),
+                () -> response.completeExceptionally(new PeerUnavailableException("the client is closed")));
+        return response;
     }
 
     private <T> void askNext(
@@ -258,16 +258,16 @@ public final class HttpPeerClient implements PeerClient {
             Duration timeout,
             Supplier<FullHttpRequest> request,
             Function<HttpReply, T> read,
-            CompletableFuture<T> answer) {
+            CompletableFuture<T> response) {
         if (urls.isEmpty()) {
-            answer.completeExceptionally(new PeerUnavailableException("no peer URLs to query"));
+            response.completeExceptionally(new PeerUnavailableException("no peer URLs to query"));
             return;
         }
         MemberUrl url;
         try {
             url = MemberUrl.ofPeer(urls.get(next));
         } catch (IllegalArgumentException e) {
-            answer.completeExceptionally(new PeerUnavailableException(String.valueOf(e.getMessage())));
+            response.completeExceptionally(new PeerUnavailableException(String.valueOf(e.getMessage())));
             return;
         }
         var unused = requests.send(url, request.get(), timeout)
@@ -275,7 +275,7 @@ public final class HttpPeerClient implements PeerClient {
                     var reason = String.valueOf(failure);
                     if (failure == null) {
                         try {
-                            answer.complete(read.apply(reply));
+                            response.complete(read.apply(reply));
                             return;
                         } catch (PeerUnavailableException
                                 | JsonParseException
@@ -290,9 +290,9 @@ public final class HttpPeerClient implements PeerClient {
                         }
                     }
                     if (next + 1 < urls.size()) {
-                        askNext(urls, next + 1, timeout, request, read, answer);
+                        askNext(urls, next + 1, timeout, request, read, response);
                     } else {
-                        answer.completeExceptionally(
+                        response.completeExceptionally(
                                 new PeerUnavailableException("no response from " + url.text() + ": " + reason));
                     }
                 }));

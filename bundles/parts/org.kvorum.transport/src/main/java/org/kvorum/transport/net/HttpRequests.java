@@ -33,7 +33,7 @@ import org.kvorum.text.MemberUrl;
 /** Sends requests with short responses, and reuses their connections. Loop only. */
 @SuppressWarnings("FutureReturnValueIgnored") // a failure closes the connection, and the close is handled
 public final class HttpRequests {
-    private static final int ANSWER_BYTES_MAX = 64 << 20;
+    private static final int RESPONSE_BYTES_MAX = 64 << 20;
     private static final String FAILURES = "failures";
     private static final int IDLE_MAX = 4;
 
@@ -121,7 +121,7 @@ public final class HttpRequests {
         @Override
         protected void initChannel(Channel channel) {
             channel.pipeline()
-                    .addLast(new HttpClientCodec(), new HttpObjectAggregator(ANSWER_BYTES_MAX), FailedWrites.INSTANCE)
+                    .addLast(new HttpClientCodec(), new HttpObjectAggregator(RESPONSE_BYTES_MAX), FailedWrites.INSTANCE)
                     .addLast(FAILURES, new Failures());
         }
     }
@@ -169,7 +169,7 @@ public final class HttpRequests {
                     lost(url, connected);
                 });
             }
-            connected.pipeline().addBefore(FAILURES, "answer", new AnswerHandler(this));
+            connected.pipeline().addBefore(FAILURES, "response", new ResponseHandler(this));
             connected.writeAndFlush(sent).addListener(done -> {
                 if (!done.isSuccess()) {
                     fail(done.cause());
@@ -180,7 +180,7 @@ public final class HttpRequests {
         void answered(ChannelHandlerContext context, FullHttpResponse response) {
             var body = new byte[response.content().readableBytes()];
             response.content().readBytes(body);
-            context.pipeline().remove("answer");
+            context.pipeline().remove("response");
             channel = null;
             if (HttpUtil.isKeepAlive(response)) {
                 keep(url, context.channel());
@@ -209,10 +209,10 @@ public final class HttpRequests {
         }
     }
 
-    private static final class AnswerHandler extends SimpleChannelInboundHandler<FullHttpResponse> {
+    private static final class ResponseHandler extends SimpleChannelInboundHandler<FullHttpResponse> {
         private final Exchange exchange;
 
-        AnswerHandler(Exchange exchange) {
+        ResponseHandler(Exchange exchange) {
             this.exchange = exchange;
         }
 

@@ -56,7 +56,7 @@ public final class LeaseMessages {
     }
 
     /** Returns a {@code LeaseInternalRequest}. */
-    public static Bytes question(long leaseId, boolean withKeys) {
+    public static Bytes fetchQuery(long leaseId, boolean withKeys) {
         return new WireWriter(32)
                 .message(1, out -> out.varint(1, leaseId).bool(2, withKeys))
                 .toBytes();

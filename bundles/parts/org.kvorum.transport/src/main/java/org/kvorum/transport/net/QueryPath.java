@@ -14,8 +14,8 @@ public final class QueryPath {
 
     private QueryPath() {}
 
-    static String write(String prefix, PeerQuery question) {
-        return prefix + Long.toHexString(question.sender()) + "/" + question.topic() + "/" + question.ticket();
+    static String write(String prefix, PeerQuery query) {
+        return prefix + Long.toHexString(query.sender()) + "/" + query.topic() + "/" + query.ticket();
     }
 
     /** Reads a path that begins with the prefix; empty if it is malformed. */

@@ -37,7 +37,7 @@ import org.kvorum.transport.net.ResumeMessage;
  */
 @SuppressWarnings("FutureReturnValueIgnored") // a failure closes the connection, and the close is handled
 final class SnapshotRequest {
-    private static final int ANSWER_BYTES_MAX = 64 << 10;
+    private static final int RESPONSE_BYTES_MAX = 64 << 10;
 
     /** The receiver reads the whole database before it responds, at least this fast. */
     private static final long CHECKED_BYTES_PER_SECOND = 64 << 20;
@@ -98,9 +98,9 @@ final class SnapshotRequest {
                 opened.pipeline()
                         .addLast(
                                 new HttpClientCodec(),
-                                new HttpObjectAggregator(ANSWER_BYTES_MAX),
+                                new HttpObjectAggregator(RESPONSE_BYTES_MAX),
                                 FailedWrites.INSTANCE,
-                                new AnswerReader());
+                                new ResponseReader());
             }
         };
         local.loop().connect(url, local.options().dialTimeout(), initializer).addListener(done -> {
@@ -220,7 +220,7 @@ final class SnapshotRequest {
         report.run();
     }
 
-    private final class AnswerReader extends SimpleChannelInboundHandler<FullHttpResponse> {
+    private final class ResponseReader extends SimpleChannelInboundHandler<FullHttpResponse> {
         @Override
         protected void channelRead0(ChannelHandlerContext context, FullHttpResponse response) {
             var text = response.content().toString(StandardCharsets.UTF_8).stripTrailing();

@@ -127,23 +127,21 @@ final class SnapshotUpload implements SnapshotRequest.Outcome {
         if (over) {
             return;
         }
-        var question = new DefaultFullHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, ResumeMessage.PATH);
-        local.headers().stamp(question.headers());
-        ResumeMessage.setTransfer(question.headers(), content.id());
+        var query = new DefaultFullHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, ResumeMessage.PATH);
+        local.headers().stamp(query.headers());
+        ResumeMessage.setTransfer(query.headers(), content.id());
         var timeout = local.options().readTimeout();
-        var unused = local.requests()
-                .send(url, question, timeout)
-                .whenComplete(UnexpectedErrors.logged((reply, error) -> {
-                    if (error == null) {
-                        ResumeMessage.offset(reply.headers())
-                                .filter(offset -> offset <= content.sizeBytes())
-                                .ifPresentOrElse(this::seek, () -> end(failure));
-                    } else if (!over && nanos() - brokenNanos < TIMEOUT_TIMEOUTS * timeout.toNanos()) {
-                        askSoon(failure);
-                    } else {
-                        end(failure + "; then " + error);
-                    }
-                }));
+        var unused = local.requests().send(url, query, timeout).whenComplete(UnexpectedErrors.logged((reply, error) -> {
+            if (error == null) {
+                ResumeMessage.offset(reply.headers())
+                        .filter(offset -> offset <= content.sizeBytes())
+                        .ifPresentOrElse(this::seek, () -> end(failure));
+            } else if (!over && nanos() - brokenNanos < TIMEOUT_TIMEOUTS * timeout.toNanos()) {
+                askSoon(failure);
+            } else {
+                end(failure + "; then " + error);
+            }
+        }));
     }
 
     private void seek(long offset) {

@@ -31,7 +31,7 @@ final class HttpResponses {
     }
 
     static void json(HttpExchange exchange, int status, String json) {
-        exchange.answer(status, "application/json", Bytes.utf8(json));
+        exchange.respond(status, "application/json", Bytes.utf8(json));
     }
 
     /** Responds with an error as a JSON object, without a newline. */

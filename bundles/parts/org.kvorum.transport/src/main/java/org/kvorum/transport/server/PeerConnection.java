@@ -50,7 +50,7 @@ final class PeerConnection extends HttpConnection {
     public void channelRead(ChannelHandlerContext context, Object message) {
         if (message instanceof BadRequest bad && bad.isOtherProtocol()) {
             // No HTTP/2 client is expected here, so this gets a response too.
-            context.writeAndFlush(bad.answer()).addListener(ChannelFutureListener.CLOSE);
+            context.writeAndFlush(bad.respond()).addListener(ChannelFutureListener.CLOSE);
         } else {
             super.channelRead(context, message);
         }

@@ -59,14 +59,14 @@ final class PeerRequestEndpoints {
     HttpBody open(HttpExchange exchange) {
         return HttpBody.whole(
                 BODY_BYTES_MAX,
-                body -> answer(exchange, body),
+                body -> respond(exchange, body),
                 reason -> HttpResponses.text(exchange, 400, "error reading body"));
     }
 
-    private void answer(HttpExchange exchange, Bytes body) {
+    private void respond(HttpExchange exchange, Bytes body) {
         var path = exchange.rawPath();
         switch (path) {
-            case "/raft/probing" -> exchange.answer(200, TEXT, probing());
+            case "/raft/probing" -> exchange.respond(200, TEXT, probing());
             case "/members" -> get(exchange, () -> members(withCluster(exchange), service.members()));
             case "/version" ->
                 get(exchange, () -> HttpResponses.json(exchange, 200, JsonResponses.versions(service.versions())));
@@ -87,7 +87,7 @@ final class PeerRequestEndpoints {
                     named(
                             exchange,
                             QueryPath.FETCH,
-                            query -> binary(exchange, service.question(query).map(Bytes::utf8)));
+                            query -> binary(exchange, service.fetchQuery(query).map(Bytes::utf8)));
                 } else {
                     HttpResponses.notFound(exchange);
                 }
@@ -111,7 +111,7 @@ final class PeerRequestEndpoints {
     }
 
     static void status(HttpExchange exchange, Optional<MemberStatus> status, Optional<RepairReport> report) {
-        exchange.answer(200, PROTOBUF, Inspection.forPeers(status, report).encode());
+        exchange.respond(200, PROTOBUF, Inspection.forPeers(status, report).encode());
     }
 
     private void database(HttpExchange exchange) {
@@ -131,13 +131,13 @@ final class PeerRequestEndpoints {
     private void answerOf(HttpExchange exchange, PeerQuery query) {
         var connection = exchange.connection().config();
         connection.setAutoRead(false);
-        var answer = service.answer(query).whenComplete((text, failure) -> connection.setAutoRead(true));
+        var answer = service.respond(query).whenComplete((text, failure) -> connection.setAutoRead(true));
         later(exchange, answer, body -> binary(exchange, body));
     }
 
     private static void binary(HttpExchange exchange, Optional<Bytes> body) {
         body.ifPresentOrElse(
-                known -> exchange.answer(200, "application/octet-stream", known),
+                known -> exchange.respond(200, "application/octet-stream", known),
                 () -> HttpResponses.notFound(exchange));
     }
 
@@ -145,7 +145,7 @@ final class PeerRequestEndpoints {
         later(
                 exchange,
                 service.downgradeEnabled(),
-                enabled -> exchange.answer(200, TEXT, Bytes.utf8(String.valueOf(enabled))));
+                enabled -> exchange.respond(200, TEXT, Bytes.utf8(String.valueOf(enabled))));
     }
 
     private void hash(HttpExchange exchange, Bytes body) {
@@ -189,9 +189,9 @@ final class PeerRequestEndpoints {
     private void lease(HttpExchange exchange, CompletionStage<PeerLeaseResponse> response) {
         later(exchange, response, reply -> {
             if (reply instanceof PeerLeaseResponse.Renewed renewed) {
-                exchange.answer(200, PROTOBUF, LeaseMessages.renewed(renewed));
+                exchange.respond(200, PROTOBUF, LeaseMessages.renewed(renewed));
             } else if (reply instanceof PeerLeaseResponse.Alive alive) {
-                exchange.answer(200, PROTOBUF, LeaseMessages.alive(alive));
+                exchange.respond(200, PROTOBUF, LeaseMessages.alive(alive));
             } else if (reply instanceof PeerLeaseResponse.NotFound) {
                 HttpResponses.text(exchange, 404, "lease not found");
             } else if (reply instanceof PeerLeaseResponse.Refused refused) {

@@ -54,7 +54,7 @@ final class RaftEndpoints {
         return HttpBody.whole(
                 MESSAGE_BYTES_MAX,
                 body -> post(exchange, body),
-                reason -> answer(exchange, 400, "error reading raft message"));
+                reason -> respond(exchange, 400, "error reading raft message"));
     }
 
     private void post(HttpExchange exchange, Bytes body) {
@@ -62,7 +62,7 @@ final class RaftEndpoints {
         try {
             message = RaftCodec.decodeMessage(body);
         } catch (WireFormatException e) {
-            answer(exchange, 400, "error unmarshalling raft message");
+            respond(exchange, 400, "error unmarshalling raft message");
             sender(exchange).ifPresent(id -> local.traffic().receiveFailed(id));
             return;
         }
@@ -113,12 +113,12 @@ final class RaftEndpoints {
             }
         }
         if (kind == null) {
-            streamAnswer(exchange, 404, "invalid path");
+            streamResponse(exchange, 404, "invalid path");
             return;
         }
         var from = PeerHeaders.id(path.substring(slash + 1));
         if (from.isEmpty()) {
-            streamAnswer(exchange, 404, "invalid from");
+            streamResponse(exchange, 404, "invalid from");
             return;
         }
         attach(exchange, kind, from.get());
@@ -126,18 +126,18 @@ final class RaftEndpoints {
 
     private void attach(HttpExchange exchange, StreamKind kind, long from) {
         if (local.handler().isRemoved(from)) {
-            streamAnswer(exchange, 410, "removed member");
+            streamResponse(exchange, 410, "removed member");
             return;
         }
         var peer = directory.peer(from);
         if (peer == null) {
             // A member that was added is known to others before this one has applied its addition.
             introduce(exchange);
-            streamAnswer(exchange, 404, "error sender not found");
+            streamResponse(exchange, 404, "error sender not found");
             return;
         }
         if (!local.headers().localId().equals(exchange.requestHeaders().get(PeerHeaders.TO))) {
-            streamAnswer(exchange, 412, PeerHeaders.TO_MISMATCH);
+            streamResponse(exchange, 412, PeerHeaders.TO_MISMATCH);
             return;
         }
         exchange.header(PeerHeaders.VERSION, local.headers().version());
@@ -175,15 +175,15 @@ final class RaftEndpoints {
         transfers.close();
     }
 
-    void answer(HttpExchange exchange, int status, String text) {
+    void respond(HttpExchange exchange, int status, String text) {
         exchange.header(PeerHeaders.CLUSTER_ID, local.headers().clusterId());
         HttpResponses.text(exchange, status, text);
     }
 
-    private void streamAnswer(HttpExchange exchange, int status, String text) {
+    private void streamResponse(HttpExchange exchange, int status, String text) {
         // Without this header, the peer assumes an old version that has no streams.
         exchange.header(PeerHeaders.VERSION, local.headers().version());
-        answer(exchange, status, text);
+        respond(exchange, status, text);
     }
 
     private boolean refused(HttpExchange exchange, String method) {
@@ -193,7 +193,7 @@ final class RaftEndpoints {
         var refusal = local.headers().refusal(exchange.requestHeaders());
         refusal.ifPresent(text -> {
             warn(exchange.requestHeaders(), text);
-            streamAnswer(exchange, 412, text);
+            streamResponse(exchange, 412, text);
         });
         return refusal.isPresent();
     }

@@ -109,7 +109,7 @@ final class SnapshotReceiver implements HttpBody {
 
     private void refuse(String what) {
         over = true;
-        endpoints.answer(exchange, 400, "failed to decode raft message (" + what + ")");
+        endpoints.respond(exchange, 400, "failed to decode raft message (" + what + ")");
     }
 
     private void decode(Bytes bytes) {
@@ -118,7 +118,7 @@ final class SnapshotReceiver implements HttpBody {
                 begin(snapshot);
             } else {
                 over = true;
-                endpoints.answer(exchange, 400, "wrong raft message type");
+                endpoints.respond(exchange, 400, "wrong raft message type");
             }
         } catch (WireFormatException e) {
             refuse(String.valueOf(e.getMessage()));
@@ -132,7 +132,7 @@ final class SnapshotReceiver implements HttpBody {
             transfer = open(snapshot, offset).orElse(null);
             if (transfer == null) {
                 over = true;
-                endpoints.answer(exchange, 409, "no partial database snapshot to resume");
+                endpoints.respond(exchange, 409, "no partial database snapshot to resume");
                 return;
             }
         }
@@ -209,7 +209,7 @@ final class SnapshotReceiver implements HttpBody {
         }
         over = true;
         if (snapshot == null) {
-            endpoints.answer(exchange, 400, "failed to decode raft message (unexpected EOF)");
+            endpoints.respond(exchange, 400, "failed to decode raft message (unexpected EOF)");
             return;
         }
         var target = transfer;
@@ -238,7 +238,7 @@ final class SnapshotReceiver implements HttpBody {
                     .addKeyValue("error", failure)
                     .log("failed to save incoming database snapshot");
             local.traffic().receivedSnapshots().over(from, false, nanos);
-            endpoints.answer(exchange, 500, "failed to save KV snapshot (" + failure + ")");
+            endpoints.respond(exchange, 500, "failed to save KV snapshot (" + failure + ")");
             return;
         }
         local.traffic().received(from, databaseBytes);

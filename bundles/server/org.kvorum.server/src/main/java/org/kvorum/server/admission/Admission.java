@@ -45,15 +45,15 @@ public record Admission(
             Function<Caller, CompletableFuture<T>> action) {
         var entry = policy.audit(request, caller);
         var refusal = permissions.check(request, caller);
-        CompletableFuture<T> answer;
+        CompletableFuture<T> response;
         if (refusal == null) {
-            answer = withinLimits(request, caller, action);
+            response = withinLimits(request, caller, action);
         } else if (linearizable && refusal != ErrorCode.INVALID_AUTH_TOKEN) {
-            answer = catchUp.get().thenCompose(done -> secondAttempt(request, caller, action));
+            response = catchUp.get().thenCompose(done -> secondAttempt(request, caller, action));
         } else {
-            answer = secondAttempt(request, caller, action);
+            response = secondAttempt(request, caller, action);
         }
-        return entry == null ? answer : after(answer, entry);
+        return entry == null ? response : after(response, entry);
     }
 
     /**
@@ -69,14 +69,14 @@ public record Admission(
     private <T> CompletableFuture<T> withinLimits(
             AdmissionRequest request, Caller caller, Function<Caller, CompletableFuture<T>> action) {
         RequestPolicy.Completion hold = null;
-        CompletableFuture<T> answer;
+        CompletableFuture<T> response;
         try {
             hold = policy.charge(request, caller);
-            answer = action.apply(caller);
+            response = action.apply(caller);
         } catch (RuntimeException e) {
-            answer = CompletableFuture.failedFuture(e);
+            response = CompletableFuture.failedFuture(e);
         }
-        return hold == null ? answer : after(answer, hold);
+        return hold == null ? response : after(response, hold);
     }
 
     /** Returns a hub whose watches are admitted. */
@@ -88,9 +88,9 @@ public record Admission(
      * Returns a future that completes like the response, but only after the step. So a client never learns the outcome
      * before its limits and the audit log do.
      */
-    private static <T> CompletableFuture<T> after(CompletableFuture<T> answer, RequestPolicy.Completion step) {
+    private static <T> CompletableFuture<T> after(CompletableFuture<T> response, RequestPolicy.Completion step) {
         var later = new CompletableFuture<T>();
-        var unused = answer.whenComplete(step::end).whenComplete((result, failure) -> {
+        var unused = response.whenComplete(step::end).whenComplete((result, failure) -> {
             if (failure == null) {
                 later.complete(result);
             } else {

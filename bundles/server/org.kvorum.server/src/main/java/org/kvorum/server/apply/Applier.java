@@ -322,16 +322,16 @@ public final class Applier {
         latency.end();
         effects.applied(lastIndex, lastTerm, bytes);
         bytes = 0;
-        for (var answer : answers) {
-            var waiting = proposals.take(answer.requestId());
+        for (var response : answers) {
+            var waiting = proposals.take(response.requestId());
             if (waiting == null) {
                 continue;
             }
-            if (answer.outcome() instanceof CommandExecutor.Outcome.Done done) {
+            if (response.outcome() instanceof CommandExecutor.Outcome.Done done) {
                 waiting.complete(done.result());
             } else {
                 waiting.completeExceptionally(
-                        new RequestException(((CommandExecutor.Outcome.Refused) answer.outcome()).error()));
+                        new RequestException(((CommandExecutor.Outcome.Refused) response.outcome()).error()));
             }
         }
         answers.clear();

@@ -75,15 +75,15 @@ public final class RequestTimes {
     }
 
     /** Times a read, including the time that it waits for the applied index. */
-    public <T> CompletableFuture<T> read(Command request, long begunNanos, CompletableFuture<T> answer) {
-        var unused = answer.whenComplete((result, failure) -> {
+    public <T> CompletableFuture<T> read(Command request, long begunNanos, CompletableFuture<T> reply) {
+        var unused = reply.whenComplete((result, failure) -> {
             long nanos = ticker.nanos() - begunNanos;
             boolean range = request instanceof RangeRequest;
             boolean success = failure == null && (!range || result instanceof RangeResult.Rows);
             observe(range ? "Range" : "ReadonlyTxn", success, nanos);
             check(range ? READ + "range " : READ + "txn ", request, result, nanos);
         });
-        return answer;
+        return reply;
     }
 
     /** Reads a key range and times only that, not the waiting before. */
@@ -114,7 +114,7 @@ public final class RequestTimes {
                 .addKeyValue("expected-duration", Duration.ofNanos(limit))
                 .addKeyValue("prefix", prefix)
                 .addKeyValue("request", text(prefix, request))
-                .addKeyValue("response", answer(result))
+                .addKeyValue("response", respond(result))
                 .log("apply request took too long");
     }
 
@@ -134,7 +134,7 @@ public final class RequestTimes {
         return prefix.startsWith(READ) ? text : RequestText.name(request.getClass()) + ":<" + text + ">";
     }
 
-    private static String answer(@Nullable Object result) {
+    private static String respond(@Nullable Object result) {
         if (result == null) {
             return "";
         }

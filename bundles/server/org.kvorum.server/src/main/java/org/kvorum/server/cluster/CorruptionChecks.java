@@ -94,18 +94,18 @@ public final class CorruptionChecks {
         var different = new ArrayList<String>();
         var answers = ask(local.hashRevision()).join();
         var hashes = comparison(local, answers);
-        for (var answer : answers) {
-            var remote = answer.value();
+        for (var response : answers) {
+            var remote = response.value();
             if (remote == null) {
                 report(
-                        answer,
+                        response,
                         local,
                         "cannot compare hashes with a remote peer, because it has no hash for this revision");
-            } else if (!hashes.comparableWith(own.id()).contains(answer.id())) {
-                report(answer, local, "found different compact revision values from remote peer");
-            } else if (hashes.differentFrom(own.id()).contains(answer.id())) {
-                report(answer, local, "found different hash values from remote peer");
-                different.add(hex(answer.id()));
+            } else if (!hashes.comparableWith(own.id()).contains(response.id())) {
+                report(response, local, "found different compact revision values from remote peer");
+            } else if (hashes.differentFrom(own.id()).contains(response.id())) {
+                report(response, local, "found different hash values from remote peer");
+                different.add(hex(response.id()));
             }
         }
         if (!different.isEmpty()) {
@@ -174,8 +174,8 @@ public final class CorruptionChecks {
             return;
         }
         var different = comparison(before, answers).differentFrom(own.id());
-        for (var answer : answers) {
-            var remote = answer.value();
+        for (var response : answers) {
+            var remote = response.value();
             if (remote == null) {
                 continue;
             }
@@ -184,12 +184,12 @@ public final class CorruptionChecks {
                 reason = "revision from follower must be less than or equal to leader's";
             } else if (remote.compactRevision() > after.compactRevision()) {
                 reason = "compact revision from follower must be less than or equal to leader's";
-            } else if (different.contains(answer.id())) {
+            } else if (different.contains(response.id())) {
                 reason = "same compact revision then hashes must match";
             }
             if (reason != null) {
-                report(answer, before, reason);
-                alarm.accept(answer.id());
+                report(response, before, reason);
+                alarm.accept(response.id());
                 return;
             }
         }
@@ -256,10 +256,10 @@ public final class CorruptionChecks {
     /** As in etcd, a response is taken to be for the requested revision, whichever it names. */
     private HashComparison comparison(KvHash.Value local, List<Answer> answers) {
         var hashes = new HashMap<>(Map.of(own.id(), local));
-        for (var answer : answers) {
-            if (answer.hash() instanceof KvHash.Value remote) {
+        for (var response : answers) {
+            if (response.hash() instanceof KvHash.Value remote) {
                 hashes.put(
-                        answer.id(),
+                        response.id(),
                         new KvHash.Value(
                                 remote.hash(),
                                 remote.compactRevision(),
@@ -285,14 +285,14 @@ public final class CorruptionChecks {
                 .thenApply(done -> answers.stream().map(CompletableFuture::join).toList());
     }
 
-    private void report(Answer answer, KvHash.Value local, String message) {
+    private void report(Answer response, KvHash.Value local, String message) {
         var line = LOG.atWarn()
                 .addKeyValue("local-member-id", hex(own.id()))
                 .addKeyValue("local-member-revision", local.hashRevision())
                 .addKeyValue("local-member-compact-revision", local.compactRevision())
                 .addKeyValue("local-member-hash", Integer.toUnsignedLong(local.hash()))
-                .addKeyValue("remote-peer-id", hex(answer.id()));
-        var remote = answer.value();
+                .addKeyValue("remote-peer-id", hex(response.id()));
+        var remote = response.value();
         if (remote != null) {
             line = line.addKeyValue("remote-peer-revision", remote.currentRevision())
                     .addKeyValue("remote-peer-compact-revision", remote.compactRevision())

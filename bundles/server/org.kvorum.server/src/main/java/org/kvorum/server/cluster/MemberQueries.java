@@ -62,33 +62,33 @@ public final class MemberQueries {
     }
 
     /** See {@link MemberCluster#query}. */
-    public CompletableFuture<Optional<Bytes>> ask(long id, String topic, String question, Duration timeout) {
+    public CompletableFuture<Optional<Bytes>> ask(long id, String topic, String query, Duration timeout) {
         var receiver = members.apply(id);
         if (receiver.isEmpty()) {
             return RequestException.failed(ErrorCode.MEMBER_NOT_FOUND);
         }
         var ticket = new UUID(random.nextLong(), random.nextLong()).toString();
         var fetch = new PeerQuery(id, topic, ticket);
-        unfetched.put(fetch, question);
-        var answer = new CompletableFuture<Optional<Bytes>>();
+        unfetched.put(fetch, query);
+        var response = new CompletableFuture<Optional<Bytes>>();
         var timer = timers.schedule(FETCH_TIMEOUT, () -> {
             if (unfetched.remove(fetch) != null) {
-                answer.completeExceptionally(new RequestException(ErrorCode.UNREACHABLE));
+                response.completeExceptionally(new RequestException(ErrorCode.UNREACHABLE));
             }
         });
         var unused = client.get()
-                .answer(receiver.get().peerUrls(), new PeerQuery(memberId, topic, ticket), timeout)
+                .respond(receiver.get().peerUrls(), new PeerQuery(memberId, topic, ticket), timeout)
                 .whenComplete((text, failure) -> {
                     timer.cancel();
                     boolean fetched = unfetched.remove(fetch) == null;
                     if (failure == null && text.isPresent() == fetched) {
-                        answer.complete(text);
+                        response.complete(text);
                     } else {
-                        answer.completeExceptionally(
+                        response.completeExceptionally(
                                 new RequestException(fetched ? ErrorCode.TIMEOUT : ErrorCode.UNREACHABLE));
                     }
                 });
-        return answer;
+        return response;
     }
 
     /** See {@link MemberCluster#handleQueries}. */
@@ -97,8 +97,8 @@ public final class MemberQueries {
         return () -> handlers.remove(topic, handler);
     }
 
-    /** See {@link PeerService#answer}. */
-    public CompletionStage<Optional<Bytes>> answer(PeerQuery named) {
+    /** See {@link PeerService#respond}. */
+    public CompletionStage<Optional<Bytes>> respond(PeerQuery named) {
         var handler = handlers.get(named.topic());
         var sender = members.apply(named.sender());
         CompletionStage<Optional<Bytes>> none = CompletableFuture.completedFuture(Optional.empty());
@@ -106,15 +106,14 @@ public final class MemberQueries {
             return none;
         }
         return client.get()
-                .question(
+                .fetchQuery(
                         sender.get().peerUrls(), new PeerQuery(memberId, named.topic(), named.ticket()), FETCH_TIMEOUT)
-                .thenCompose(question -> question.isEmpty()
-                        ? none
-                        : handler.apply(question.get()).thenApply(Optional::of));
+                .thenCompose(query ->
+                        query.isEmpty() ? none : handler.apply(query.get()).thenApply(Optional::of));
     }
 
-    /** See {@link PeerService#question}. */
-    public Optional<String> question(PeerQuery fetch) {
+    /** See {@link PeerService#fetchQuery}. */
+    public Optional<String> fetchQuery(PeerQuery fetch) {
         return Optional.ofNullable(unfetched.remove(fetch));
     }
 }

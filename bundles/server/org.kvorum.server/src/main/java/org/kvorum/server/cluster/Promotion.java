@@ -98,7 +98,7 @@ public final class Promotion {
     public CompletableFuture<MemberChange> promote(long id, String token) {
         var request = new Request(id, token);
         request.begin();
-        return request.answer;
+        return request.response;
     }
 
     /** Promotes a learner for another member that has forwarded the request. */
@@ -226,7 +226,7 @@ public final class Promotion {
         private final long id;
         private final String token;
         private final long deadlineNanos = ticker.nanos() + requestTimeout.toNanos();
-        private final CompletableFuture<MemberChange> answer = new CompletableFuture<>();
+        private final CompletableFuture<MemberChange> response = new CompletableFuture<>();
 
         Request(long id, String token) {
             this.id = id;
@@ -236,9 +236,9 @@ public final class Promotion {
         void begin() {
             var unused = promoteHere(id).whenComplete((change, failure) -> {
                 if (failure == null) {
-                    answer.complete(change);
+                    response.complete(change);
                 } else if (errorOf(failure) != ErrorCode.NOT_LEADER) {
-                    answer.completeExceptionally(failure);
+                    response.completeExceptionally(failure);
                 } else if (view.leader.getAsLong() == view.memberId) {
                     // This member is still the leader, but was removed from the cluster: wait for the next leader.
                     again(ErrorCode.TIMEOUT);
@@ -265,7 +265,7 @@ public final class Promotion {
             if (reply instanceof PromoteReply.Promoted promoted) {
                 var members = promoted.members();
                 var member = members.stream().filter(one -> one.id() == id).findFirst();
-                answer.complete(new MemberChange(member, members));
+                response.complete(new MemberChange(member, members));
             } else if (reply instanceof PromoteReply.NoSuchMember) {
                 fail(ErrorCode.MEMBER_NOT_FOUND);
             } else if (reply instanceof PromoteReply.NotReady refusal) {
@@ -285,7 +285,7 @@ public final class Promotion {
         }
 
         private void fail(ErrorCode error) {
-            answer.completeExceptionally(new RequestException(error));
+            response.completeExceptionally(new RequestException(error));
         }
     }
 }

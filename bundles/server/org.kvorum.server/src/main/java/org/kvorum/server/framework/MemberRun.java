@@ -148,11 +148,10 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
     @Override
     public @Nullable StorageEngine addingService(ServiceReference<StorageEngine> reference) {
         var engine = context.getService(reference);
-        if (engine == null) {
-            // a component that could not be made is a service without an object
-            return null;
+        // The framework returns null if it could not create the component.
+        if (engine != null) {
+            offer(engine);
         }
-        offer(engine);
         return engine;
     }
 

@@ -43,49 +43,47 @@ final class RelayedStream implements WatchStream, WatchSink {
 
     /** Waits for running calls and releases the hub. Then ends the receiver, after the last message of the hub. */
     void end() {
-        detach();
+        synchronized (this) {
+            live = null;
+        }
         loop.execute(this::ended);
     }
 
-    private synchronized void detach() {
-        live = null;
-    }
-
-    private synchronized void ask(Consumer<WatchStream> question) {
+    private synchronized void forward(Consumer<WatchStream> call) {
         if (live != null) {
-            question.accept(live);
+            call.accept(live);
         }
     }
 
     @Override
     public void create(WatchCreate request) {
-        ask(stream -> stream.create(request));
+        forward(stream -> stream.create(request));
     }
 
     @Override
     public void refuse(WatchCreate request, String reason) {
-        ask(stream -> stream.refuse(request, reason));
+        forward(stream -> stream.refuse(request, reason));
     }
 
     @Override
     public void cancel(long watchId) {
-        ask(stream -> stream.cancel(watchId));
+        forward(stream -> stream.cancel(watchId));
     }
 
     @Override
     public void requestProgress() {
-        ask(WatchStream::requestProgress);
+        forward(WatchStream::requestProgress);
     }
 
     @Override
     public void ready() {
-        ask(WatchStream::ready);
+        forward(WatchStream::ready);
     }
 
     @Override
     public void close() {
         closed.accept(this);
-        ask(WatchStream::close);
+        forward(WatchStream::close);
     }
 
     @Override

@@ -38,7 +38,7 @@ public record LeaderLeases(
         FailPoints failPoints) {
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(50);
     /** The timeout of one attempt. It is short, because a leader that does not respond may have been replaced. */
-    private static final Duration QUESTION_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration FETCH_TIMEOUT = Duration.ofSeconds(2);
 
     /**
      * The access to the leader.
@@ -61,7 +61,7 @@ public record LeaderLeases(
 
     /** Renews a lease; completes with the new TTL in seconds, 0 if there is no such lease. */
     public CompletableFuture<Long> renew(long id) {
-        return ask(() -> renewHere(id), (asked, urls) -> asked.renewLease(urls, id, QUESTION_TIMEOUT))
+        return ask(() -> renewHere(id), (asked, urls) -> asked.renewLease(urls, id, FETCH_TIMEOUT))
                 .thenApply(reply -> reply instanceof PeerLeaseResponse.Renewed renewed ? renewed.ttlSeconds() : 0L);
     }
 
@@ -70,7 +70,7 @@ public record LeaderLeases(
         failPoints.reach(FailPoint.BEFORE_LOOKUP_WHEN_LEASE_TIME_TO_LIVE);
         return ask(
                         () -> timeToLiveHere(id, withKeys),
-                        (asked, urls) -> asked.leaseTimeToLive(urls, id, withKeys, QUESTION_TIMEOUT))
+                        (asked, urls) -> asked.leaseTimeToLive(urls, id, withKeys, FETCH_TIMEOUT))
                 .thenApply(reply -> reply instanceof PeerLeaseResponse.Alive alive
                         ? new Lessor.LeaseInfo(id, alive.grantedSeconds(), alive.remainingSeconds(), alive.keys())
                         : new Lessor.LeaseInfo(id, 0, -1, List.of()));
@@ -125,19 +125,19 @@ public record LeaderLeases(
     private CompletableFuture<PeerLeaseResponse> ask(
             Supplier<CompletionStage<PeerLeaseResponse>> askHere,
             BiFunction<PeerClient, List<String>, CompletionStage<PeerLeaseResponse>> askLeader) {
-        var question = new Question(askHere, askLeader);
-        question.ask();
-        return question.answer;
+        var query = new Query(askHere, askLeader);
+        query.ask();
+        return query.response;
     }
 
     /** A request that is sent to the current leader until one responds. */
-    private final class Question {
+    private final class Query {
         private final Supplier<CompletionStage<PeerLeaseResponse>> askHere;
         private final BiFunction<PeerClient, List<String>, CompletionStage<PeerLeaseResponse>> askLeader;
         private final long deadlineNanos = ticker.nanos() + requestTimeout.toNanos();
-        private final CompletableFuture<PeerLeaseResponse> answer = new CompletableFuture<>();
+        private final CompletableFuture<PeerLeaseResponse> response = new CompletableFuture<>();
 
-        Question(
+        Query(
                 Supplier<CompletionStage<PeerLeaseResponse>> askHere,
                 BiFunction<PeerClient, List<String>, CompletionStage<PeerLeaseResponse>> askLeader) {
             this.askHere = askHere;
@@ -167,13 +167,13 @@ public record LeaderLeases(
             } else if (reply instanceof PeerLeaseResponse.Refused) {
                 again(ErrorCode.NOT_PRIMARY_LESSOR);
             } else {
-                answer.complete(reply);
+                response.complete(reply);
             }
         }
 
         private void again(ErrorCode reason) {
             if (deadlineNanos - ticker.nanos() < 0) {
-                answer.completeExceptionally(new RequestException(reason));
+                response.completeExceptionally(new RequestException(reason));
             } else {
                 loop.schedule(RETRY_INTERVAL, this::ask);
             }

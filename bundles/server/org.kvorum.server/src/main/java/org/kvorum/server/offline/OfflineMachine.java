@@ -64,7 +64,7 @@ final class OfflineMachine implements AutoCloseable {
                 heapBytesMax,
                 0,
                 usual.historyBytesMax(),
-                usual.txnAnswerBytesMax(),
+                usual.txnResponseBytesMax(),
                 Hints.NONE);
         var lessor =
                 parts.lessors().measuredBy(metrics, environment).open(backend, LEASES, NO_CLOCK, environment.random());

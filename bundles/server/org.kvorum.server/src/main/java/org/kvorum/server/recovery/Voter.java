@@ -302,12 +302,12 @@ final class Voter implements ConsensusOutput, PeerService, AutoCloseable {
     }
 
     @Override
-    public CompletionStage<Optional<Bytes>> answer(PeerQuery question) {
+    public CompletionStage<Optional<Bytes>> respond(PeerQuery query) {
         return refused();
     }
 
     @Override
-    public Optional<String> question(PeerQuery question) {
+    public Optional<String> fetchQuery(PeerQuery query) {
         return Optional.empty();
     }
 

@@ -68,8 +68,8 @@ public record ClusterRequests(
     }
 
     @Override
-    public CompletableFuture<Optional<Bytes>> query(long id, String topic, String question, Duration timeout) {
-        return dispatcher.lifecycle().track(questions.ask(id, topic, question, timeout));
+    public CompletableFuture<Optional<Bytes>> query(long id, String topic, String query, Duration timeout) {
+        return dispatcher.lifecycle().track(questions.ask(id, topic, query, timeout));
     }
 
     @Override

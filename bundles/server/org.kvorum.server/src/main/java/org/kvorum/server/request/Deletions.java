@@ -50,7 +50,7 @@ final class Deletions {
             running.addAndGet(-keys);
             throw new RequestException(ErrorCode.TOO_MANY_REQUESTS);
         }
-        var answer = proposal.get();
-        return answer.whenComplete((result, failure) -> running.addAndGet(-keys));
+        var response = proposal.get();
+        return response.whenComplete((result, failure) -> running.addAndGet(-keys));
     }
 }

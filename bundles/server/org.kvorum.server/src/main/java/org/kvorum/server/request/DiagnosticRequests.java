@@ -66,7 +66,7 @@ public record DiagnosticRequests(
         return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
                 .thenApply(all -> Stream.concat(
                                 Stream.of(reporter.status()),
-                                answers.stream().flatMap(answer -> answer.join().stream()))
+                                answers.stream().flatMap(response -> response.join().stream()))
                         .toList());
     }
 

@@ -113,13 +113,13 @@ public record PeerRequests(
     }
 
     @Override
-    public CompletionStage<Optional<Bytes>> answer(PeerQuery question) {
-        return questions.answer(question);
+    public CompletionStage<Optional<Bytes>> respond(PeerQuery query) {
+        return questions.respond(query);
     }
 
     @Override
-    public Optional<String> question(PeerQuery question) {
-        return questions.question(question);
+    public Optional<String> fetchQuery(PeerQuery query) {
+        return questions.fetchQuery(query);
     }
 
     @Override

@@ -61,7 +61,7 @@ public record Reads(
     /** Runs a transaction without writes. */
     CompletableFuture<WriteResult> txn(TxnRequest request, Caller caller) {
         long begun = times.now();
-        var answer = runtime.lifecycle()
+        var response = runtime.lifecycle()
                 .track(read(
                         Transactions.isSerializable(request),
                         Transactions.estimateKeys(store, request),
@@ -73,7 +73,7 @@ public record Reads(
                             }
                             return result;
                         }));
-        return times.read(request, begun, answer);
+        return times.read(request, begun, response);
     }
 
     /** Reads if the caller has the permissions. Rejects the result if users or roles have changed meanwhile. */

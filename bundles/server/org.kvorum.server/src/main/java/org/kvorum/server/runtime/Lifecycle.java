@@ -68,19 +68,19 @@ public final class Lifecycle {
     }
 
     /** Tracks a response until it is complete, and returns it. */
-    public <T> CompletableFuture<T> track(CompletableFuture<T> answer) {
-        if (answer.isDone()) {
-            return answer;
+    public <T> CompletableFuture<T> track(CompletableFuture<T> response) {
+        if (response.isDone()) {
+            return response;
         }
         long number = requests.incrementAndGet();
-        pending.put(number, answer);
-        var unused = answer.whenComplete((value, error) -> pending.remove(number));
+        pending.put(number, response);
+        var unused = response.whenComplete((value, error) -> pending.remove(number));
         // Read this after adding the response: either failPending() sees the response or we see the end. Do not
         // reorder.
         if (ended) {
-            stopped(answer);
+            stopped(response);
         }
-        return answer;
+        return response;
     }
 
     /** Fails every pending response, and every later one, with {@link ErrorCode#STOPPED}. */
@@ -89,7 +89,7 @@ public final class Lifecycle {
         pending.values().forEach(Lifecycle::stopped);
     }
 
-    private static void stopped(CompletableFuture<?> answer) {
-        answer.completeExceptionally(new RequestException(ErrorCode.STOPPED));
+    private static void stopped(CompletableFuture<?> response) {
+        response.completeExceptionally(new RequestException(ErrorCode.STOPPED));
     }
 }

@@ -231,12 +231,12 @@ public final class Watchdog {
             silentRounds = waiting || failure != null ? silentRounds + 1 : 0;
             if (!waiting && rounds % everyRounds == 0) {
                 asked = true;
-                other.execute(this::answer);
+                other.execute(this::respond);
             }
             return limit.dividedBy(ROUND) <= silentRounds;
         }
 
-        private void answer() {
+        private void respond() {
             try {
                 probe.run();
                 failure = null;

@@ -44,7 +44,7 @@ public final class ServerSettings {
     private static final long MIB = 1L << 20;
 
     /** Enough for 128 reads whose pairs are all in memory. */
-    private static final long TXN_ANSWER_BYTES_MIN = 9 * MIB;
+    private static final long TXN_RESPONSE_BYTES_MIN = 9 * MIB;
 
     private static final int BCRYPT_COST_MIN = 4;
     private static final int BCRYPT_COST_MAX = 31;
@@ -142,7 +142,7 @@ public final class ServerSettings {
                 HeapUse.indexBytesMax(memory),
                 memory.part(Share.RECORD_CACHE),
                 memory.part(Share.WATCH_HISTORY),
-                Math.max(TXN_ANSWER_BYTES_MIN, memory.bytes(Share.LONG_ANSWERS)),
+                Math.max(TXN_RESPONSE_BYTES_MIN, memory.bytes(Share.LARGE_RESPONSES)),
                 hints);
     }
 

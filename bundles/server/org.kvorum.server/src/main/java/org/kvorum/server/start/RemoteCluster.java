@@ -121,27 +121,27 @@ record RemoteCluster(PeerClient client, InitialCluster configured, MemberInfo ow
     }
 
     /** Queries all other members in parallel, and returns the responses by URL. */
-    private <T> Map<String, T> answers(Function<String, CompletionStage<T>> question) {
+    private <T> Map<String, T> answers(Function<String, CompletionStage<T>> query) {
         var pending = new LinkedHashMap<String, CompletableFuture<Optional<T>>>();
         for (var url : urls()) {
             pending.put(
                     url,
-                    question.apply(url)
-                            .handle((answer, failure) -> received(url, answer, failure))
+                    query.apply(url)
+                            .handle((response, failure) -> received(url, response, failure))
                             .toCompletableFuture());
         }
         var answers = new LinkedHashMap<String, T>();
-        pending.forEach((url, answer) -> answer.join().ifPresent(received -> answers.put(url, received)));
+        pending.forEach((url, response) -> response.join().ifPresent(received -> answers.put(url, received)));
         return answers;
     }
 
-    private static <T> Optional<T> received(String url, @Nullable T answer, @Nullable Throwable failure) {
+    private static <T> Optional<T> received(String url, @Nullable T response, @Nullable Throwable failure) {
         if (failure != null) {
             LOG.atDebug()
                     .addKeyValue("url", url)
                     .addKeyValue("reason", failure.toString())
                     .log("no response from peer");
         }
-        return Optional.ofNullable(answer);
+        return Optional.ofNullable(response);
     }
 }

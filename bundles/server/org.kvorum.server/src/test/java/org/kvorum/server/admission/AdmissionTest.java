@@ -75,13 +75,13 @@ final class AdmissionTest extends Guarded {
                         new SystemEnvironment(),
                         Metrics.none())) {
             var admission = new Admission(permissions, policy, () -> caughtUp);
-            var answer = admission.run(
+            var response = admission.run(
                     AdmissionRequest.of(put("/a", 1)), as("eve"), true, CompletableFuture::completedFuture);
             change(new AuthCommand.UserGrantRole("eve", "all"));
-            assertThat(answer).isNotDone();
+            assertThat(response).isNotDone();
             caughtUp.complete(null);
 
-            assertThat(get(answer).authRevision())
+            assertThat(get(response).authRevision())
                     .isEqualTo(member.users().auth().revision());
         }
     }

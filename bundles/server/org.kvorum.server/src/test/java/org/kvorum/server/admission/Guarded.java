@@ -76,8 +76,8 @@ abstract class Guarded {
     }
 
     /** Returns the text of the error; empty if the request succeeds. */
-    static String error(CompletableFuture<?> answer) throws Exception {
-        return get(answer.handle((result, failure) ->
+    static String error(CompletableFuture<?> response) throws Exception {
+        return get(response.handle((result, failure) ->
                 failure == null ? "" : RpcException.of(failure).text()));
     }
 

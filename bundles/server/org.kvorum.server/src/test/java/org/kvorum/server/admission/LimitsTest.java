@@ -110,8 +110,8 @@ final class LimitsTest extends Guarded {
             answers.add(member.propose(put("/t/" + i, 1), as("alice")));
             answers.add(member.propose(new LeaseGrantRequest(600, i), as("alice")));
         }
-        for (var answer : answers) {
-            error(answer);
+        for (var response : answers) {
+            error(response);
         }
 
         assertThat(member.keys().count()).isBetween(1L, 5L);

@@ -34,11 +34,11 @@ final class RequestTimesTest {
 
     @Test
     void logsTheKeyAndTheResponseSizeOfASlowRead() {
-        var answer = new CompletableFuture<RangeResult>();
-        var unused = times.read(READ, times.now(), answer);
+        var response = new CompletableFuture<RangeResult>();
+        var unused = times.read(READ, times.now(), response);
         now = Duration.ofMillis(101);
 
-        answer.complete(new RangeResult.Rows(7, List.of(Bytes.utf8("123"), Bytes.utf8("4567")), false, 2));
+        response.complete(new RangeResult.Rows(7, List.of(Bytes.utf8("123"), Bytes.utf8("4567")), false, 2));
 
         assertThat(log.lines())
                 .containsExactly(

@@ -88,8 +88,8 @@ final class AuthTest {
         return member.users().auth().identify(get(member.users().authenticate(name, name, Caller.process())), "");
     }
 
-    private static void assertRefused(ErrorCode error, CompletableFuture<?> answer) {
-        assertThatThrownBy(answer::get)
+    private static void assertRefused(ErrorCode error, CompletableFuture<?> response) {
+        assertThatThrownBy(response::get)
                 .hasCauseInstanceOf(RequestException.class)
                 .cause()
                 .isInstanceOfSatisfying(RequestException.class, refusal -> assertThat(refusal.error())

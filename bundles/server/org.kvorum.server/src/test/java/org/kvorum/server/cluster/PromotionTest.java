@@ -70,17 +70,17 @@ final class PromotionTest {
         var promotion = promotion();
         scheduled.clear();
 
-        var answer = promotion.promote(7, "");
+        var response = promotion.promote(7, "");
 
         assertThat(asked).isOne();
         assertThat(scheduled).hasSize(1);
-        assertThat(answer).isNotDone();
+        assertThat(response).isNotDone();
         scheduled.remove().run();
         assertThat(asked).isEqualTo(2);
         now = TIMEOUT.toNanos() + 1;
         scheduled.remove().run();
         assertThat(scheduled).isEmpty();
-        assertThat(answer)
+        assertThat(response)
                 .failsWithin(Duration.ZERO)
                 .withThrowableOfType(ExecutionException.class)
                 .havingCause()

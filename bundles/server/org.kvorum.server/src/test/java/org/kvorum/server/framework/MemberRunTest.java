@@ -149,14 +149,14 @@ final class MemberRunTest {
 
         @Override
         public CompletableFuture<DiscoveredCluster> discover(DiscoveryRequest request) {
-            var answer = new CompletableFuture<DiscoveredCluster>() {
+            var response = new CompletableFuture<DiscoveredCluster>() {
                 @Override
                 public boolean cancel(boolean mayInterruptIfRunning) {
                     return false;
                 }
             };
-            answers.add(answer);
-            return answer;
+            answers.add(response);
+            return response;
         }
     }
 }

@@ -46,7 +46,7 @@ final class TrackedDiscoveryTest {
 
         assertThat(other.answers).isEmpty();
         assertThat(search.hasBegun()).isTrue();
-        asked.answer();
+        asked.respond();
         assertThat(result).isCompleted();
     }
 
@@ -61,7 +61,7 @@ final class TrackedDiscoveryTest {
         framework.remove(reference);
 
         assertThat(first.answers).singleElement().matches(CompletableFuture::isCancelled);
-        second.answer();
+        second.respond();
         assertThat(result).isCompleted();
     }
 
@@ -73,7 +73,7 @@ final class TrackedDiscoveryTest {
         var next = new Mode();
         next.comeIn(framework);
 
-        next.answer();
+        next.respond();
 
         assertThat(result.join().initialCluster()).isEqualTo("m=http://h:1");
     }
@@ -124,15 +124,15 @@ final class TrackedDiscoveryTest {
             return framework.add(Discovery.class, this, Map.of(Discovery.MODE, "static"));
         }
 
-        void answer() {
+        void respond() {
             answers.get(0).complete(new DiscoveredCluster("m=http://h:1", "t"));
         }
 
         @Override
         public CompletableFuture<DiscoveredCluster> discover(DiscoveryRequest request) {
-            var answer = new CompletableFuture<DiscoveredCluster>();
-            answers.add(answer);
-            return answer;
+            var response = new CompletableFuture<DiscoveredCluster>();
+            answers.add(response);
+            return response;
         }
     }
 }

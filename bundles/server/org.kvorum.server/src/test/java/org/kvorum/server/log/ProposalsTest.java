@@ -38,9 +38,9 @@ final class ProposalsTest {
         assertThat(proposals.size()).isZero();
     }
 
-    private static void assertStopped(CompletableFuture<String> answer) {
-        assertThat(answer).isCompletedExceptionally();
-        assertThatThrownBy(answer::join).cause().isInstanceOfSatisfying(RequestException.class, e -> assertThat(
+    private static void assertStopped(CompletableFuture<String> response) {
+        assertThat(response).isCompletedExceptionally();
+        assertThatThrownBy(response::join).cause().isInstanceOfSatisfying(RequestException.class, e -> assertThat(
                         e.error())
                 .isEqualTo(ErrorCode.STOPPED));
     }

@@ -248,7 +248,7 @@ final class Leasing implements UpstreamCalls, AutoCloseable {
         var write = new Write(identity, unguarded.toBytes(), spans);
         attempt(write);
         var settled = write.result.whenComplete((response, failure) -> ended(write, failure));
-        return UpstreamCalls.linked(write.result, settled.thenApply(Leasing::answer));
+        return UpstreamCalls.linked(write.result, settled.thenApply(Leasing::respond));
     }
 
     // ------------------------------------------------------------ reads
@@ -305,7 +305,7 @@ final class Leasing implements UpstreamCalls, AutoCloseable {
     // ------------------------------------------------------------ writes
 
     /** Returns the response of the only operation, as if it had been its own request. */
-    private static Bytes answer(TxnResponse done) {
+    private static Bytes respond(TxnResponse done) {
         var only = done.getResponses(0);
         var header = done.getHeader();
         return Protobuf.encode(

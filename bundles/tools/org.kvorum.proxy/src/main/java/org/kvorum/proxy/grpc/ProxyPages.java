@@ -50,7 +50,7 @@ final class ProxyPages implements WebPages, AutoCloseable {
     }
 
     @Override
-    public CompletionStage<WebResponse> answer(WebRequest request) {
+    public CompletionStage<WebResponse> respond(WebRequest request) {
         return switch (request.path()) {
             case "/metrics" -> CompletableFuture.supplyAsync(this::clusterMetrics, downloads);
             case "/health" -> health.read().thenApply(ProxyPages::health);

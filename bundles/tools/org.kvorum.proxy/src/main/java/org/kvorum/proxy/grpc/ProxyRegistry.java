@@ -95,16 +95,16 @@ final class ProxyRegistry implements AutoCloseable {
     /** Serves {@code MemberList}. */
     CompletableFuture<Bytes> members() {
         if (!registers) {
-            return CompletableFuture.completedFuture(answer(List.of()));
+            return CompletableFuture.completedFuture(respond(List.of()));
         }
         var keys = KeyRange.prefix(Bytes.utf8(prefix));
         return cluster.ask(RangeRequest.of(keys.key(), keys.rangeEnd()), RangeResponse.getDefaultInstance())
-                .thenApply(found -> answer(found.getKvsList().stream()
+                .thenApply(found -> respond(found.getKvsList().stream()
                         .flatMap(pair -> registered(pair.getValue().toStringUtf8()))
                         .toList()));
     }
 
-    private Bytes answer(List<Member> registered) {
+    private Bytes respond(List<Member> registered) {
         return Protobuf.encode(MemberListResponse.newBuilder()
                 .setHeader(ResponseHeader.getDefaultInstance())
                 .addAllMembers(registered.isEmpty() ? List.of(self) : registered)

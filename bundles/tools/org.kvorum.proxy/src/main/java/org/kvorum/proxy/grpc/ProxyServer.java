@@ -29,7 +29,7 @@ import org.kvorum.text.MemberUrl;
 final class ProxyServer implements AutoCloseable {
     private final Settings settings;
     private final EventLoops loops;
-    private final LargeMessageSender longAnswers;
+    private final LargeMessageSender largeResponses;
     private final GrpcMethods methods;
     private final @Nullable Profiles profiles;
     private final HttpServer server;
@@ -51,7 +51,7 @@ final class ProxyServer implements AutoCloseable {
             Settings settings, List<RpcService> services, WebPages pages, Environment environment, Metrics metrics) {
         this.settings = settings;
         this.loops = EventLoops.start(environment.processors());
-        this.longAnswers = new LargeMessageSender(0, settings.options().errors());
+        this.largeResponses = new LargeMessageSender(0, settings.options().errors());
         var profiling = settings.profiles() ? new Profiles(environment) : null;
         this.profiles = profiling;
         var mounts = new Mounts(metrics, "etcd_network_");
@@ -62,7 +62,7 @@ final class ProxyServer implements AutoCloseable {
                 return RequestBytes.of(method.fullName(), request);
             }
         };
-        this.methods = new GrpcMethods(mounts, interceptor, longAnswers, environment.ticker());
+        this.methods = new GrpcMethods(mounts, interceptor, largeResponses, environment.ticker());
         HttpRouter router = exchange -> {
             if (profiling == null || !Profiles.serves(exchange.path())) {
                 return HttpRouter.of(pages).open(exchange);
@@ -97,7 +97,7 @@ final class ProxyServer implements AutoCloseable {
         if (profiles != null) {
             profiles.close();
         }
-        longAnswers.close();
+        largeResponses.close();
         loops.close();
     }
 }

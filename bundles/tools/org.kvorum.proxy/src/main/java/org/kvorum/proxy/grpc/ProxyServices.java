@@ -93,7 +93,7 @@ final class ProxyServices implements AutoCloseable {
                 method.name(),
                 MethodAccess.EVERYBODY,
                 (context, request, reply) ->
-                        answer(calls.call(method, ClientMetadata.of(context), request), context, reply));
+                        respond(calls.call(method, ClientMetadata.of(context), request), context, reply));
     }
 
     /** Opens a stream of a client. */
@@ -116,7 +116,7 @@ final class ProxyServices implements AutoCloseable {
                 : upstream;
     }
 
-    private static void answer(CompletableFuture<Bytes> result, RpcContext context, UnaryReply reply) {
+    private static void respond(CompletableFuture<Bytes> result, RpcContext context, UnaryReply reply) {
         context.onCancel(() -> result.cancel(false));
         var unused = result.whenComplete((response, failure) -> {
             if (failure == null) {

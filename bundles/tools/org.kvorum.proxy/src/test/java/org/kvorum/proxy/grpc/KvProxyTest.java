@@ -15,11 +15,11 @@ class KvProxyTest {
     @Test
     void keepsAnAnswerBeforeTheClientGetsIt() {
         var calls = new AtomicInteger();
-        var answer = new CompletableFuture<Bytes>();
+        var response = new CompletableFuture<Bytes>();
         var proxy = new KvProxy(
                 (method, identity, request) -> {
                     calls.incrementAndGet();
-                    return answer;
+                    return response;
                 },
                 () -> 0,
                 Metrics.none());
@@ -30,7 +30,7 @@ class KvProxyTest {
                         ClientMetadata.PROXY,
                         Protobuf.encode(read.setSerializable(true).build())));
 
-        answer.complete(Bytes.utf8("answer"));
+        response.complete(Bytes.utf8("answer"));
 
         assertThat(next).isCompletedWithValue(Bytes.utf8("answer"));
         assertThat(calls).hasValue(1);

@@ -84,7 +84,7 @@ final class ModelCluster implements RpcChannel {
                     return;
                 }
                 try {
-                    responses.send(Protobuf.encode(answer(method, request)));
+                    responses.send(Protobuf.encode(respond(method, request)));
                     responses.complete();
                 } catch (RpcException e) {
                     responses.fail(e);
@@ -102,7 +102,7 @@ final class ModelCluster implements RpcChannel {
         };
     }
 
-    private Message answer(ApiMethod method, Bytes request) {
+    private Message respond(ApiMethod method, Bytes request) {
         return switch (method.name()) {
             case "Range" -> range(Protobuf.decode(RangeRequest.getDefaultInstance(), request));
             case "Put" -> put(Protobuf.decode(PutRequest.getDefaultInstance(), request));

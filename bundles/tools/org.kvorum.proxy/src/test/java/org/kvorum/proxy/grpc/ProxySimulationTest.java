@@ -118,9 +118,9 @@ final class ProxySimulationTest {
                 .calls(ApiMethod.RANGE)
                 .call(ApiMethod.RANGE, ClientMetadata.PROXY, Protobuf.encode(request.build()));
         hits += call.isDone() ? 1 : 0;
-        return call.thenAccept(answer -> {
+        return call.thenAccept(reply -> {
             var pairs =
-                    Protobuf.decode(RangeResponse.getDefaultInstance(), answer).getKvsList();
+                    Protobuf.decode(RangeResponse.getDefaultInstance(), reply).getKvsList();
             long revision = pairs.isEmpty() ? 0 : pairs.get(0).getModRevision();
             if (revision < revisionMin) {
                 violations.add(key.toStringUtf8() + " of revision " + revision + " instead of " + revisionMin);

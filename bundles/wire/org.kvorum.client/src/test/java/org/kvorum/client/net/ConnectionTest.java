@@ -101,7 +101,7 @@ final class ConnectionTest {
             send(Frames.CONTINUATION, Frames.END_HEADERS, stream, hex.substring(4));
         }
 
-        void answer(int stream, String... data) throws IOException {
+        void respond(int stream, String... data) throws IOException {
             headers(stream, 0, ":status", "200", "content-type", "application/grpc+proto");
             for (var part : data) {
                 send(Frames.DATA, Frames.PADDED, stream, "02" + part + "0000");
@@ -132,10 +132,10 @@ final class ConnectionTest {
             peer.send(0x77, 0, 0, "ff");
             peer.send(Frames.PING, 0, 0, "0102030405060708");
             assertThat(peer.next(Frames.PING)).isEqualTo("0:8");
-            peer.answer(1, "0000", "00000261", "62");
+            peer.respond(1, "0000", "00000261", "62");
             assertThat(first.get()).isEqualTo(Bytes.utf8("ab"));
             assertThat(peer.next(Frames.HEADERS)).isEqualTo("3:");
-            peer.answer(3, "0000000000");
+            peer.respond(3, "0000000000");
             assertThat(second.get()).isEqualTo(Bytes.EMPTY);
         }
     }
@@ -152,7 +152,7 @@ final class ConnectionTest {
             peer.send(Frames.GOAWAY, 0, 0, "00000001" + "00000000");
             try (var next = new Peer("")) {
                 next.next(Frames.HEADERS);
-                next.answer(1, "0000000000");
+                next.respond(1, "0000000000");
                 unseen.get();
             }
             assertThat(seen).isNotDone();
@@ -172,7 +172,7 @@ final class ConnectionTest {
         var call = client.call(ApiMethod.PUT, REQUEST, PATIENT);
         try (var peer = new Peer("")) {
             peer.next(Frames.HEADERS);
-            peer.answer(1, data);
+            peer.respond(1, data);
             assertThat(failure(call)).hasMessageContaining(reason).matches(error -> Errors.of(error)
                     .isIndeterminate());
 

@@ -28,11 +28,11 @@ final class LeaseKeeperTest {
             new LeaseKeeper(1, TTL, 0, this::renew, () -> CompletableFuture.completedFuture(null), time);
 
     private CompletableFuture<Void> renew(Duration timeout) {
-        var answer = new CompletableFuture<Void>();
+        var response = new CompletableFuture<Void>();
         askedAt.add(TimeUnit.NANOSECONDS.toSeconds(time.nanos()));
-        answers.add(answer);
-        time.schedule(timeout, () -> answer.completeExceptionally(new KvorumException(ErrorCode.DEADLINE_EXCEEDED)));
-        return answer;
+        answers.add(response);
+        time.schedule(timeout, () -> response.completeExceptionally(new KvorumException(ErrorCode.DEADLINE_EXCEEDED)));
+        return response;
     }
 
     @Test

@@ -60,7 +60,7 @@ public interface CallTransport {
     void send(Bytes head, Bytes rest);
 
     /** Sends the only message, and ends the call successfully. */
-    void answer(Bytes message);
+    void respond(Bytes message);
 
     /** Begins a message of this length. Its content follows with {@link #part}. */
     void begin(int length);

@@ -212,7 +212,7 @@ public final class ConnectionMemory {
         }
 
         /** Like {@link #use}, for responses. They may use more than requests, because the work for them is done. */
-        public boolean useForAnswers(long change) {
+        public boolean useForResponses(long change) {
             return use(change, true);
         }
 

@@ -18,7 +18,7 @@ public record ServerErrors(String prefix) {
     }
 
     /** Returns the error when the memory for long responses is used up. */
-    public RpcException noMemoryForLongAnswers() {
+    public RpcException noMemoryForLargeResponses() {
         return new RpcException(
                 StatusCode.RESOURCE_EXHAUSTED,
                 prefix + "too many large responses are being sent: reduce the concurrency, or paginate with a limit");

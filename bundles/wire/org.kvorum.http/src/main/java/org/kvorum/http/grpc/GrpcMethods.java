@@ -19,15 +19,15 @@ import org.kvorum.http.call.InboundMessage;
 public final class GrpcMethods implements CallHandler {
     private final Mounts mounts;
     final Interceptor interceptor;
-    final LargeMessageSender longAnswers;
+    final LargeMessageSender largeResponses;
     private final Ticker ticker;
     private final Set<StreamCall> streams = ConcurrentHashMap.newKeySet();
 
-    /** Creates the handler. The caller closes {@code longAnswers}. */
-    public GrpcMethods(Mounts mounts, Interceptor interceptor, LargeMessageSender longAnswers, Ticker ticker) {
+    /** Creates the handler. The caller closes {@code largeResponses}. */
+    public GrpcMethods(Mounts mounts, Interceptor interceptor, LargeMessageSender largeResponses, Ticker ticker) {
         this.mounts = mounts;
         this.interceptor = interceptor;
-        this.longAnswers = longAnswers;
+        this.largeResponses = largeResponses;
         this.ticker = ticker;
     }
 

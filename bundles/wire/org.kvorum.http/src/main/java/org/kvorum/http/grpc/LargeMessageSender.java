@@ -116,13 +116,13 @@ public final class LargeMessageSender implements AutoCloseable {
         var unused = begun.whenComplete(UnexpectedErrors.logged((sent, reason) -> {
             if (reason != null) {
                 message.release();
-                sink.fail(reason instanceof RpcException refusal ? refusal : errors.noMemoryForLongAnswers());
+                sink.fail(reason instanceof RpcException refusal ? refusal : errors.noMemoryForLargeResponses());
             }
         }));
         if (threads.execute(sink.owner(), () -> streamWithinBudget(message, sink, begun))) {
             begun.orTimeout(waitMax.toNanos(), TimeUnit.NANOSECONDS);
         } else {
-            begun.completeExceptionally(errors.noMemoryForLongAnswers());
+            begun.completeExceptionally(errors.noMemoryForLargeResponses());
         }
     }
 
@@ -131,7 +131,7 @@ public final class LargeMessageSender implements AutoCloseable {
         int needed = Math.min(kibibytes, kibibytes(STREAM_BYTES + 2 * message.partBytesMax()));
         try {
             if (begun.isDone() || !free.tryAcquire(needed, waitMax.toNanos(), TimeUnit.NANOSECONDS)) {
-                begun.completeExceptionally(errors.noMemoryForLongAnswers());
+                begun.completeExceptionally(errors.noMemoryForLargeResponses());
                 return;
             }
             try {

@@ -96,11 +96,11 @@ final class UnaryCall extends GrpcCall implements UnaryReply, LargeMessageSender
     public void send(Bytes response) {
         counted.responded(response.length());
         counted.end();
-        answer(response);
+        respond(response);
     }
 
-    private void answer(Bytes response) {
-        call.answer(response);
+    private void respond(Bytes response) {
+        call.respond(response);
         mounted.metrics().sent(response.length());
         ended(null, response.length());
     }
@@ -111,7 +111,7 @@ final class UnaryCall extends GrpcCall implements UnaryReply, LargeMessageSender
         if (response == null) {
             return;
         }
-        var answers = methods.longAnswers;
+        var answers = methods.largeResponses;
         long length = response.length();
         if (length > LargeMessageSender.WHOLE_BYTES_MAX || !answers.reserve(length)) {
             answers.stream(response, this);
@@ -127,7 +127,7 @@ final class UnaryCall extends GrpcCall implements UnaryReply, LargeMessageSender
             fail(RpcException.of(e));
             return;
         }
-        answer(whole);
+        respond(whole);
     }
 
     @Override
@@ -158,10 +158,10 @@ final class UnaryCall extends GrpcCall implements UnaryReply, LargeMessageSender
         }
         if (call.isInProcess()) {
             // A client in the same process receives the message as one object.
-            answer(response.gather());
+            respond(response.gather());
             return;
         }
-        var out = methods.longAnswers.output(call::part, call::isReady, this);
+        var out = methods.largeResponses.output(call::part, call::isReady, this);
         paced = out;
         call.readyBytes(READY_BYTES);
         int length = Math.toIntExact(response.length());

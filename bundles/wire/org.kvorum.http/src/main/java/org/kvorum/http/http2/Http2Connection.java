@@ -437,7 +437,7 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
             return;
         }
         long bytes = writer.unreadBytes();
-        if (memory.useForAnswers(bytes - countedUnreadBytes)) {
+        if (memory.useForResponses(bytes - countedUnreadBytes)) {
             countedUnreadBytes = bytes;
             closeIfDone();
         } else {

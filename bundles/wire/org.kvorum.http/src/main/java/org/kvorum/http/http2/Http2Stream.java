@@ -166,9 +166,9 @@ final class Http2Stream implements CallTransport, WebExchange {
     }
 
     @Override
-    public void answer(Bytes message) {
+    public void respond(Bytes message) {
         boolean gzip = head.gzip() && head.acceptsGzip() && message.length() <= COMPRESSED_BYTES_MAX;
-        submit(OutboundItem.answer(this, gzip ? Gzip.compress(message) : message, gzip));
+        submit(OutboundItem.respond(this, gzip ? Gzip.compress(message) : message, gzip));
     }
 
     @Override

@@ -52,7 +52,7 @@ final class OutboundItem {
     }
 
     /** Returns the only message of a successful call, together with its end. */
-    static OutboundItem answer(Http2Stream stream, Bytes message, boolean gzip) {
+    static OutboundItem respond(Http2Stream stream, Bytes message, boolean gzip) {
         return new OutboundItem(stream, message, Bytes.EMPTY, message.length(), gzip, StatusCode.OK, "");
     }
 

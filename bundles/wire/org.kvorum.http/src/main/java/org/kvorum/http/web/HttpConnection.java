@@ -43,7 +43,7 @@ public class HttpConnection extends ChannelInboundHandlerAdapter {
     private @Nullable HttpExchange exchange;
     private @Nullable HttpBody body;
     private boolean bodyComplete;
-    private boolean answeredEarly;
+    private boolean respondedEarly;
 
     /** Whether the connection ends with the current response. */
     private boolean ending;
@@ -206,10 +206,10 @@ public class HttpConnection extends ChannelInboundHandlerAdapter {
     }
 
     /** Responds to a malformed request and closes the connection, because the start of the next request is unknown. */
-    private void refuse(ChannelHandlerContext ctx, FullHttpResponse answer) {
+    private void refuse(ChannelHandlerContext ctx, FullHttpResponse response) {
         last = true;
         bodyComplete = true;
-        var unused = ctx.writeAndFlush(answer).addListener(ChannelFutureListener.CLOSE);
+        var unused = ctx.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
         var open = body;
         body = null;
         if (open != null) {
@@ -220,13 +220,13 @@ public class HttpConnection extends ChannelInboundHandlerAdapter {
     private void begin(ChannelHandlerContext ctx, HttpRequest request) {
         headBytes = RequestDecoder.bytes(request);
         if (!use(0)) {
-            refuse(ctx, new BadRequest(503, refusal()).answer());
+            refuse(ctx, new BadRequest(503, refusal()).respond());
             return;
         }
         try {
             exchange = new HttpExchange(ctx.channel(), request, new Output(ctx));
         } catch (IllegalArgumentException e) {
-            refuse(ctx, new BadRequest(400, "").answer());
+            refuse(ctx, new BadRequest(400, "").respond());
             return;
         }
         bodyComplete = false;
@@ -245,7 +245,7 @@ public class HttpConnection extends ChannelInboundHandlerAdapter {
                 if (answering || (bad.isOtherProtocol() && ctx.pipeline().get(SslHandler.class) == null)) {
                     close(ctx);
                 } else {
-                    refuse(ctx, bad.answer());
+                    refuse(ctx, bad.respond());
                 }
             } else if (message instanceof HttpRequest request) {
                 begin(ctx, request);
@@ -261,7 +261,7 @@ public class HttpConnection extends ChannelInboundHandlerAdapter {
                     bodyComplete = true;
                     var unused = use(0);
                     body.end();
-                    if (answeredEarly) {
+                    if (respondedEarly) {
                         answered(ctx);
                     }
                 }
@@ -274,10 +274,10 @@ public class HttpConnection extends ChannelInboundHandlerAdapter {
     private void answered(ChannelHandlerContext ctx) {
         if (!bodyComplete) {
             // The request was answered before its body was complete. Skip the rest of the body.
-            answeredEarly = true;
+            respondedEarly = true;
             return;
         }
-        answeredEarly = false;
+        respondedEarly = false;
         answering = false;
         exchange = null;
         body = null;

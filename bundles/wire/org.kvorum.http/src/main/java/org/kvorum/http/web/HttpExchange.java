@@ -178,7 +178,7 @@ public final class HttpExchange {
     /** Responds with a short text like Go's {@code http.Error}. */
     public void text(int status, String text) {
         header("X-Content-Type-Options", "nosniff");
-        answer(status, "text/plain; charset=utf-8", Bytes.utf8(text));
+        respond(status, "text/plain; charset=utf-8", Bytes.utf8(text));
     }
 
     /** Redirects a request with a path such as {@code //a/../b} to the clean path. Returns whether it has responded. */
@@ -209,11 +209,11 @@ public final class HttpExchange {
 
     /** Responds with only headers. */
     public void empty(int status) {
-        answer(status, "", Bytes.EMPTY);
+        respond(status, "", Bytes.EMPTY);
     }
 
     /** Responds. An empty body may have no content type. */
-    public void answer(int status, String contentType, Bytes body) {
+    public void respond(int status, String contentType, Bytes body) {
         var content = Unpooled.wrappedBuffer(body.backingArray(), body.backingOffset(), body.length());
         var response = new DefaultFullHttpResponse(version(), HttpResponseStatus.valueOf(status), content);
         prepare(response, contentType);

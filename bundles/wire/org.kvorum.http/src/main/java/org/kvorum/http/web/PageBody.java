@@ -29,8 +29,8 @@ final class PageBody {
 
     private static void serve(WebPages pages, Request request) {
         try {
-            var unused = pages.answer(request)
-                    .thenAccept(response -> answer(request.exchange(), response))
+            var unused = pages.respond(request)
+                    .thenAccept(response -> respond(request.exchange(), response))
                     .whenComplete((done, failure) -> {
                         if (failure != null) {
                             fail(request.exchange(), Futures.unwrap(failure));
@@ -41,9 +41,9 @@ final class PageBody {
         }
     }
 
-    private static void answer(HttpExchange exchange, WebResponse response) {
+    private static void respond(HttpExchange exchange, WebResponse response) {
         response.headers().forEach(exchange::header);
-        exchange.answer(response.status(), response.contentType(), response.body());
+        exchange.respond(response.status(), response.contentType(), response.body());
     }
 
     private static void fail(HttpExchange exchange, Throwable failure) {

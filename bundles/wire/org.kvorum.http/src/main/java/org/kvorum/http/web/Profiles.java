@@ -111,7 +111,7 @@ public final class Profiles implements AutoCloseable {
             var file = Files.createTempFile(RECORDING, ".jfr");
             try {
                 execute("jfrStop", "name=" + RECORDING, "filename=" + file);
-                answer(exchange, file);
+                respond(exchange, file);
             } finally {
                 Files.delete(file);
             }
@@ -122,9 +122,9 @@ public final class Profiles implements AutoCloseable {
         }
     }
 
-    private static void answer(HttpExchange exchange, Path file) throws IOException {
+    private static void respond(HttpExchange exchange, Path file) throws IOException {
         exchange.header("Content-Disposition", "attachment; filename=\"profile.jfr\"");
-        exchange.answer(200, "application/octet-stream", Bytes.wrap(Files.readAllBytes(file)));
+        exchange.respond(200, "application/octet-stream", Bytes.wrap(Files.readAllBytes(file)));
     }
 
     private static String execute(String command, String... arguments) throws JMException {

@@ -48,7 +48,7 @@ final class ConnectionMemoryTest {
         }
 
         assertThat(memory.account().use(10_000)).isTrue();
-        assertThat(greedy.useForAnswers(500_000)).isTrue();
+        assertThat(greedy.useForResponses(500_000)).isTrue();
     }
 
     @Test

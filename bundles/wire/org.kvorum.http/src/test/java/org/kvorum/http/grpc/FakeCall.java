@@ -86,7 +86,7 @@ final class FakeCall implements CallTransport {
     public void send(Bytes head, Bytes rest) {}
 
     @Override
-    public void answer(Bytes message) {}
+    public void respond(Bytes message) {}
 
     @Override
     public void begin(int length) {}

@@ -110,7 +110,7 @@ final class Http2ConnectionTest {
         client.open(1, NONE);
         client.send(Client.message(1, new byte[] {7}, Frames.END_STREAM));
 
-        call(0).exchange.answer(Bytes.of((byte) 8, (byte) 9));
+        call(0).exchange.respond(Bytes.of((byte) 8, (byte) 9));
 
         assertThat(sent()).containsExactly("1 200", "1 data 7", "1  status 0 end");
         assertThat(call(0).messages).containsExactly(Bytes.of((byte) 7));
@@ -147,8 +147,8 @@ final class Http2ConnectionTest {
         client.setting(Frames.SETTING_WINDOW_BYTES, 1_000);
         client.open(1, NONE);
         client.open(3, NONE);
-        call(0).exchange.answer(Bytes.wrap(new byte[100_000]));
-        call(1).exchange.answer(Bytes.wrap(new byte[10]));
+        call(0).exchange.respond(Bytes.wrap(new byte[100_000]));
+        call(1).exchange.respond(Bytes.wrap(new byte[10]));
         assertThat(sent())
                 .containsExactly("1 200", "1 data 1000", "3 200", "3 data 15", "3  status 0 end", "3 reset 0");
 
@@ -171,8 +171,8 @@ final class Http2ConnectionTest {
         client.setting(Frames.SETTING_WINDOW_BYTES, 1 << 20);
         client.open(1, NONE);
         client.open(3, NONE);
-        call(0).exchange.answer(Bytes.wrap(new byte[300_000]));
-        call(1).exchange.answer(Bytes.wrap(new byte[300_000]));
+        call(0).exchange.respond(Bytes.wrap(new byte[300_000]));
+        call(1).exchange.respond(Bytes.wrap(new byte[300_000]));
 
         var frames = sent();
 
@@ -283,7 +283,7 @@ final class Http2ConnectionTest {
         for (int i = 0; i < 300; i++) {
             slow.open(2 * i + 1, NONE);
             if (i < calls.size()) {
-                call(i).exchange.answer(Bytes.wrap(new byte[10_000]));
+                call(i).exchange.respond(Bytes.wrap(new byte[10_000]));
                 slow.channel.runPendingTasks();
             }
         }
@@ -316,7 +316,7 @@ final class Http2ConnectionTest {
     void cancelsACallThatTheClientHasReset() throws Exception {
         client.open(1, NONE);
         client.number(Frames.RST_STREAM, 1, 8);
-        call(0).exchange.answer(Bytes.EMPTY);
+        call(0).exchange.respond(Bytes.EMPTY);
 
         assertThat(call(0).events).containsExactly("cancel");
         assertThat(sent()).isEmpty();
@@ -343,7 +343,7 @@ final class Http2ConnectionTest {
         client.setting(Frames.SETTING_WINDOW_BYTES, 1_000);
         client.open(1, Map.of("grpc-timeout", "200m"));
         client.open(3, Map.of("grpc-timeout", "200m"));
-        call(0).exchange.answer(Bytes.wrap(new byte[10_000]));
+        call(0).exchange.respond(Bytes.wrap(new byte[10_000]));
         call(1).exchange.send(Bytes.wrap(new byte[995]), Bytes.EMPTY);
         assertThat(sent()).contains("1 data 1000", "3 data 1000");
 
@@ -410,7 +410,7 @@ final class Http2ConnectionTest {
         assertThat(calls).as("the client repeats the new one elsewhere").hasSize(1);
         assertThat(client.channel.isOpen()).isTrue();
 
-        call(0).exchange.answer(Bytes.EMPTY);
+        call(0).exchange.respond(Bytes.EMPTY);
 
         assertThat(sent()).containsExactly("1 200", "1 data 5", "1  status 0 end", "1 reset 0");
         assertThat(client.channel.isOpen()).isFalse();

@@ -120,7 +120,7 @@ final class BackupStartTest {
 
     /** Starts a stand-in for the token service of AWS, which records the requests. */
     private static HttpServer tokenService(List<String> requests) throws IOException {
-        var answer = """
+        var response = """
                 <AssumeRoleWithWebIdentityResponse><AssumeRoleWithWebIdentityResult><Credentials>
                 <AccessKeyId>%s</AccessKeyId><SecretAccessKey>%s</SecretAccessKey>
                 <SessionToken>session</SessionToken><Expiration>2100-01-01T00:00:00Z</Expiration>
@@ -130,8 +130,8 @@ final class BackupStartTest {
         server.createContext("/", exchange -> {
             try (exchange) {
                 requests.add(new String(exchange.getRequestBody().readAllBytes(), StandardCharsets.UTF_8));
-                exchange.sendResponseHeaders(200, answer.length);
-                exchange.getResponseBody().write(answer);
+                exchange.sendResponseHeaders(200, response.length);
+                exchange.getResponseBody().write(response);
             }
         });
         server.start();

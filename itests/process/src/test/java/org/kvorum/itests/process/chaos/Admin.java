@@ -56,10 +56,10 @@ final class Admin {
         return stub.withDeadlineAfter(millis, TimeUnit.MILLISECONDS);
     }
 
-    private static <T> Optional<T> ask(ClusterMember member, Function<ManagedChannel, T> question) {
+    private static <T> Optional<T> ask(ClusterMember member, Function<ManagedChannel, T> query) {
         var channel = Endpoints.open(member.clientUrl());
         try {
-            return Optional.of(question.apply(channel));
+            return Optional.of(query.apply(channel));
         } catch (StatusRuntimeException noAnswer) {
             return Optional.empty();
         } finally {

@@ -55,20 +55,20 @@ final class JavaClient implements AutoCloseable {
     /** Makes a request for keys; returns nothing for the other kinds. */
     Optional<Outcome> send(Request request) {
         var keys = client.keyValue();
-        CompletableFuture<? extends OpResult> answer;
+        CompletableFuture<? extends OpResult> reply;
         if (request instanceof Request.Range) {
-            answer = keys.get((Get) op(request));
+            reply = keys.get((Get) op(request));
         } else if (request instanceof Request.Put) {
-            answer = keys.put((Put) op(request));
+            reply = keys.put((Put) op(request));
         } else if (request instanceof Request.Delete) {
-            answer = keys.delete((Delete) op(request));
+            reply = keys.delete((Delete) op(request));
         } else if (request instanceof Request.Txn) {
-            answer = keys.txn((Txn) op(request));
+            reply = keys.txn((Txn) op(request));
         } else {
             return Optional.empty();
         }
         try {
-            return Optional.of(new Outcome.Done(response(answer.join())));
+            return Optional.of(new Outcome.Done(response(reply.join())));
         } catch (CompletionException e) {
             var error = (KvorumException) Futures.unwrap(e);
             return Optional.of(

@@ -270,26 +270,26 @@ final class LoadClient implements Runnable {
     }
 
     private Response keepAlive(long lease) throws TimeoutException {
-        var answer = new CompletableFuture<LeaseKeepAliveResponse>();
+        var reply = new CompletableFuture<LeaseKeepAliveResponse>();
         var requests = timed(LeaseGrpc.newStub(channel)).leaseKeepAlive(new StreamObserver<>() {
             @Override
             public void onNext(LeaseKeepAliveResponse response) {
-                answer.complete(response);
+                reply.complete(response);
             }
 
             @Override
             public void onError(Throwable thrown) {
-                answer.completeExceptionally(thrown);
+                reply.completeExceptionally(thrown);
             }
 
             @Override
             public void onCompleted() {
-                answer.completeExceptionally(Status.UNAVAILABLE.asRuntimeException());
+                reply.completeExceptionally(Status.UNAVAILABLE.asRuntimeException());
             }
         });
         requests.onNext(LeaseKeepAliveRequest.newBuilder().setID(lease).build());
         try {
-            var response = answer.get(DEADLINE_MILLIS, TimeUnit.MILLISECONDS);
+            var response = reply.get(DEADLINE_MILLIS, TimeUnit.MILLISECONDS);
             requests.onCompleted();
             return new Response.Renewed(response.getHeader().getRevision(), response.getTTL());
         } catch (InterruptedException e) {

@@ -86,8 +86,8 @@ final class Asked {
     /** Asserts that the request is refused with an error that matches the pattern. */
     static void assertRefused(Pattern text, Request request) throws InterruptedException, TimeoutException {
         try {
-            var answer = request.send();
-            throw new AssertionError("answered " + answer + " instead of \"" + text + "\"");
+            var reply = request.send();
+            throw new AssertionError("answered " + reply + " instead of \"" + text + "\"");
         } catch (ExecutionException e) {
             assertThat(rootCause(e).getMessage()).containsPattern(text);
         }

@@ -85,7 +85,7 @@ class LargeValuesTest {
         return ByteSequence.from(value);
     }
 
-    private static <T> T await(CompletableFuture<T> answer) throws Exception {
-        return answer.get(60, TimeUnit.SECONDS);
+    private static <T> T await(CompletableFuture<T> response) throws Exception {
+        return response.get(60, TimeUnit.SECONDS);
     }
 }

@@ -265,9 +265,9 @@ final class ConsoleContentTest {
         put("lock/none", "", holder);
 
         long before = remaining(holder);
-        var answer = root.ask("data/locks");
-        assertThat(fields(answer, "partly", "more")).isEqualTo("false false");
-        var locks = objects(answer, "locks");
+        var reply = root.ask("data/locks");
+        assertThat(fields(reply, "partly", "more")).isEqualTo("false false");
+        var locks = objects(reply, "locks");
         assertThat(locks).map(lock -> decoded(lock.get("name"))).containsExactly("lock/a", "lock/b");
         assertThat(locks.get(0).get("remaining").getAsLong()).isBetween(remaining(holder), before);
         assertThat(objects(locks.get(0), "keys"))
@@ -549,7 +549,7 @@ final class ConsoleContentTest {
     void thePlatformHasBundlesEnginesAndTheProblemsOfPlugins() throws Exception {
         Files.writeString(directory.resolve("plugins/broken.jar"), "no jar");
         var platform = await("the plugin", () -> Optional.of(root.ask("data/platform"))
-                .filter(answer -> !objects(answer, "plugins").isEmpty()));
+                .filter(reply -> !objects(reply, "plugins").isEmpty()));
         assertThat(objects(platform, "plugins"))
                 .map(plugin -> fields(plugin, "file", "state", "problem"))
                 .singleElement()

@@ -29,12 +29,12 @@ record ConsoleUser(HttpClient http, String url, String token) {
         var http = HttpClient.newHttpClient();
         var request = HttpRequest.newBuilder(URI.create(url + "/v3/auth/authenticate"))
                 .POST(HttpRequest.BodyPublishers.ofString("{\"name\":\"" + name + "\",\"password\":\"" + name + "\"}"));
-        var answer = json(http.send(request.build(), HttpResponse.BodyHandlers.ofString()));
+        var reply = json(http.send(request.build(), HttpResponse.BodyHandlers.ofString()));
         var session = HttpRequest.newBuilder(URI.create(url + "/console/data/session"))
                 .build();
         await("the console", () -> Optional.of(get(http.sendAsync(session, HttpResponse.BodyHandlers.discarding())))
                 .filter(response -> response.statusCode() == 200));
-        return new ConsoleUser(http, url, answer.get("token").getAsString());
+        return new ConsoleUser(http, url, reply.get("token").getAsString());
     }
 
     /** Sends a request for a path below {@code /console/}. */

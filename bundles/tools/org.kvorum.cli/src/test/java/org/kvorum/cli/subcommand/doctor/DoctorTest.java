@@ -72,8 +72,8 @@ final class DoctorTest {
         assertThat(ctl.output()).contains("The surviving member with the most recent data is m1");
         var snapshot = directory.resolve("saved.db");
         String[] recover = {"doctor", "--recover", "--snapshot", snapshot.toString()};
-        for (var answer : List.of("", "y\n")) {
-            assertThat(ctl.run(answer, recover)).isOne();
+        for (var response : List.of("", "y\n")) {
+            assertThat(ctl.run(response, recover)).isOne();
             assertThat(ctl.output()).contains("not confirmed with yes").doesNotContain("Now do this");
         }
 

@@ -35,8 +35,8 @@ final class Ctl {
     }
 
     /** Sets who answers a question. It may change keys before it does. */
-    Ctl answering(Supplier<String> answer) {
-        person = answer;
+    Ctl answering(Supplier<String> response) {
+        person = response;
         return this;
     }
 
@@ -51,14 +51,14 @@ final class Ctl {
         output.reset();
         stop = new Stop();
         var input = new InputStream() {
-            private @Nullable InputStream answer;
+            private @Nullable InputStream response;
 
             @Override
             public int read() throws IOException {
-                if (answer == null) {
-                    answer = new ByteArrayInputStream(person.get().getBytes(StandardCharsets.UTF_8));
+                if (response == null) {
+                    response = new ByteArrayInputStream(person.get().getBytes(StandardCharsets.UTF_8));
                 }
-                return answer.read();
+                return response.read();
             }
         };
         return Commands.ofExecutable("kvorumctl")

@@ -37,7 +37,7 @@ public final class DefectiveService implements RpcService, WebPages {
     }
 
     @Override
-    public CompletionStage<WebResponse> answer(WebRequest request) {
+    public CompletionStage<WebResponse> respond(WebRequest request) {
         throw new NoSuchMethodError("defect in a page");
     }
 }

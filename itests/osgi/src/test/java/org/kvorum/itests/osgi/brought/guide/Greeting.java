@@ -12,7 +12,7 @@ import org.osgi.service.component.annotations.Component;
 @Component(property = WebPages.PATH + "=/hello")
 public final class Greeting implements WebPages {
     @Override
-    public CompletionStage<WebResponse> answer(WebRequest request) {
+    public CompletionStage<WebResponse> respond(WebRequest request) {
         return CompletableFuture.completedFuture(WebResponse.text(200, "hello from " + request.path()));
     }
 }

@@ -17,7 +17,7 @@ public final class HelloPage implements WebPages {
     public HelloPage() {}
 
     @Override
-    public CompletionStage<WebResponse> answer(WebRequest request) {
+    public CompletionStage<WebResponse> respond(WebRequest request) {
         var module = "export default class extends HTMLElement { connectedCallback() { this.textContent = 'hello'; } }";
         return CompletableFuture.completedFuture(new WebResponse(200, "text/javascript", Map.of(), Bytes.utf8(module)));
     }
