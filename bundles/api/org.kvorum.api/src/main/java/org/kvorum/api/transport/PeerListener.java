@@ -26,7 +26,8 @@ public interface PeerListener extends AutoCloseable {
     void serveRecovering(RecoveringPeerHandler handler);
 
     /**
-     * Receives databases while the member is {@linkplain #serveRecovering recovering}, but no other message of the consensus.
+     * Receives databases while the member is {@linkplain #serveRecovering recovering}, but no other message of the
+     * consensus.
      *
      * @param received called on a loop of the transport when a file is durable in the snap directory
      */
