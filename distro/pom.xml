@@ -380,6 +380,11 @@
                   <fileset dir="${project.basedir}" includes="bin/**,conf/**,lib/**,licenses/**,monitoring/**,plugins/**,systemd/**"/>
                   <fileset dir="${kvorum.root}" includes="LICENSE,NOTICE"/>
                 </copy>
+                <!-- the scripts print the version without starting Java -->
+                <loadproperties prefix="current">
+                  <zipentry zipfile="${org.kvorum:org.kvorum.api:jar}" name="org/kvorum/api/member/build.properties"/>
+                </loadproperties>
+                <replace dir="${kvorum.home}/bin" encoding="UTF-8" token="@BUILD@" value="${current.version} (${current.commit})"/>
                 <chmod dir="${kvorum.home}/bin" includes="*" perm="755"/>
                 <!--
                   a hash of the jars; it is part of the cache directory's name, because a cache is only valid for the

@@ -26,6 +26,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.kvorum.api.member.KvorumBuild;
 
 /** Runs the real script and the real launcher with only PATH in the environment, and without bundles. */
 @Tag("process")
@@ -54,6 +55,8 @@ class ScriptTest {
         for (var part : List.of("archive.sh", "jdk.sh", "memory.sh", "virtual-machine.sh")) {
             Files.copy(PARTS.resolve(part), home.resolve("lib").resolve(part));
         }
+        var script = bin.resolve("kvorum");
+        Files.writeString(script, Files.readString(script).replace("@BUILD@", KvorumBuild.CURRENT.text()));
         Files.createSymbolicLink(home.resolve("etcd"), bin.resolve("kvorum"));
         var classes = new ArrayList<String>();
         for (var entry : System.getProperty("java.class.path").split(java.io.File.pathSeparator, -1)) {

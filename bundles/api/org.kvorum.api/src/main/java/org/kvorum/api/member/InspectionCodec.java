@@ -61,6 +61,10 @@ final class InspectionCodec {
                     .string(4, event.text())
                     .bool(5, event.warning()));
         }
+        inspection
+                .build()
+                .ifPresent(build ->
+                        out.message(13, body -> body.string(1, build.version()).string(2, build.commit())));
         return out.toBytes();
     }
 
@@ -165,7 +169,8 @@ final class InspectionCodec {
                 all(12, in).map(InspectionCodec::event).toList(),
                 findNumber(9, in),
                 Optional.ofNullable(findMessage(10, in)).map(InspectionCodec::status),
-                Optional.ofNullable(findMessage(11, in)).map(InspectionCodec::report));
+                Optional.ofNullable(findMessage(11, in)).map(InspectionCodec::report),
+                all(13, in).findFirst().map(build -> new KvorumBuild(findText(1, build), findText(2, build))));
     }
 
     private static MemberInfo member(Bytes in) {

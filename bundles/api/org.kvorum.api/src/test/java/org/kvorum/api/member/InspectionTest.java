@@ -40,7 +40,8 @@ final class InspectionTest {
                 List.of(new MemberEvent(Instant.ofEpochMilli(99), MemberEvent.REPAIR, "defragment", "it pays", true)),
                 2,
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                Optional.of(new KvorumBuild("1.2.3", "1a2b3c4d")));
 
         assertThat(Inspection.decode(inspection.encode())).isEqualTo(inspection);
     }

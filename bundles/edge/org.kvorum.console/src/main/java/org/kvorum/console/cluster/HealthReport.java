@@ -61,6 +61,7 @@ record HealthReport(ClusterObservations facts, long ownId) {
                         seen.endpoint(),
                         seen.status(),
                         seen.version(),
+                        seen.build(),
                         seen.members(),
                         seen.fault(),
                         seen.refusal(),

@@ -57,6 +57,7 @@ public record DiagnosisFields(Diagnosis diagnosis) {
         member.observation().ifPresent(seen -> {
             json.put("endpoint", seen.endpoint());
             json.put("version", seen.version());
+            json.put("build", seen.build());
             json.put("revision", seen.status().revision());
             json.put("dbSize", seen.status().dbSizeBytes());
         });

@@ -11,6 +11,7 @@ import java.util.Set;
 import org.kvorum.admin.diagnosis.ClockOffset;
 import org.kvorum.admin.diagnosis.Measurements;
 import org.kvorum.admin.diagnosis.Observation;
+import org.kvorum.api.member.KvorumBuild;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberStatus;
 import org.kvorum.client.net.HttpGetResponse;
@@ -22,6 +23,7 @@ import org.kvorum.client.net.HttpGetResponse;
  * @param certificateLeft by the handshake
  */
 record Scrape(MetricsPage metrics, Optional<ClockOffset> clock, Optional<Duration> certificateLeft) {
+    private static final String BUILD = "kvorum_build_info";
     private static final String SYNCS = "etcd_disk_wal_fsync_duration_seconds";
     private static final String ROUND_TRIPS = "etcd_network_peer_round_trip_time_seconds";
     private static final double SLOWEST_SYNCS = 0.01;
@@ -51,6 +53,13 @@ record Scrape(MetricsPage metrics, Optional<ClockOffset> clock, Optional<Duratio
         return metrics.active("etcd_server_version", "server_version")
                 .findFirst()
                 .orElse("");
+    }
+
+    String build() {
+        return Observation.buildOf(metrics.active(BUILD, "version")
+                .findFirst()
+                .map(version -> new KvorumBuild(
+                        version, metrics.active(BUILD, "commit").findFirst().orElse(""))));
     }
 
     /** Returns the part of the status that the metrics have. */

@@ -17,6 +17,7 @@ import java.util.stream.LongStream;
 import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.member.BackupStatus;
 import org.kvorum.api.member.Inspection;
+import org.kvorum.api.member.KvorumBuild;
 import org.kvorum.api.member.MaintenanceStatus;
 import org.kvorum.api.member.MemberEvent;
 import org.kvorum.api.member.MemberFault;
@@ -206,7 +207,8 @@ final class Scene {
                 actor.history,
                 1,
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                Optional.of(KvorumBuild.CURRENT));
         return new Observation(
                 url(id),
                 new MemberStatus(
@@ -225,6 +227,7 @@ final class Scene {
                         2_000_000_000,
                         alarms),
                 actor.version,
+                Observation.buildOf(inspection.build().filter(unused -> actor.kvorum)),
                 members,
                 actor.fault,
                 actor.refusal,

@@ -178,7 +178,7 @@ public final class HttpPeerClient implements PeerClient {
         };
         return ask(urls, timeout, request, reply -> {
             if (reply.status() == 404) {
-                return Inspection.forPeers(Optional.empty(), Optional.empty());
+                return Inspection.ETCD;
             }
             expectOk(reply);
             return Inspection.decode(reply.body());

@@ -23,6 +23,7 @@ import org.kvorum.api.kv.PrefixSize;
 import org.kvorum.api.member.BackupRange;
 import org.kvorum.api.member.BackupStatus;
 import org.kvorum.api.member.Inspection;
+import org.kvorum.api.member.KvorumBuild;
 import org.kvorum.api.member.MaintenanceStatus;
 import org.kvorum.api.member.MemberEvent;
 import org.kvorum.api.member.MemberFault;
@@ -77,6 +78,11 @@ final class KvorumProtoTest {
 
                 var inspected = stub.inspect(InspectRequest.getDefaultInstance());
                 assertThat(inspected.getJoined()).isTrue();
+                assertThat(Inspection.decode(Bytes.wrap(inspected.toByteArray()))
+                                .build()
+                                .orElseThrow()
+                                .version())
+                        .matches("\\d+\\.\\d+\\.\\d+.*");
                 assertThat(inspected.getMembers(0).getID()).isEqualTo(header.getMemberId());
                 assertThat(inspected.getStatus().getRevision()).isEqualTo(header.getRevision());
                 assertThat(inspected.getBackup().getTarget()).startsWith("file:");
@@ -124,12 +130,13 @@ final class KvorumProtoTest {
                 List.of(new MemberEvent(Instant.ofEpochMilli(99), "k", "a", "t", true)),
                 4,
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                Optional.of(new KvorumBuild("v", "c")));
 
         assertSame(inspection, """
                 time_ms: 1 joined: true fault {corrupt: true reason: 'r'} last_index: 17 members %s max_learners: 4
                 repairs {enabled: true reports {key: 3 value {%s blank: true}} quarantined: 'q'}
-                events {time_ms: 99 kind: 'k' action: 'a' text: 't' warning: true}
+                events {time_ms: 99 kind: 'k' action: 'a' text: 't' warning: true} build {version: 'v' commit: 'c'}
                 space {forecasts {limit: DISK free_bytes: 5 seconds_until_full: 6}
                        prefixes {prefix: '/a/' size_bytes: 7 history_bytes: 3}}
                 backup {target: 't' timeline: 'l' writing: true lag_ms: 15 last_snapshot_ms: 16
@@ -146,8 +153,9 @@ final class KvorumProtoTest {
                             applied_index: 6 revision: 7 cluster_version: '3.7.0' storage_version: '3.6.0'
                             db_size_bytes: 8 db_size_in_use_bytes: 9 quota_bytes: -1}
                     report {%s token_checksum: 7 %s: true} repairs {} space {} backup {}
+                    build {version: '%s' commit: '%s'}
                     """.formatted(
-                            REPORT_TEXT, flag));
+                            REPORT_TEXT, flag, KvorumBuild.CURRENT.version(), KvorumBuild.CURRENT.commit()));
         }
     }
 
@@ -165,6 +173,7 @@ final class KvorumProtoTest {
                 BackupStatus.OFF,
                 List.of(),
                 0,
+                Optional.empty(),
                 Optional.empty(),
                 Optional.empty());
 
