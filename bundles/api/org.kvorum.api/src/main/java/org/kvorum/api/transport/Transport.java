@@ -66,8 +66,8 @@ public interface Transport extends AutoCloseable {
     void sendSnapshot(Message.InstallSnapshot message, DatabaseSource database);
 
     /**
-     * Returns the monotonic time ({@code Ticker#nanos}) since which the member has been reachable without a failure;
-     * empty if it is not reachable.
+     * Returns the monotonic time ({@code Ticker#nanos}) since which the member has been reachable; empty if it is not
+     * reachable. A request that fails while the streams to and from the member are open does not change it.
      */
     OptionalLong activeSinceNanos(long id);
 

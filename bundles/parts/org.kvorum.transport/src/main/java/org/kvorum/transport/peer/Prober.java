@@ -24,6 +24,10 @@ final class Prober {
     private final long peerId;
     private final TransportContext local;
     private final PeerUrls urls;
+
+    /** The latest round-trip times in seconds; NaN for a probe that has failed or was not sent yet. */
+    private final double[] recent = {Double.NaN, Double.NaN, Double.NaN};
+
     private boolean asked;
     private boolean asking;
     private boolean closed;
@@ -62,6 +66,7 @@ final class Prober {
                     if (failure == null && reply.status() == 200) {
                         answered(reply, local.environment().ticker().nanos() - begun);
                     } else if (!closed) {
+                        publish(Double.NaN);
                         // Streams and requests notice this, too, but operators look for this log message.
                         LOG.atWarn()
                                 .addKeyValue("round-tripper-name", "ROUND_TRIPPER_RAFT_MESSAGE")
@@ -75,6 +80,16 @@ final class Prober {
 
     void close() {
         closed = true;
+        if (asked) {
+            publish(Double.NaN);
+        }
+    }
+
+    /** A busy thread delays some probes, but a slow network delays all. So the shortest time is that of the network. */
+    private void publish(double seconds) {
+        System.arraycopy(recent, 0, recent, 1, recent.length - 1);
+        recent[0] = seconds;
+        local.traffic().recentRoundTrip(peerId, Math.min(recent[0], Math.min(recent[1], recent[2])));
     }
 
     private static String text(Throwable failure) {
@@ -85,6 +100,7 @@ final class Prober {
     private void answered(HttpReply reply, long nanos) {
         roundTrip = Duration.ofNanos(nanos);
         local.traffic().roundTrip(peerId, nanos);
+        publish(nanos / 1e9);
         var now = NOW.matcher(reply.text());
         if (!now.find()) {
             return;

@@ -250,7 +250,7 @@ final class StreamInlet {
                 up = true;
                 wasUp = false;
                 loggedRejection = "";
-                activity.succeeded();
+                activity.readerOpened();
                 logged(LOG.atInfo(), "established TCP streaming connection with remote peer");
             }
         }
@@ -286,7 +286,7 @@ final class StreamInlet {
         public void channelInactive(ChannelHandlerContext context) {
             if (decoder != null) {
                 logged(LOG.atWarn(), "lost TCP streaming connection with remote peer");
-                activity.failed("stream " + kind.label() + " ended");
+                activity.readerLost("stream " + kind.label() + " ended");
             } else if (status == 0) {
                 urls.failed(url);
                 activity.failed("no response for stream " + kind.label());
