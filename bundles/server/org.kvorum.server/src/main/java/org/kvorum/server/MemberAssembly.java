@@ -47,6 +47,7 @@ import org.kvorum.server.request.RecoveryRequests;
 import org.kvorum.server.request.StatusReporter;
 import org.kvorum.server.request.UserRequests;
 import org.kvorum.server.request.Writes;
+import org.kvorum.server.runtime.CpuMonitor;
 import org.kvorum.server.runtime.EventFile;
 import org.kvorum.server.runtime.Extensions;
 import org.kvorum.server.runtime.FairExecutor;
@@ -74,6 +75,7 @@ final class MemberAssembly {
     private static final Logger LOG = LoggerFactory.getLogger(MemberAssembly.class);
 
     private final MemoryBudget.Tenant tenant;
+    private final EventLoop watchdogLoop;
     private final StorageAssembly storage;
     private final WalFactory wals;
     private final Logins logins;
@@ -114,7 +116,8 @@ final class MemberAssembly {
             @Nullable Recovered recovered) {
         wals = parts.wals();
         tenant = resources.track(resources.memory().join());
-        var watchdog = new Watchdog(resources.newEventLoop("kvorum-watchdog", lifecycle::fail), options.stallTimeout());
+        watchdogLoop = resources.newEventLoop("kvorum-watchdog", lifecycle::fail);
+        var watchdog = new Watchdog(watchdogLoop, options.stallTimeout());
         resources.wrapNewLoops(watchdog::watch);
         // Listen before anything else, like etcd. So another process at the same address is noticed early, and peers
         // get a response immediately.
@@ -370,6 +373,10 @@ final class MemberAssembly {
         runtime.lifecycle().participate();
         raft.consensus.start();
         startWatchdog();
+        var delays = runtime.environment().cpuDelays();
+        if (delays.isPresent()) {
+            new CpuMonitor(delays.get(), watchdogLoop, runtime.ticker(), runtime.metrics()).start();
+        }
         storage.startScrub();
         return cluster.start(extensions.recovery().isEmpty());
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.stream.LongStream;
@@ -15,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.kvorum.api.env.CpuDelays.Cause;
 import org.kvorum.api.kv.PrefixSize;
 import org.kvorum.api.member.MemberEvent;
 import org.kvorum.api.member.MemberFault;
@@ -264,6 +266,34 @@ final class DiagnosisTest {
                         three().with(2, m -> m.roundTrip = Duration.ofMillis(204)),
                         "DEGRADED 1; WARNING NETWORK m2",
                         "204 ms to m1"),
+                row(
+                        "a network that was slow for etcd",
+                        three().with(2, m -> m.roundTrip = Duration.ofMillis(204))
+                                .with(2, m -> m.roundTripsCurrent = false),
+                        "HEALTHY 1; NOTE NETWORK m2",
+                        "Since its start"),
+                row(
+                        "a short wait for the CPU",
+                        three().with(2, m -> m.cpu = Map.of(Cause.STARVATION, 0.2)),
+                        "HEALTHY 1",
+                        ""),
+                row(
+                        "starvation that looks like a slow disk and network",
+                        three().with(2, m -> m.cpu = Map.of(Cause.STARVATION, 0.2))
+                                .with(2, m -> m.sync = m.roundTrip = Duration.ofMillis(204)),
+                        "DEGRADED 1; WARNING CPU m2",
+                        "This can explain its high WAL fsync latency and high round-trip times."),
+                row(
+                        "a disk that is slower than the CPU explains",
+                        three().with(2, m -> m.cpu = Map.of(Cause.STARVATION, 0.3))
+                                .with(2, m -> m.sync = Duration.ofMillis(900)),
+                        "DEGRADED 1; WARNING CPU m2; WARNING DISK m2",
+                        "900 ms"),
+                row(
+                        "throttling also makes threads wait",
+                        three().with(2, m -> m.cpu = Map.of(Cause.STARVATION, 0.8, Cause.THROTTLING, 0.6)),
+                        "DEGRADED 1; WARNING CPU m2",
+                        "Raise or remove its CPU limit"),
                 row(
                         "a broken link",
                         three().with(2, m -> m.unreached.add(3L)),

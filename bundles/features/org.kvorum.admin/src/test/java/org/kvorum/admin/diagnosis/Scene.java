@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import org.kvorum.api.env.CpuDelays.Cause;
 import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.member.BackupStatus;
 import org.kvorum.api.member.Inspection;
@@ -58,6 +59,8 @@ final class Scene {
         Duration clock = Duration.ZERO;
         Duration sync = Duration.ofMillis(8);
         Duration roundTrip = Duration.ofMillis(1);
+        boolean roundTripsCurrent = true;
+        Map<Cause, Double> cpu = Map.of();
         Duration certificate = Duration.ofDays(90);
         SpaceStatus space = SpaceStatus.UNKNOWN;
         List<MemberEvent> history = List.of();
@@ -184,6 +187,8 @@ final class Scene {
         var measurements = new Measurements(
                 Optional.of(actor.sync),
                 connected.stream().collect(Collectors.toMap(other -> other, other -> actor.roundTrip)),
+                actor.roundTripsCurrent,
+                actor.cpu,
                 connected,
                 Map.of("peer", actor.certificate));
         var known = new HashMap<>(reports);
