@@ -74,7 +74,7 @@ public record Inspection(
 
     /** Returns the same status for a client that may not see all keys: prefixes are parts of keys. */
     public Inspection withoutPrefixes() {
-        var unnamed = new SpaceStatus(space.forecasts(), List.of());
+        var unnamed = new SpaceStatus(space.forecasts(), List.of(), space.disk());
         return new Inspection(
                 time,
                 joined,

@@ -144,6 +144,8 @@ final class InspectionCodec {
                     2,
                     body -> body.bytes(1, size.prefix()).varint(2, size.bytes()).varint(3, size.historyBytes()));
         }
+        var disk = space.disk();
+        out.varint(3, disk.databaseBytes()).varint(4, disk.walBytes()).varint(5, disk.otherBytes());
     }
 
     private static void write(WireWriter out, BackupStatus backup) {
@@ -265,7 +267,10 @@ final class InspectionCodec {
                                 new SpaceStatus.Forecast(limit, findNumber(2, forecast), findNumber(3, forecast))));
         var prefixes =
                 all(2, in).map(size -> new PrefixSize(findBytes(1, size), findNumber(2, size), findNumber(3, size)));
-        return new SpaceStatus(forecasts.toList(), prefixes.toList());
+        return new SpaceStatus(
+                forecasts.toList(),
+                prefixes.toList(),
+                new SpaceStatus.DiskUsage(findNumber(3, in), findNumber(4, in), findNumber(5, in)));
     }
 
     private static BackupStatus backup(Bytes in) {

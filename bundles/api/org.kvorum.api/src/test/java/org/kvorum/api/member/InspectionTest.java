@@ -28,7 +28,8 @@ final class InspectionTest {
                         List.of("/d/quarantine/1")),
                 new SpaceStatus(
                         List.of(new SpaceStatus.Forecast(SpaceStatus.Limit.DISK, 5, SpaceStatus.Forecast.NEVER)),
-                        List.of(new PrefixSize(Bytes.utf8("/a/"), 7, 3))),
+                        List.of(new PrefixSize(Bytes.utf8("/a/"), 7, 3)),
+                        new SpaceStatus.DiskUsage(21, 22, 23)),
                 new BackupStatus(
                         "s3://bucket",
                         "line",

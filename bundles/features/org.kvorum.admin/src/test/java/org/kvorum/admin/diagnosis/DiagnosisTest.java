@@ -22,6 +22,7 @@ import org.kvorum.api.member.MemberEvent;
 import org.kvorum.api.member.MemberFault;
 import org.kvorum.api.member.RepairReport.State;
 import org.kvorum.api.member.SpaceStatus;
+import org.kvorum.api.member.SpaceStatus.DiskUsage;
 import org.kvorum.api.member.SpaceStatus.Forecast;
 import org.kvorum.api.member.SpaceStatus.Limit;
 import org.kvorum.bytes.Bytes;
@@ -47,7 +48,13 @@ final class DiagnosisTest {
     private static SpaceStatus forecast(Limit limit, long freeBytes, long seconds) {
         return new SpaceStatus(
                 List.of(new Forecast(limit, freeBytes, seconds)),
-                List.of(new PrefixSize(Bytes.utf8("/events/"), 900_000, 800_000)));
+                List.of(new PrefixSize(Bytes.utf8("/events/"), 900_000, 800_000)),
+                DiskUsage.UNKNOWN);
+    }
+
+    private static Scene fullDisk(DiskUsage usage) {
+        return three().with(
+                        2, m -> m.space = new SpaceStatus(List.of(new Forecast(Limit.DISK, 0, 0)), List.of(), usage));
     }
 
     static Stream<Arguments> members() {
@@ -338,7 +345,7 @@ final class DiagnosisTest {
                         "only 1.0 MB are in use"),
                 row(
                         "full in a week",
-                        three().with(2, m -> m.space = forecast(Limit.DISK, 9_000_000, 604_800)),
+                        three().with(2, m -> m.space = forecast(Limit.DISK, 900_000_000, 604_800)),
                         "HEALTHY 1",
                         ""),
                 row(
@@ -356,6 +363,21 @@ final class DiagnosisTest {
                         three().alarm(2, 1).with(2, m -> m.space = forecast(Limit.QUOTA, 9_000, 1)),
                         "UNAVAILABLE 1; CRITICAL SPACE; WARNING SPACE m2",
                         "kB left. The largest"),
+                row(
+                        "other files fill the disk",
+                        fullDisk(new DiskUsage(70_000, 128_000_000, 9_000_000_000L)),
+                        "DEGRADED 1; WARNING SPACE m2",
+                        "other files 9.0 GB. A smaller database would not help: remove other files"),
+                row(
+                        "the WAL fills the disk",
+                        fullDisk(new DiskUsage(70_000, 448_000_000, 1_000_000)),
+                        "DEGRADED 1; WARNING SPACE m2",
+                        "would not help: lower --max-wals"),
+                row(
+                        "the database fills the disk",
+                        fullDisk(new DiskUsage(2_000_000_000, 128_000_000, 0)),
+                        "DEGRADED 1; WARNING SPACE m2",
+                        "and then run 'defrag'; or enlarge its disk."),
                 row(
                         "no room for a copy",
                         three().with(2, m -> m.space = forecast(Limit.DISK, 5_000, Forecast.NEVER)),

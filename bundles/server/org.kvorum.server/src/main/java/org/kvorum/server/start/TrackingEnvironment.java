@@ -210,6 +210,11 @@ public final class TrackingEnvironment implements Environment {
         }
 
         @Override
+        public OptionalLong usedBytes(Path directory) {
+            return disk.usedBytes(directory);
+        }
+
+        @Override
         public void syncDirectory(Path directory) throws IOException {
             disk.syncDirectory(directory);
         }

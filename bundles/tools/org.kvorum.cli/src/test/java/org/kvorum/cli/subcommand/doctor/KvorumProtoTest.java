@@ -118,7 +118,8 @@ final class KvorumProtoTest {
                 new RepairStatus(true, Map.of(3L, report("blank", 0)), List.of("q")),
                 new SpaceStatus(
                         List.of(new SpaceStatus.Forecast(SpaceStatus.Limit.DISK, 5, 6)),
-                        List.of(new PrefixSize(Bytes.utf8("/a/"), 7, 3))),
+                        List.of(new PrefixSize(Bytes.utf8("/a/"), 7, 3)),
+                        new SpaceStatus.DiskUsage(21, 22, 23)),
                 new BackupStatus(
                         "t",
                         "l",
@@ -138,7 +139,8 @@ final class KvorumProtoTest {
                 repairs {enabled: true reports {key: 3 value {%s blank: true}} quarantined: 'q'}
                 events {time_ms: 99 kind: 'k' action: 'a' text: 't' warning: true} build {version: 'v' commit: 'c'}
                 space {forecasts {limit: DISK free_bytes: 5 seconds_until_full: 6}
-                       prefixes {prefix: '/a/' size_bytes: 7 history_bytes: 3}}
+                       prefixes {prefix: '/a/' size_bytes: 7 history_bytes: 3}
+                       disk_database_bytes: 21 disk_wal_bytes: 22 disk_other_bytes: 23}
                 backup {target: 't' timeline: 'l' writing: true lag_ms: 15 last_snapshot_ms: 16
                         last_verification_ms: 18 problems: 'p'}
                 """.formatted(MEMBER_TEXT, REPORT_TEXT));
