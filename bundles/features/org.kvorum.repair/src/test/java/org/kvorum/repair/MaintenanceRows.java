@@ -12,6 +12,7 @@ import org.kvorum.api.member.MaintenanceStatus.Defragmentation;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberStatus;
 import org.kvorum.api.member.RepairReport;
+import org.kvorum.api.member.StepProgress;
 import org.kvorum.command.AlarmRequest;
 
 /** Makes situations from the rows of tables. */
@@ -72,7 +73,8 @@ final class MaintenanceRows {
                 false,
                 false,
                 RepairReport.Cluster.NONE,
-                maintenance);
+                maintenance,
+                StepProgress.NONE);
     }
 
     private static <E extends Enum<E>> E named(E usual, Set<String> words) {

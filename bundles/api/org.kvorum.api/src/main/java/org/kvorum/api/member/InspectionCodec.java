@@ -124,7 +124,10 @@ final class InspectionCodec {
         out.varint(17, number(maintenance.defragmentation()))
                 .bool(18, maintenance.hasSpace())
                 .varint(19, maintenance.delayMillis())
-                .bool(20, maintenance.coolingDown());
+                .bool(20, maintenance.coolingDown())
+                .varint(21, report.progress().receivedBytes())
+                .varint(22, report.progress().totalBytes())
+                .string(23, report.progress().error());
     }
 
     private static void write(WireWriter out, Replacement mark) {
@@ -257,7 +260,8 @@ final class InspectionCodec {
                         replacements,
                         forcedOut),
                 new MaintenanceStatus(
-                        defragmentation, findNumber(18, in) != 0, findNumber(19, in), findNumber(20, in) != 0));
+                        defragmentation, findNumber(18, in) != 0, findNumber(19, in), findNumber(20, in) != 0),
+                new StepProgress(findNumber(21, in), findNumber(22, in), findText(23, in)));
     }
 
     private static SpaceStatus space(Bytes in) {

@@ -59,6 +59,9 @@ public interface MemberDiagnostics {
                 .orElseGet(() -> CompletableFuture.completedFuture(List.of()));
     }
 
+    /** Returns whether this member has a working connection to another one. Cheap. */
+    boolean isConnected(long id);
+
     /** Returns the event log. */
     EventLog eventLog();
 

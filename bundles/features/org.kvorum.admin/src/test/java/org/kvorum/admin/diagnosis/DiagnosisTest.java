@@ -211,7 +211,7 @@ final class DiagnosisTest {
                 row(
                         "between two ids",
                         three().vacated(3),
-                        "DEGRADED 0; WARNING REPAIR m3",
+                        "DEGRADED 0; WARNING MEMBER m3",
                         "removed from the member list"),
                 row("a lost disk with the flag", three().down(3), "DEGRADED 0; WARNING MEMBER m3", "it repairs itself"),
                 row("etcd has no flag", three().all(m -> m.kvorum = false), "HEALTHY 1", ""),
@@ -228,7 +228,7 @@ final class DiagnosisTest {
                         "Start it"),
                 row(
                         "the learner of a repair",
-                        three().with(3, m -> m.learner = true).reported(3, State.REPAIRING),
+                        three().replacing(3).reported(3, State.REPAIRING),
                         "DEGRADED 0; WARNING REPAIR m3",
                         "being repaired"));
     }

@@ -26,7 +26,9 @@ import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberStatus;
 import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.member.RepairStatus;
+import org.kvorum.api.member.Replacement;
 import org.kvorum.api.member.SpaceStatus;
+import org.kvorum.api.member.StepProgress;
 import org.kvorum.command.AlarmRequest;
 
 /** The facts about a healthy cluster with {@code --auto-repair}, which a test then spoils. Member mN has the id N. */
@@ -36,6 +38,7 @@ final class Scene {
     private final Map<Long, KvHash.Value> hashes = new HashMap<>();
     private final Map<Long, RepairReport> reports = new HashMap<>();
     private final List<MemberInfo> pendingReplacements = new ArrayList<>();
+    private final Map<Long, Replacement> replacements = new HashMap<>();
     private final List<AlarmRequest> alarms = new ArrayList<>();
 
     /** One member. */
@@ -129,9 +132,26 @@ final class Scene {
         return hidden(id);
     }
 
-    private static RepairReport report(RepairReport.State state, long term, List<MemberInfo> pending) {
+    /** Lets a member report a step of its repair. With an ID, it has joined, and catches up. */
+    Scene step(long id, RepairReport.State state, boolean joined, StepProgress progress) {
+        reports.put(id, report(joined ? id : 0, state, 0, List.of(), progress));
+        return actors.containsKey(id) ? down(id) : this;
+    }
+
+    /** Makes a member the learner that replaces a voter. */
+    Scene replacing(long id) {
+        replacements.put(id, new Replacement(true, 1, Instant.EPOCH));
+        return with(id, member -> member.learner = true);
+    }
+
+    private RepairReport report(RepairReport.State state, long term, List<MemberInfo> pending) {
+        return report(0, state, term, pending, StepProgress.NONE);
+    }
+
+    private RepairReport report(
+            long id, RepairReport.State state, long term, List<MemberInfo> pending, StepProgress progress) {
         return new RepairReport(
-                0,
+                id,
                 state,
                 "its detail",
                 term,
@@ -139,8 +159,9 @@ final class Scene {
                 RepairReport.Data.NONE,
                 false,
                 false,
-                new RepairReport.Cluster(0, 0, pending, Map.of(), Set.of()),
-                MaintenanceStatus.NONE);
+                new RepairReport.Cluster(0, 0, pending, replacements, Set.of()),
+                MaintenanceStatus.NONE,
+                progress);
     }
 
     Scene vacated(long id) {

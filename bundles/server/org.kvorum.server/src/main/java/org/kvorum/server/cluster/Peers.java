@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import org.kvorum.api.cluster.Membership;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.StartException;
+import org.kvorum.api.member.StepProgress;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.transport.PeerClient;
 import org.kvorum.api.transport.Transport;
@@ -199,6 +200,11 @@ public final class Peers {
                 .skip(needed - 1)
                 .findFirst()
                 .orElse(Long.MAX_VALUE);
+    }
+
+    /** See {@link Transport#incomingSnapshot}. */
+    public StepProgress incomingSnapshot() {
+        return transport.incomingSnapshot();
     }
 
     /** Returns the number of other voters that are connected. */

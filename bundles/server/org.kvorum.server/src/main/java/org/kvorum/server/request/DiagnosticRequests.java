@@ -45,6 +45,11 @@ public record DiagnosticRequests(
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(1);
 
     @Override
+    public boolean isConnected(long id) {
+        return peers.activeSinceNanos(id).isPresent();
+    }
+
+    @Override
     public Metrics metrics() {
         return runtime.metrics();
     }

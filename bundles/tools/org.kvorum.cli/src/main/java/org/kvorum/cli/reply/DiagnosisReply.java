@@ -17,7 +17,7 @@ public record DiagnosisReply(Diagnosis diagnosis) implements Reply {
 
     @Override
     public void simple(SimplePrinter simple) {
-        simple.line(diagnosis.summary());
+        paragraph(simple, "", diagnosis.summary());
         diagnosis.backup().ifPresent(simple::line);
         if (!diagnosis.members().isEmpty()) {
             simple.line("").output().text(table().framed());

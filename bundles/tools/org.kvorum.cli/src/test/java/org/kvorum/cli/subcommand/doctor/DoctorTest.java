@@ -62,7 +62,7 @@ final class DoctorTest {
                 .doesNotContain("critical");
 
         servers.get(2).kill();
-        assertThat(ctl.runUntil("but needs attention. Failure tolerance: 0 (", "doctor"))
+        assertThat(ctl.runUntil("causes quorum loss. Failure tolerance: 0 (", "doctor"))
                 .isEqualTo(10);
         assertThat(ctl.output()).contains("WARNING (member, m3) Unreachable");
         assertThat(ctl.run("yes\n", "doctor", "--recover")).isOne();

@@ -34,6 +34,7 @@ import org.kvorum.api.member.RepairStatus;
 import org.kvorum.api.member.Replacement;
 import org.kvorum.api.member.RevisionTimes;
 import org.kvorum.api.member.SpaceStatus;
+import org.kvorum.api.member.StepProgress;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.KeyRange;
 import org.kvorum.embed.KvorumConfig;
@@ -56,6 +57,7 @@ final class KvorumProtoTest {
     private static final String REPORT_TEXT = """
             member_id: 18446744073709551615 state: BACKOFF detail: 'd' term: 2 applied_index: 3 revision: 4
             db_size_in_use_bytes: 5 cluster_id: 6 forced_out: 10 defragmentation: WAITING write_latency_ms: 11
+            snapshot_received_bytes: 13 snapshot_size_bytes: 14 step_error: 'e'
             replacements {key: 8 value {voter: true repairs: 12 time_seconds: 9}} pending_replacements
             """ + MEMBER_TEXT;
     private static final List<String> FLAGS =
@@ -234,7 +236,8 @@ final class KvorumProtoTest {
                         MaintenanceStatus.Defragmentation.WAITING,
                         flag.equals("has_free_space"),
                         11,
-                        flag.equals("declines_leadership")));
+                        flag.equals("declines_leadership")),
+                new StepProgress(13, 14, "e"));
     }
 
     private static void assertSame(Inspection inspection, String text) throws Exception {
