@@ -447,6 +447,13 @@
                   </filterset>
                 </copy>
                 <gzip src="${project.build.directory}/filtered/changelog" destfile="${kvorum.deb}/usr/share/doc/kvorum/changelog.gz"/>
+                <exec executable="${java.home}/bin/java" failonerror="true">
+                  <arg value="-XX:TieredStopAtLevel=1"/>
+                  <arg value="-cp"/>
+                  <arg value="${kvorum.home}/lib/utl/*:${kvorum.home}/lib/ctl/*:${kvorum.home}/bundle/*:${kvorum.home}/backup/*"/>
+                  <arg file="${project.basedir}/deb/ManPages.java"/>
+                  <arg file="${kvorum.deb}/usr/share"/>
+                </exec>
                 <mkdir dir="${kvorum.deb}/usr/bin"/>
                 <!-- a link without a target would be omitted -->
                 <copy todir="${kvorum.deb}/usr/share/kvorum/bin">

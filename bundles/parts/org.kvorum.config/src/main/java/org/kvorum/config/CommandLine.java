@@ -5,6 +5,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.kvorum.settings.Setting;
+import org.kvorum.text.Suggestions;
 
 /**
  * Parses arguments in Go's syntax: one dash or two, {@code -f=v} or {@code -f v}, and booleans without a value. The
@@ -37,7 +38,7 @@ record CommandLine(Map<String, String> given, List<String> rest, boolean help) {
                 return new CommandLine(given, List.of(), true);
             }
             var setting = Setting.named(name)
-                    .orElseThrow(() -> new IllegalArgumentException("flag provided but not defined: -" + name));
+                    .orElseThrow(() -> new IllegalArgumentException(undefined(name)));
             String value;
             if (equals >= 0) {
                 value = text.substring(equals + 1);
@@ -51,6 +52,13 @@ record CommandLine(Map<String, String> given, List<String> rest, boolean help) {
             given.put(name, checked(setting, value));
         }
         return new CommandLine(given, List.copyOf(args.subList(next, args.size())), false);
+    }
+
+    /** Returns etcd's line, and a second one with the nearest flags. etcd 3.7 has dropped the prefix of many flags. */
+    private static String undefined(String name) {
+        var flags = Setting.all().stream().filter(setting -> setting.group() != Setting.Group.REMOVED).map(Setting::flag).toList();
+        var question = Suggestions.question(name.replace('_', '-').replaceFirst("^experimental-(?=.)", ""), flags, "--");
+        return "flag provided but not defined: -" + name + (question.isEmpty() ? "" : "\n" + question);
     }
 
     private static String checked(Setting<?> setting, String value) {

@@ -11,7 +11,7 @@ import org.kvorum.cli.help.CommandTree;
 import org.kvorum.cli.help.VersionCommand;
 
 /** The commands of kvorumutl. */
-final class UtlCommands {
+public final class UtlCommands {
     private static final List<Flag> GLOBAL = List.of(
             Flag.text("write-out", "simple", "output format: simple, json, table or fields")
                     .taking("FORMAT")
@@ -22,7 +22,8 @@ final class UtlCommands {
 
     private UtlCommands() {}
 
-    static Commands commands() {
+    /** Returns the commands with their global flags. */
+    public static Commands commands() {
         return Commands.of("kvorumutl", tree(), GLOBAL);
     }
 

@@ -12,6 +12,9 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import java.util.Map;
+import java.io.ByteArrayInputStream;
+import java.util.zip.GZIPInputStream;
 
 /** Tests the archive and the Debian package without installing them. */
 final class ArchivesTest {
@@ -96,6 +99,19 @@ final class ArchivesTest {
         assertThat(programs).contains("kvorum");
         for (var program : programs) {
             assertThat(entry(laidDown, "./usr/bin/" + program).target()).isEqualTo("../share/kvorum/bin/" + program);
+        }
+    }
+
+    @Test
+    void packageHasAManPageAndACompletionForEachProgram() throws Exception {
+        var flags = Map.of("kvorum", "--backup-to", "kvorumctl", "--peer-urls", "kvorumutl", "--skip-hash-check");
+        for (var program : flags.entrySet()) {
+            var page = contentOf(laidDown, "/usr/share/man/man1/" + program.getKey() + ".1.gz");
+            try (var text = new GZIPInputStream(new ByteArrayInputStream(page))) {
+                assertThat(new String(text.readAllBytes(), StandardCharsets.UTF_8)).startsWith(".TH ").contains(program.getValue().replace("-", "\\-"));
+            }
+            var completion = contentOf(laidDown, "/usr/share/bash-completion/completions/" + program.getKey());
+            assertThat(new String(completion, StandardCharsets.UTF_8)).contains("complete -", program.getValue());
         }
     }
 
