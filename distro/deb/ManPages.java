@@ -91,10 +91,14 @@ final class ManPages {
             var line = lines.get(i);
             if (line.isEmpty()) {
                 text.append(".PP\n");
-            } else if (line.matches("[A-Z][^.]*:") && (i == 0 || lines.get(i - 1).isEmpty())) {
+            } else if (line.matches("[A-Z][^.]*:")
+                    && (i == 0 || lines.get(i - 1).isEmpty())) {
                 text.append(heading + " " + escape(line.substring(0, line.length() - 1)) + "\n");
-            } else if (line.matches("  \\S.*") && i + 1 < lines.size() && lines.get(i + 1).matches("    [^ -].*")) {
-                text.append(".TP\n\\fB" + escape(line.strip()) + "\\fR\n" + escape(lines.get(++i).strip()) + "\n");
+            } else if (line.matches("  \\S.*")
+                    && i + 1 < lines.size()
+                    && lines.get(i + 1).matches("    [^ -].*")) {
+                text.append(".TP\n\\fB" + escape(line.strip()) + "\\fR\n"
+                        + escape(lines.get(++i).strip()) + "\n");
             } else if (line.startsWith(" ")) {
                 text.append(".nf\n" + escape(line.substring(2)) + "\n.fi\n");
             } else {
@@ -128,6 +132,8 @@ final class ManPages {
 
     private static void completion(String name, String script) throws IOException {
         Files.writeString(
-                Files.createDirectories(share.resolve("bash-completion/completions")).resolve(name), script);
+                Files.createDirectories(share.resolve("bash-completion/completions"))
+                        .resolve(name),
+                script);
     }
 }

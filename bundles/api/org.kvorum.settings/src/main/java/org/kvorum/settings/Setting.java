@@ -503,8 +503,11 @@ public final class Setting<T> {
             "isolate-bundles",
             false,
             "Give each bundle its own class loader. Startup is slower, but libraries can be updated at" + " runtime.");
-    public static final Setting<Boolean> SHELL =
-            bool(KVORUM_PLATFORM, "shell", false, "Open the Gogo shell on the terminal; the member stops when the shell exits.");
+    public static final Setting<Boolean> SHELL = bool(
+            KVORUM_PLATFORM,
+            "shell",
+            false,
+            "Open the Gogo shell on the terminal; the member stops when the shell exits.");
     public static final Setting<String> SHELL_LISTEN = text(
             KVORUM_PLATFORM,
             "shell-listen",

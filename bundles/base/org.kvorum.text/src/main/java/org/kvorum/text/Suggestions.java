@@ -26,8 +26,10 @@ public final class Suggestions {
     /** Like {@link #of}, without the comma and the space. */
     public static String question(String word, Collection<String> names, String dashes) {
         String typed = word.toLowerCase(Locale.ROOT);
-        List<String> longer =
-                names.stream().filter(name -> name.toLowerCase(Locale.ROOT).startsWith(typed)).sorted().toList();
+        List<String> longer = names.stream()
+                .filter(name -> name.toLowerCase(Locale.ROOT).startsWith(typed))
+                .sorted()
+                .toList();
         List<String> near = longer.isEmpty() ? nearest(typed, names) : longer;
         return near.isEmpty() ? "" : "did you mean " + dashes + String.join(" or " + dashes, near) + "?";
     }

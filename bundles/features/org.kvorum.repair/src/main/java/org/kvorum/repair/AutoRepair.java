@@ -75,7 +75,13 @@ final class AutoRepair implements MemberExtension {
         hashes = check;
         var recovery = new RecoveryTask(context, member);
         var tasks = List.of(
-                recovery, check, new UnlistedMembers(context, member, membersFile), defragmentation, alarm, slowLeader);
+                new RepairLog(),
+                recovery,
+                check,
+                new UnlistedMembers(context, member, membersFile),
+                defragmentation,
+                alarm,
+                slowLeader);
         var next = new Supervisor(
                 context, member, tasks, maintenance, recovery::progress, check::isConfirmed, flags.token());
         supervisor = next;

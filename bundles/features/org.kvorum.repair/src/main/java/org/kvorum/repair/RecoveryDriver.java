@@ -37,6 +37,9 @@ final class RecoveryDriver {
     private static final Duration ROUND = Duration.ofMillis(200);
     private static final Duration REMINDER = Duration.ofSeconds(30);
 
+    /** For this long, it is not a reason for a warning that an empty member waits for the others. */
+    private static final Duration FIRST_START = Duration.ofMinutes(5);
+
     private final RepairContext context;
     private final RecoveringMember member;
     private final MembersFile membersFile;
@@ -340,7 +343,11 @@ final class RecoveryDriver {
         boolean due = !reason.equals(logged.reason()) || REMINDER.toNanos() < context.nanos() - logged.nanos();
         if (due && 2 <= poller.waited().toSeconds()) {
             logged = new Line(reason, context.nanos());
-            (state == State.BACKOFF || state == State.BLOCKED ? LOG.atError() : LOG.atWarn())
+            // The initial members of a new cluster are started one after another.
+            boolean normal = (state == State.EMPTY || state == State.BOOTSTRAP)
+                    && isBlank()
+                    && poller.waited().compareTo(FIRST_START) < 0;
+            (state == State.BACKOFF || state == State.BLOCKED ? LOG.atError() : normal ? LOG.atInfo() : LOG.atWarn())
                     .addKeyValue("reason", reason)
                     .addKeyValue("cause", cause)
                     .log("startup of this member is delayed");

@@ -37,8 +37,7 @@ record CommandLine(Map<String, String> given, List<String> rest, boolean help) {
             if (name.equals("help") || name.equals("h")) {
                 return new CommandLine(given, List.of(), true);
             }
-            var setting = Setting.named(name)
-                    .orElseThrow(() -> new IllegalArgumentException(undefined(name)));
+            var setting = Setting.named(name).orElseThrow(() -> new IllegalArgumentException(undefined(name)));
             String value;
             if (equals >= 0) {
                 value = text.substring(equals + 1);
@@ -56,8 +55,12 @@ record CommandLine(Map<String, String> given, List<String> rest, boolean help) {
 
     /** Returns etcd's line, and a second one with the nearest flags. etcd 3.7 has dropped the prefix of many flags. */
     private static String undefined(String name) {
-        var flags = Setting.all().stream().filter(setting -> setting.group() != Setting.Group.REMOVED).map(Setting::flag).toList();
-        var question = Suggestions.question(name.replace('_', '-').replaceFirst("^experimental-(?=.)", ""), flags, "--");
+        var flags = Setting.all().stream()
+                .filter(setting -> setting.group() != Setting.Group.REMOVED)
+                .map(Setting::flag)
+                .toList();
+        var question =
+                Suggestions.question(name.replace('_', '-').replaceFirst("^experimental-(?=.)", ""), flags, "--");
         return "flag provided but not defined: -" + name + (question.isEmpty() ? "" : "\n" + question);
     }
 

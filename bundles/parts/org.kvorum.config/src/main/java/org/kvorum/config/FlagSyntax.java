@@ -9,13 +9,13 @@ import java.util.Locale;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.kvorum.settings.FeatureGate;
 import org.kvorum.settings.MemberSettings;
 import org.kvorum.settings.Setting;
 import org.kvorum.text.GoDuration;
 import org.kvorum.text.GoInteger;
 import org.kvorum.text.Url;
-import java.util.stream.Stream;
-import org.kvorum.settings.FeatureGate;
 
 /** Converts between the values that operators write and the normalized text of {@link MemberSettings}. */
 public final class FlagSyntax {
@@ -104,8 +104,13 @@ public final class FlagSyntax {
             case DURATION -> "a duration with a unit, such as 500ms, 10s or 1h30m";
             case URLS -> "URLs separated by commas, such as http://10.0.0.1:2379";
             case ORIGINS -> "* or URLs separated by commas, such as https://example.com:443";
-            case GATES -> "NAME=true or NAME=false, separated by commas, with the names "
-                    + String.join(", ", Stream.of(FeatureGate.values()).map(FeatureGate::key).toList());
+            case GATES ->
+                "NAME=true or NAME=false, separated by commas, with the names "
+                        + String.join(
+                                ", ",
+                                Stream.of(FeatureGate.values())
+                                        .map(FeatureGate::key)
+                                        .toList());
         };
     }
 

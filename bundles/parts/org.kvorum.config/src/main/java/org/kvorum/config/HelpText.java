@@ -2,9 +2,9 @@
 package org.kvorum.config;
 
 import java.util.EnumSet;
-import org.kvorum.settings.Setting;
 import java.util.List;
 import java.util.Map;
+import org.kvorum.settings.Setting;
 
 /** The output of {@code --help}. */
 public final class HelpText {
@@ -16,7 +16,9 @@ public final class HelpText {
             Map.entry(Setting.ADVERTISE_CLIENT_URLS, "=http://10.0.0.1:2379"),
             Map.entry(Setting.LISTEN_PEER_URLS, "=http://10.0.0.1:2380"),
             Map.entry(Setting.INITIAL_ADVERTISE_PEER_URLS, "=http://10.0.0.1:2380"),
-            Map.entry(Setting.INITIAL_CLUSTER, "=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380"),
+            Map.entry(
+                    Setting.INITIAL_CLUSTER,
+                    "=m1=http://10.0.0.1:2380,m2=http://10.0.0.2:2380,m3=http://10.0.0.3:2380"),
             Map.entry(Setting.AUTO_COMPACTION_RETENTION, "=1h"),
             Map.entry(Setting.AUTO_REPAIR, ""),
             Map.entry(Setting.BACKUP_TO, "=s3://bucket/prefix"));
@@ -60,7 +62,8 @@ public final class HelpText {
                 Common flags, with example values for the first of three members:
                 """);
         for (var common : COMMON) {
-            text.append("  " + common.getKey() + common.getValue() + "\n    " + common.getKey().help() + "\n");
+            text.append("  " + common.getKey() + common.getValue() + "\n    "
+                    + common.getKey().help() + "\n");
         }
         text.append("\nAll flags follow with their defaults: first those that only Kvorum has, then those of etcd.\n");
         for (var group : EnumSet.complementOf(EnumSet.of(Setting.Group.REMOVED))) {

@@ -160,7 +160,9 @@ final class Validation {
     }
 
     private void oneOf(Setting<String> setting, String message, List<String> words) {
-        require(words.contains(settings.text(setting)), message + "\"" + settings.text(setting) + "\"" + FlagSyntax.expecting(String.join(" or ", words)));
+        require(
+                words.contains(settings.text(setting)),
+                message + "\"" + settings.text(setting) + "\"" + FlagSyntax.expecting(String.join(" or ", words)));
     }
 
     /** Checks a number of hours or revisions, or a duration. */
@@ -174,7 +176,10 @@ final class Validation {
         } catch (IllegalArgumentException e) {
             valid = false;
         }
-        require(valid, "error parsing CompactionRetention: invalid value \"" + text + "\"" + FlagSyntax.expecting("a number of hours or revisions, or a duration such as 30m"));
+        require(
+                valid,
+                "error parsing CompactionRetention: invalid value \"" + text + "\""
+                        + FlagSyntax.expecting("a number of hours or revisions, or a duration such as 30m"));
     }
 
     private void gates() {

@@ -2,12 +2,12 @@
 package org.kvorum.config;
 
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.kvorum.settings.Setting;
 import org.kvorum.text.Suggestions;
-import java.util.LinkedHashMap;
 
 /** Reads flags from environment variables: {@code ETCD_DATA_DIR} sets {@code --data-dir}. */
 final class Variables {
@@ -66,7 +66,8 @@ final class Variables {
     private static Notice unrecognized(String variable, String value) {
         var fields = new LinkedHashMap<String, Object>();
         fields.put("environment-variable", variable + "=" + value);
-        var near = Suggestions.nearest(variable, Setting.configurable().stream().map(Variables::name).toList());
+        var near = Suggestions.nearest(
+                variable, Setting.configurable().stream().map(Variables::name).toList());
         // a known variable is also reported if it is empty
         if (!near.isEmpty() && !near.contains(variable)) {
             fields.put("hint", "did you mean " + String.join(" or ", near) + "?");

@@ -9,11 +9,11 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.settings.Setting;
+import org.kvorum.text.Suggestions;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
-import org.kvorum.text.Suggestions;
 
 /**
  * Parses a configuration file. Its keys are the names of flags in upper or lower case, except for TLS, discovery and
@@ -64,7 +64,8 @@ final class YamlFile {
         inAnyCase(keys).forEach((key, value) -> {
             var near = known.contains(key) ? List.<String>of() : Suggestions.nearest(key.replace('_', '-'), known);
             if (!near.isEmpty()) {
-                notices.add(Notice.warn("ignoring an unknown key in the configuration file",
+                notices.add(Notice.warn(
+                        "ignoring an unknown key in the configuration file",
                         Map.of("key", parent + key, "hint", "did you mean " + String.join(" or ", near) + "?")));
             } else if (value instanceof Map<?, ?> section) {
                 warnOfTypos(section, parent + key + "/", notices);

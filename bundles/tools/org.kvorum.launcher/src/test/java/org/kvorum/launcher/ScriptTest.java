@@ -402,4 +402,20 @@ class ScriptTest {
         assertThat(ended.status()).isEqualTo(1);
         assertThat(ended.err()).startsWith("kvorum: needs a JDK 17 or newer");
     }
+
+    @Test
+    void linesHaveAPriorityOnlyIfTheUnitAsksAndStandardErrorIsTheJournal() throws Exception {
+        run(Map.of(), "--version");
+        var file = Files.readAttributes(home.resolve("err"), "unix:dev,ino");
+        var stream = file.get("dev") + ":" + file.get("ino");
+
+        assertThat(run(Map.of("KVORUM_JOURNAL", "yes", "JOURNAL_STREAM", stream), "stray")
+                        .err())
+                .startsWith("<6>{")
+                .contains("\n<4>{\"level\":\"warn\"");
+        assertThat(run(Map.of("JOURNAL_STREAM", stream), "stray").err()).startsWith("{");
+        assertThat(run(Map.of("KVORUM_JOURNAL", "yes", "JOURNAL_STREAM", "1:1"), "stray")
+                        .err())
+                .startsWith("{");
+    }
 }

@@ -3,18 +3,18 @@ package org.kvorum.itests.published;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import java.util.Map;
-import java.io.ByteArrayInputStream;
-import java.util.zip.GZIPInputStream;
 
 /** Tests the archive and the Debian package without installing them. */
 final class ArchivesTest {
@@ -108,7 +108,9 @@ final class ArchivesTest {
         for (var program : flags.entrySet()) {
             var page = contentOf(laidDown, "/usr/share/man/man1/" + program.getKey() + ".1.gz");
             try (var text = new GZIPInputStream(new ByteArrayInputStream(page))) {
-                assertThat(new String(text.readAllBytes(), StandardCharsets.UTF_8)).startsWith(".TH ").contains(program.getValue().replace("-", "\\-"));
+                assertThat(new String(text.readAllBytes(), StandardCharsets.UTF_8))
+                        .startsWith(".TH ")
+                        .contains(program.getValue().replace("-", "\\-"));
             }
             var completion = contentOf(laidDown, "/usr/share/bash-completion/completions/" + program.getKey());
             assertThat(new String(completion, StandardCharsets.UTF_8)).contains("complete -", program.getValue());

@@ -17,6 +17,7 @@ import org.kvorum.api.transport.Transport;
 import org.kvorum.raft.ConfChange;
 import org.kvorum.raft.ConfChangeType;
 import org.kvorum.raft.Message;
+import org.kvorum.support.LoggedNames;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -73,6 +74,7 @@ public final class Peers {
         } catch (IOException e) {
             throw new StartException("cannot serve peer requests: " + e.getMessage(), e);
         }
+        LoggedNames.register(remotes);
         membership.members().forEach(this::add);
         remotes.stream()
                 .filter(member -> member.id() != memberId)

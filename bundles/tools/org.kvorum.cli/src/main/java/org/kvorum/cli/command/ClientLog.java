@@ -10,7 +10,10 @@ import org.kvorum.cli.text.BufferedOutput;
 import org.kvorum.cli.text.GoJson;
 import org.kvorum.text.Json;
 
-/** The log of the client: one line of JSON for each event, in the format of etcd's client. At a terminal, only warnings and errors are written, as plain text. */
+/**
+ * The log of the client: one line of JSON for each event, in the format of etcd's client. At a terminal, only warnings
+ * and errors are written, as plain text.
+ */
 public final class ClientLog {
     private static final String TIME = "yyyy-MM-dd'T'HH:mm:ss.SSSSSSXX";
 

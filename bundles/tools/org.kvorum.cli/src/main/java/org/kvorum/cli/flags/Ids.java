@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.cli.flags;
 
+import java.util.OptionalLong;
 import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.text.GoQuote;
-import java.util.OptionalLong;
 
 /** Reads IDs from arguments and flags: hexadecimal numbers. */
 public final class Ids {

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.cli.subcommand.member;
 
+import java.util.List;
 import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.command.Invocation;
 import org.kvorum.cli.flags.Ids;
+import org.kvorum.cli.text.GoQuote;
 import org.kvorum.cli.text.Hex;
+import org.kvorum.proto.etcdserverpb.Member;
 import org.kvorum.proto.etcdserverpb.MemberListRequest;
 import org.kvorum.proto.etcdserverpb.MemberListResponse;
-import java.util.List;
-import org.kvorum.cli.text.GoQuote;
-import org.kvorum.proto.etcdserverpb.Member;
 
 /** The argument that selects a member: its name, or its ID in hexadecimal. */
 final class MemberArgument {
@@ -31,16 +31,24 @@ final class MemberArgument {
         var id = Ids.member(text);
         // a member that has not started has no name
         var matches = members.stream()
-                .filter(member -> (!text.isEmpty() && member.getName().equals(text)) || (id.isPresent() && member.getID() == id.getAsLong()))
+                .filter(member -> (!text.isEmpty() && member.getName().equals(text))
+                        || (id.isPresent() && member.getID() == id.getAsLong()))
                 .toList();
         if (matches.size() > 1) {
-            var choices = matches.stream().map(member -> unambiguous(member, members) + " for " + GoQuote.quote(member.getName())).toList();
-            throw CommandFailure.badArguments(GoQuote.quote(text) + " matches several members; use the ID " + String.join(" or ", choices));
+            var choices = matches.stream()
+                    .map(member -> unambiguous(member, members) + " for " + GoQuote.quote(member.getName()))
+                    .toList();
+            throw CommandFailure.badArguments(
+                    GoQuote.quote(text) + " matches several members; use the ID " + String.join(" or ", choices));
         }
         if (matches.size() == 1) {
             return matches.get(0).getID();
         }
-        var names = members.stream().map(Member::getName).filter(name -> !name.isEmpty()).sorted().toList();
+        var names = members.stream()
+                .map(Member::getName)
+                .filter(name -> !name.isEmpty())
+                .sorted()
+                .toList();
         return id.orElseThrow(() -> CommandFailure.badArguments(GoQuote.quote(text)
                 + " is neither a hexadecimal ID nor the name of a member (" + String.join(", ", names) + ")"));
     }

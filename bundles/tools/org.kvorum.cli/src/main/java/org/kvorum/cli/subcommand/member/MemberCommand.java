@@ -11,7 +11,6 @@ import org.kvorum.cli.command.Invocation;
 import org.kvorum.cli.command.Manual;
 import org.kvorum.cli.command.Subcommand;
 import org.kvorum.cli.flags.Consistency;
-import org.kvorum.cli.flags.Ids;
 import org.kvorum.cli.reply.MemberListReply;
 import org.kvorum.cli.reply.MembersReply;
 import org.kvorum.cli.text.Hex;
@@ -108,10 +107,8 @@ public final class MemberCommand {
     private static int update(Invocation call) {
         var urls = peerUrls(call);
         long id = MemberArgument.id(call);
-        var request = MemberUpdateRequest.newBuilder()
-                .setID(id)
-                .addAllPeerURLs(urls)
-                .build();
+        var request =
+                MemberUpdateRequest.newBuilder().setID(id).addAllPeerURLs(urls).build();
         var response = call.ask(ApiMethod.MEMBER_UPDATE, MemberUpdateResponse.parser(), request);
         call.show(MembersReply.of(
                 response,

@@ -7,7 +7,6 @@ import org.kvorum.cli.command.CommandHandler;
 import org.kvorum.cli.command.Invocation;
 import org.kvorum.cli.command.Manual;
 import org.kvorum.cli.command.Subcommand;
-import org.kvorum.cli.flags.Ids;
 import org.kvorum.cli.reply.ConfirmationReply;
 import org.kvorum.cli.text.Hex;
 import org.kvorum.proto.etcdserverpb.MoveLeaderRequest;

@@ -11,7 +11,14 @@ import org.kvorum.cli.CommandFailure;
 import org.kvorum.proto.etcdserverpb.Member;
 
 final class MemberArgumentTest {
-    private static final List<Member> MEMBERS = List.of(member(0xa1, "m1"), member(0xb2, "db"), member(-1, "a1"), member(4, "twin"), member(5, "twin"), member(6, ""), member(7, "7"));
+    private static final List<Member> MEMBERS = List.of(
+            member(0xa1, "m1"),
+            member(0xb2, "db"),
+            member(-1, "a1"),
+            member(4, "twin"),
+            member(5, "twin"),
+            member(6, ""),
+            member(7, "7"));
 
     private static Member member(long id, String name) {
         return Member.newBuilder().setID(id).setName(name).build();
@@ -24,8 +31,16 @@ final class MemberArgumentTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"a1,use the ID 0a1 for \"m1\" or ffffffffffffffff for \"a1\"", "twin,matches several", "m9,is neither", "'',is neither", "+4,is neither"})
+    @CsvSource({
+        "a1,use the ID 0a1 for \"m1\" or ffffffffffffffff for \"a1\"",
+        "twin,matches several",
+        "m9,is neither",
+        "'',is neither",
+        "+4,is neither"
+    })
     void anAmbiguousOrUnknownNameIsRefused(String text, String error) {
-        assertThatThrownBy(() -> MemberArgument.id(text, MEMBERS)).isInstanceOfSatisfying(CommandFailure.class, failure -> assertThat(failure.text()).contains(error));
+        assertThatThrownBy(() -> MemberArgument.id(text, MEMBERS))
+                .isInstanceOfSatisfying(CommandFailure.class, failure -> assertThat(failure.text())
+                        .contains(error));
     }
 }
