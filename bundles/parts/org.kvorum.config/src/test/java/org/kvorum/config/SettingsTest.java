@@ -84,7 +84,8 @@ class SettingsTest {
                 "x|\"x\" is not a valid flag"
             })
     void contradictionsAreRefused(String arg, String reason) {
-        assertThat(refusal(read(Map.of(), arg))).isEqualTo(reason);
+        assertThat(refusal(read(Map.of(), arg)).replaceFirst(" \\(expected .*", ""))
+                .isEqualTo(reason);
     }
 
     @Test

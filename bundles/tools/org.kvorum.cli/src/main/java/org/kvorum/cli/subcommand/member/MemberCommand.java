@@ -56,17 +56,17 @@ public final class MemberCommand {
                         flag("learner", "add it as a non-voting learner")),
                 Subcommand.of(
                         Manual.of("promote", MemberArgument.NAME, "Promote a learner to a voting member")
-                                .examples("kvorumctl member promote n4"),
+                                .examples("kvorumctl member promote m2"),
                         MemberCommand::promote),
                 Subcommand.of(
                         Manual.of("update", MemberArgument.NAME, "Change the peer URLs of a member")
-                                .examples("kvorumctl member update n2 --peer-urls http://10.0.0.9:2380"),
+                                .examples("kvorumctl member update m2 --peer-urls http://10.0.0.9:2380"),
                         MemberCommand::update,
                         text("peer-urls", "", "peer URLs of the member").taking("URL,...")),
                 Subcommand.of(
                         Manual.of("remove", MemberArgument.NAME, "Remove a member")
                                 .examples("""
-                                        kvorumctl member remove n3
+                                        kvorumctl member remove m2
                                         kvorumctl member remove 8e9e05c52164694d
                                         """),
                         MemberCommand::remove));

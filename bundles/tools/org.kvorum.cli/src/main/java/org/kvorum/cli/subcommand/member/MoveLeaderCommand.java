@@ -22,7 +22,7 @@ public final class MoveLeaderCommand implements CommandHandler {
                 Manual.of("move-leader", MemberArgument.NAME, "Transfer leadership to another member")
                         .details("One of the --endpoints has to be the current leader.")
                         .examples("""
-                                kvorumctl move-leader n2
+                                kvorumctl move-leader m2
                                 kvorumctl --endpoints n1:2379,n2:2379,n3:2379 move-leader 8e9e05c52164694d
                                 """),
                 new MoveLeaderCommand());
