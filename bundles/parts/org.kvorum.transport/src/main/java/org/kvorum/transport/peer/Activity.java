@@ -49,7 +49,10 @@ public final class Activity {
 
     void writerLost(String what) {
         writers--;
-        failed(what);
+        // Requests replace the stream, and show whether the peer still receives messages.
+        if (readers == 0) {
+            failed(what);
+        }
     }
 
     /** Sets the metric again, because its registry may have been replaced. */

@@ -32,6 +32,9 @@ final class ActivityTest {
         activity.failed("an old request has timed out");
         assertShown(1, 1);
 
+        activity.writerLost("it cannot connect to this member");
+        assertShown(1, 1);
+
         activity.readerLost("it has sent nothing");
         assertShown(0, 2);
     }
