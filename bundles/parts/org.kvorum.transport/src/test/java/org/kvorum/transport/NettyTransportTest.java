@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
@@ -283,17 +284,18 @@ final class NettyTransportTest {
         var ofA = new SeriesRegistry(new SystemEnvironment());
         var ofB = new SeriesRegistry(new SystemEnvironment());
         try (var a = Node.patient(0xa, directory, ofA);
-                var b = Node.patient(0xb, directory, ofB);
-                var silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
-            a.transport.addPeer(b.id, List.of("http://127.0.0.1:" + silent.getLocalPort()));
-            a.heartbeat(b, 1);
-            var connection = silent.accept();
-            while (connection.getInputStream().read() != 'P') {
-                connection.close();
+                var b = Node.patient(0xb, directory, ofB)) {
+            Socket connection;
+            try (var silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+                a.transport.addPeer(b.id, List.of("http://127.0.0.1:" + silent.getLocalPort()));
+                a.heartbeat(b, 1);
                 connection = silent.accept();
+                while (connection.getInputStream().read() != 'P') {
+                    connection.close();
+                    connection = silent.accept();
+                }
             }
             // The POST stays without a response while the streams come up.
-            silent.close();
             a.transport.updatePeer(b.id, List.of(b.url()));
             b.transport.addPeer(a.id, List.of(a.url()));
             Await.until("both read a stream", () -> Stream.of(ofA, ofB).allMatch(metrics -> metrics.page(null)
