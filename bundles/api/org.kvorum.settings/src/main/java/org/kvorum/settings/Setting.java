@@ -529,6 +529,11 @@ public final class Setting<T> {
             "auto-promote-learners",
             false,
             "Promote learners to voting members as soon as they have caught up.");
+    public static final Setting<Long> LEADER_PRIORITY = number(
+            KVORUM_CLUSTER,
+            "leader-priority",
+            1,
+            "Leadership is transferred to the healthy voting member with the highest priority. With 0, this member leads only while no other member can.");
     public static final Setting<Boolean> AUTO_REPAIR = bool(
             KVORUM_CLUSTER,
             "auto-repair",

@@ -114,6 +114,8 @@ final class Validation {
     }
 
     private void timing() {
+        long priority = settings.get(Setting.LEADER_PRIORITY);
+        require(priority >= 0, "--leader-priority must be >=0 (set to " + priority + ")");
         long heartbeat = settings.get(Setting.HEARTBEAT_INTERVAL);
         long election = settings.get(Setting.ELECTION_TIMEOUT);
         require(heartbeat > 0, "--heartbeat-interval must be >0 (set to " + heartbeat + "ms)");

@@ -26,6 +26,7 @@ import org.kvorum.raft.Message;
 import org.kvorum.server.admission.Admission;
 import org.kvorum.server.apply.Applier;
 import org.kvorum.server.auth.Logins;
+import org.kvorum.server.cluster.LeaderPriority;
 import org.kvorum.server.cluster.LiveMemberGuard;
 import org.kvorum.server.cluster.MemberQueries;
 import org.kvorum.server.cluster.RaftPeerHandler;
@@ -82,6 +83,7 @@ final class MemberAssembly {
     private final LeaseExpiry leaseExpiry;
     private final RevisionClock revisionClock;
     private final Extensions extensions;
+    private final RecoveryRequests recoveries;
     private final List<EventLoop> extensionLoops = new CopyOnWriteArrayList<>();
 
     final MemberRuntime runtime;
@@ -159,7 +161,7 @@ final class MemberAssembly {
                 data.memberId(), data.membership()::member, raft.peers::client, loops.raft(), resources.random());
         roles = newRoles(leases, questions);
 
-        var recoveries = new RecoveryRequests(
+        recoveries = new RecoveryRequests(
                 extensions.recovery(),
                 runtime,
                 data.memberId(),
@@ -378,6 +380,8 @@ final class MemberAssembly {
             new CpuMonitor(delays.get(), watchdogLoop, runtime.ticker(), runtime.metrics()).start();
         }
         storage.startScrub();
+        new LeaderPriority(runtime, member, raft.peers::client, recoveries::report, raft.consensus::transferLeadership)
+                .start();
         return cluster.start(extensions.recovery().isEmpty());
     }
 

@@ -88,7 +88,8 @@ final class InspectionCodec {
                 .string(10, status.storageVersion())
                 .varint(11, status.dbSizeBytes())
                 .varint(12, status.dbSizeInUseBytes())
-                .varint(13, status.quotaBytes());
+                .varint(13, status.quotaBytes())
+                .varint(14, status.leaderPriority());
     }
 
     private static void write(WireWriter out, RepairStatus repairs) {
@@ -211,7 +212,8 @@ final class InspectionCodec {
                 findNumber(11, in),
                 findNumber(12, in),
                 findNumber(13, in),
-                List.of());
+                List.of(),
+                findNumber(14, in));
     }
 
     private static RepairStatus repairs(Bytes in) {

@@ -13,7 +13,8 @@ import org.kvorum.api.member.MemberStatus;
 
 final class ClusterViewTest {
     private static MemberStatus status(long id, long committed, long applied) {
-        return new MemberStatus(id, 1, 2, 1, false, committed, applied, 1, "", "", 0, 0, 0, List.of());
+        return new MemberStatus(
+                id, 1, 2, 1, false, committed, applied, 1, "", "", 0, 0, 0, List.of(), MemberStatus.DEFAULT_PRIORITY);
     }
 
     private static Map<Long, Inspection> responses(MemberStatus first, MemberStatus second) {

@@ -82,7 +82,8 @@ record Scrape(MetricsPage metrics, Optional<ClockOffset> clock, Optional<Duratio
                 metrics.number("etcd_mvcc_db_total_size_in_bytes"),
                 metrics.number("etcd_mvcc_db_total_size_in_use_in_bytes"),
                 metrics.number("etcd_server_quota_backend_bytes"),
-                List.of());
+                List.of(),
+                MemberStatus.DEFAULT_PRIORITY);
     }
 
     /** Returns the members, of which the metrics have only the ids. */

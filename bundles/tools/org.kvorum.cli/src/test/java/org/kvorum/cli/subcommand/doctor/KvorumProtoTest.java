@@ -150,12 +150,12 @@ final class KvorumProtoTest {
 
     @Test
     void everyFieldForPeersHasItsNumber() throws Exception {
-        var status = new MemberStatus(1, 2, 3, 4, true, 5, 6, 7, "3.7.0", "3.6.0", 8, 9, -1, List.of());
+        var status = new MemberStatus(1, 2, 3, 4, true, 5, 6, 7, "3.7.0", "3.6.0", 8, 9, -1, List.of(), 10);
         for (var flag : FLAGS) {
             assertSame(Inspection.forPeers(Optional.of(status), Optional.of(report(flag, 7))), """
                     status {member_id: 1 cluster_id: 2 term: 3 leader: 4 learner: true committed_index: 5
                             applied_index: 6 revision: 7 cluster_version: '3.7.0' storage_version: '3.6.0'
-                            db_size_bytes: 8 db_size_in_use_bytes: 9 quota_bytes: -1}
+                            db_size_bytes: 8 db_size_in_use_bytes: 9 quota_bytes: -1 leader_priority: 10}
                     report {%s token_checksum: 7 %s: true} repairs {} space {} backup {}
                     build {version: '%s' commit: '%s'}
                     """.formatted(
