@@ -44,7 +44,8 @@ export function lag(one) {
   const {behind} = one;
   const progress = diagnosed(one)?.progress;
   if (progress) {
-    return html`${progress.text}${bar(`Repair progress of ${one.name}`, progress.done / progress.total, 'warn')}`;
+    return html`<span title=${progress.text}>${Math.floor((100 * progress.done) / progress.total)}% received</span>
+      ${bar(`Repair progress of ${one.name}`, progress.done / progress.total, 'warn')}`;
   }
   if (behind === undefined || !state.cluster.leader) {
     return '–';

@@ -85,6 +85,11 @@ final class HostChecks {
                         "Use a faster or dedicated disk. WAL fsync latency should be below 10 ms.")));
     }
 
+    private boolean isCatchingUp(long id) {
+        return roster.members().stream()
+                .anyMatch(member -> member.id() == id && member.condition() == MemberState.Condition.REPAIRING);
+    }
+
     /** Checks only connections to members that respond: one that is down has its own finding. */
     private void network(Observation seen, Measurements measured) {
         var missing = new ArrayList<Long>();
@@ -99,6 +104,8 @@ final class HostChecks {
                 slow.add(FindingFormat.time(time) + " to " + roster.name(other.id()));
             }
         }
+        // A new learner knows only the leader until it has the member list from its snapshot.
+        missing.removeIf(other -> isCatchingUp(other) || isCatchingUp(seen.id()));
         if (!missing.isEmpty()) {
             findings.add(new Finding(
                     WARNING,

@@ -102,6 +102,20 @@ final class DiagnosisSummaryTest {
     }
 
     @Test
+    void repairIsNoNetworkOrEndpointProblem() {
+        var learner = three().replacing(3).reported(3, State.REPAIRING).with(3, m -> {
+            m.answers = true;
+            m.unreached.add(2L);
+        });
+        var pending = three().vacated(3)
+                .step(3, State.REPAIRING, false, StepProgress.NONE)
+                .failing("http://m3");
+
+        assertThat(learner.diagnosis().findings()).extracting(Finding::topic).doesNotContain(Finding.Topic.NETWORK);
+        assertThat(pending.diagnosis().findings()).extracting(Finding::topic).containsExactly(Finding.Topic.REPAIR);
+    }
+
+    @Test
     void failingStepShowsItsErrorDuringBackoffAndRetry() {
         for (var state : List.of(State.REPAIRING, State.BLOCKED)) {
             for (var scene : List.of(three(), three().vacated(3), three().replacing(3))) {
