@@ -243,6 +243,19 @@
       <classifier>linux-x86_64</classifier>
       <scope>runtime</scope>
     </dependency>
+    <!-- "provided" hides them from the resolver: both fragments of BoringSSL have the same name and version -->
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport-native-epoll</artifactId>
+      <classifier>linux-aarch_64</classifier>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-tcnative-boringssl-static</artifactId>
+      <classifier>linux-aarch_64</classifier>
+      <scope>provided</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -332,6 +345,9 @@
                 <copy file="${org.kvorum:org.kvorum.backup:jar}" tofile="${kvorum.home}/backup/org.kvorum.backup-${project.version}.jar"/>
                 <copy file="${org.kvorum:org.kvorum.backup.s3:jar}" tofile="${kvorum.home}/backup/org.kvorum.backup.s3-${project.version}.jar"/>
                 <copy file="${com.github.luben:zstd-jni:jar}" tofile="${kvorum.home}/backup/zstd-jni-${zstd.version}.jar"/>
+                <!-- on ARM64, the launcher installs these instead of the fragments for x86-64 -->
+                <copy file="${io.netty:netty-transport-native-epoll:jar:linux-aarch_64}" todir="${kvorum.home}/lib/aarch64"/>
+                <copy file="${io.netty:netty-tcnative-boringssl-static:jar:linux-aarch_64}" todir="${kvorum.home}/lib/aarch64"/>
                 <copy file="${org.kvorum:org.kvorum.launcher:jar}" tofile="${kvorum.home}/lib/org.kvorum.launcher.jar"/>
                 <copy file="${org.apache.felix:org.apache.felix.framework:jar}" tofile="${kvorum.home}/lib/org.apache.felix.framework.jar"/>
                 <!--
@@ -342,6 +358,7 @@
                   <fileset dir="${kvorum.home}" includes="lib/*.jar"/>
                   <fileset dir="${kvorum.home}" includes="bundle/*.jar"/>
                   <fileset dir="${kvorum.home}" includes="platform/*.jar"/>
+                  <fileset dir="${kvorum.home}" includes="lib/aarch64/*.jar"/>
                 </path>
                 <manifestclasspath property="kvorum.classes" jarfile="${kvorum.home}/lib/kvorum.jar">
                   <classpath refid="classes"/>
@@ -484,7 +501,6 @@
               <goal>list</goal>
             </goals>
             <configuration>
-              <includeScope>runtime</includeScope>
               <outputAbsoluteArtifactFilename>true</outputAbsoluteArtifactFilename>
               <outputFile>${project.build.directory}/artifacts.txt</outputFile>
             </configuration>

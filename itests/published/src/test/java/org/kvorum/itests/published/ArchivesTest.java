@@ -55,7 +55,7 @@ final class ArchivesTest {
     @Test
     void bothHaveEveryBundleOfTheDistribution() throws Exception {
         var home = Distribution.HOME;
-        for (var directory : List.of("backup", "bundle", "platform")) {
+        for (var directory : List.of("backup", "bundle", "lib/aarch64", "platform")) {
             try (var jars = Files.newDirectoryStream(home.resolve(directory))) {
                 for (var jar : jars) {
                     var bytes = Files.readAllBytes(jar);

@@ -52,6 +52,16 @@ final class FeaturesTest {
     }
 
     @Test
+    void arm64HasAFeatureWithTheSameNativeCode() throws Exception {
+        var forX86 = artifactsOf(Distribution.bundles())
+                .filter(artifact -> artifact.isBoringSsl() || !artifact.classifier().isEmpty());
+        var listed = elements(forX86).replace("x86_64", "aarch_64");
+        new Listing(FEATURES, "The native code for ARM64. -->\n", "    <!-- end of ARM64 -->").isNow(listed);
+        assertThat(elements(artifactsOf(Distribution.aarch64())).lines())
+                .containsExactlyElementsOf(listed.lines().filter(line -> line.contains("aarch_64")).toList());
+    }
+
+    @Test
     void everyOwnBundleOfThePlatformAndTheBackupIsInAFeature() throws Exception {
         assertThat(FEATURES)
                 .content()
@@ -124,7 +134,7 @@ final class FeaturesTest {
 
     /** Reads the dependencies that the distribution has listed, by the name of the jar. */
     private static Map<String, Artifact> artifacts() throws IOException {
-        var line = Pattern.compile("^ +([^: ]+):([^:]+):jar:(?:([^:]+):)?([^:]+):(?:compile|runtime)\\b");
+        var line = Pattern.compile("^ +([^: ]+):([^:]+):jar:(?:([^:]+):)?([^:]+):(?:compile|runtime|provided)\\b");
         var found = new TreeMap<String, Artifact>();
         for (var text : Files.readAllLines(Distribution.TARGET.resolve("artifacts.txt"))) {
             var match = line.matcher(text);
