@@ -9,7 +9,7 @@ metadata:
   {{- include "kvorum.metadata" (dict "root" $) | nindent 2 }}
 spec:
   podSelector: {{ $members }}
-  # Outgoing connections stay open, for DNS, the backup target and tracing.
+  # Outgoing connections stay open, for DNS, object storage and tracing.
   policyTypes: [Ingress]
   ingress:
     - ports: [{port: 2379}, {port: 2380}]

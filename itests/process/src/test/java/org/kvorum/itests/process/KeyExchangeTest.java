@@ -36,7 +36,7 @@ final class KeyExchangeTest {
     @ParameterizedTest
     @CsvSource({"auto, false, true", "auto, true, false", "boringssl, true, true", "jdk, false, false"})
     void onlyBoringSslIsPostQuantum(String provider, boolean certificates, boolean hybrid) throws Exception {
-        try (var member = member(certificates, "--tls-provider=" + provider)) {
+        try (var member = member(certificates, "--tls-provider=" + provider, "--initial-cluster=default=" + url(ports[2]))) {
             member.start();
             int expected = hybrid ? X25519MLKEM768 : X25519;
             assertThat(negotiated(ports[0])).as("client port").isEqualTo(expected);
@@ -48,8 +48,8 @@ final class KeyExchangeTest {
     @Test
     void aMemberOffersItsPeersOnlyClassicalGroups() throws Exception {
         try (var peer = new ServerSocket(0, 0, LOOPBACK);
-                var member =
-                        member(false, "--initial-cluster=default=" + url(ports[2]) + ",b=" + url(peer.getLocalPort()))) {
+                var member = member(
+                        false, "--initial-cluster=default=" + url(ports[2]) + ",b=" + url(peer.getLocalPort()))) {
             peer.setSoTimeout(240_000);
             member.spawn();
             try (var connection = peer.accept()) {
@@ -66,11 +66,10 @@ final class KeyExchangeTest {
         }
     }
 
-    private MemberProcess member(boolean clientCertificates, String flag) {
+    private MemberProcess member(boolean clientCertificates, String... more) {
         var authority = TestCertificates.authority(directory, "ca");
         var own = authority.issue("member", "127.0.0.1");
         var flags = new ArrayList<>(List.of(
-                flag,
                 "--data-dir=" + directory.resolve("data"),
                 "--listen-client-urls=" + url(ports[0]),
                 "--advertise-client-urls=" + url(ports[0]),
@@ -82,6 +81,7 @@ final class KeyExchangeTest {
                 "--peer-cert-file=" + own.certificateFile(),
                 "--peer-key-file=" + own.keyFile(),
                 "--peer-trusted-ca-file=" + authority.file()));
+        flags.addAll(List.of(more));
         if (clientCertificates) {
             flags.addAll(List.of("--client-cert-auth", "--trusted-ca-file=" + authority.file()));
         }

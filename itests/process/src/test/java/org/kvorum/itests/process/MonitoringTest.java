@@ -44,7 +44,9 @@ final class MonitoringTest {
         for (var panel : list(dashboard, "panels")) {
             panels.put(
                     text(panel, "title"),
-                    list(panel, "targets").stream().map(target -> text(target, "expr")).toList());
+                    list(panel, "targets").stream()
+                            .map(target -> text(target, "expr"))
+                            .toList());
         }
         return panels;
     }
@@ -82,7 +84,8 @@ final class MonitoringTest {
             var instance = URI.create(url).getAuthority();
             prometheus = "127.0.0.1:" + FreePorts.of(1)[0];
             // Prometheus is also a target of the member's job, as with a job for all pods.
-            var config = Files.writeString(directory.resolve("prometheus.yml"), """
+            var config = Files.writeString(
+                    directory.resolve("prometheus.yml"), """
                     global: {scrape_interval: 1s}
                     rule_files: ['%s']
                     scrape_configs:

@@ -54,11 +54,13 @@ final class FeaturesTest {
     @Test
     void arm64HasAFeatureWithTheSameNativeCode() throws Exception {
         var forX86 = artifactsOf(Distribution.bundles())
-                .filter(artifact -> artifact.isBoringSsl() || !artifact.classifier().isEmpty());
+                .filter(artifact ->
+                        artifact.isBoringSsl() || !artifact.classifier().isEmpty());
         var listed = elements(forX86).replace("x86_64", "aarch_64");
         new Listing(FEATURES, "The native code for ARM64. -->\n", "    <!-- end of ARM64 -->").isNow(listed);
         assertThat(elements(artifactsOf(Distribution.aarch64())).lines())
-                .containsExactlyElementsOf(listed.lines().filter(line -> line.contains("aarch_64")).toList());
+                .containsExactlyElementsOf(
+                        listed.lines().filter(line -> line.contains("aarch_64")).toList());
     }
 
     @Test

@@ -76,8 +76,8 @@ final class ChartTest {
             strings = {
                 "replicaCount=0",
                 "replicas=3",
-"image.digest=latest",
-"pdb.minAvailable=most",
+                "image.digest=latest",
+                "pdb.minAvailable=most",
                 "antiAffinity=hard",
                 "tls.peer.issuerRef.nme=ca",
                 "backup.retention.age=30d",
@@ -94,11 +94,11 @@ final class ChartTest {
         "backup.restoreIfEmpty=true, need backup.target",
         "'backup.target=s3://b,backup.recipients={age1a},backup.restoreIfEmpty=true', need backup.identitySecretName",
         "serviceAccount.annotations.role=arn, needs serviceAccount.create",
-"'persistence.enabled=false,replicaCount=2', lose their quorum permanently",
-"pdb.maxUnavailable=2, eviction of 2 of 3 members",
-"pdb.maxUnavailable=34%, eviction of 2 of 3 members",
-"'pdb.minAvailable=2,replicaCount=5', eviction of 3 of 5 members",
-"'pdb.minAvailable=2,pdb.maxUnavailable=1', set only one"
+        "'persistence.enabled=false,replicaCount=2', lose their quorum permanently",
+        "pdb.maxUnavailable=2, eviction of 2 of 3 members",
+        "pdb.maxUnavailable=34%, eviction of 2 of 3 members",
+        "'pdb.minAvailable=2,replicaCount=5', eviction of 3 of 5 members",
+        "'pdb.minAvailable=2,pdb.maxUnavailable=1', set only one"
     })
     void valuesThatCannotWorkAreRefused(String values, String reason) throws Exception {
         var result = Programs.call(List.of("helm", "template", Programs.CHART, "--set", values));
@@ -146,7 +146,7 @@ final class ChartTest {
     void commonMetadataIsOnEveryObjectAndPodAndNowhereElse() throws Exception {
         var all = render("commonLabels.team=red,commonAnnotations.owner=blue,tls.peer.issuerRef.name=ca,"
                 + "monitoring.podMonitor=true,monitoring.alerts=true,monitoring.dashboard=true," + BACKUP);
-        for (var object : all.substring("---".length()).split("\n---\n", -1)) {
+        for (var object : all.substring(all.indexOf("# Source")).split("\n---\n", -1)) {
             var indents = object.contains("kind: StatefulSet") ? List.of(4, 8) : List.of(4);
             for (var entry : List.of("team: red", "owner: blue")) {
                 assertThat(object.lines().filter(line -> line.contains(entry)).map(line -> line.indexOf(entry)))
