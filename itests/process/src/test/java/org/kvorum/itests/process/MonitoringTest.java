@@ -111,6 +111,7 @@ final class MonitoringTest {
                 assertThat(shown("Write latency")).as("after reads only").isEmpty();
                 repeatUntilShown(url + "/v3/kv/put", "Write latency");
                 assertThat(shown("Requests")).isNotEmpty();
+                assertThat(shown("CPU starvation, throttling and pauses")).isNotEmpty();
                 assertThat(shown("Memory")).hasSize(2).allMatch(series -> series.contains(instance));
                 for (var query : queries()) {
                     assertThat(query(query)).as(query).noneMatch(series -> series.contains('"' + prometheus + '"'));
