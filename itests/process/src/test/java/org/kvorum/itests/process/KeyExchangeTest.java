@@ -36,12 +36,18 @@ final class KeyExchangeTest {
     @ParameterizedTest
     @CsvSource({"auto, false, true", "auto, true, false", "boringssl, true, true", "jdk, false, false"})
     void onlyBoringSslIsPostQuantum(String provider, boolean certificates, boolean hybrid) throws Exception {
-        try (var member = member(certificates, "--tls-provider=" + provider, "--initial-cluster=default=" + url(ports[2]))) {
+        try (var member =
+                member(certificates, "--tls-provider=" + provider, "--initial-cluster=default=" + url(ports[2]))) {
             member.start();
             int expected = hybrid ? X25519MLKEM768 : X25519;
-            assertThat(negotiated(ports[0])).as("client port").isEqualTo(expected);
-            assertThat(negotiated(ports[1])).as("metrics port").isEqualTo(expected);
-            assertThat(negotiated(ports[2])).as("peer port").isEqualTo(X25519);
+            // All stay open: after a failed handshake, the next one from this address could fall back to the JDK.
+            try (var client = new Socket(LOOPBACK, ports[0]);
+                    var metrics = new Socket(LOOPBACK, ports[1]);
+                    var peer = new Socket(LOOPBACK, ports[2])) {
+                assertThat(negotiated(client)).as("client port").isEqualTo(expected);
+                assertThat(negotiated(metrics)).as("metrics port").isEqualTo(expected);
+                assertThat(negotiated(peer)).as("peer port").isEqualTo(X25519);
+            }
         }
     }
 
@@ -93,7 +99,7 @@ final class KeyExchangeTest {
     }
 
     /** Offers both groups, as Go does, and returns the one that the server selects. */
-    private static int negotiated(int port) throws IOException {
+    private static int negotiated(Socket socket) throws IOException {
         // Valid public keys: the base point of the curve, and a polynomial with zero coefficients.
         var curve = "09" + "00".repeat(31);
         var shares = entry(X25519MLKEM768, "00".repeat(1184) + curve) + entry(X25519, curve);
@@ -102,13 +108,11 @@ final class KeyExchangeTest {
                 + entry(GROUPS, sized("%04x%04x".formatted(X25519MLKEM768, X25519)))
                 + entry(KEY_SHARE, sized(shares));
         var body = "0303" + "00".repeat(32) + "00" + sized("1301") + "0100" + sized(extensions);
-        try (var socket = new Socket(LOOPBACK, port)) {
-            socket.setSoTimeout(120_000);
-            socket.getOutputStream().write(HexFormat.of().parseHex("160301" + sized("0100" + sized(body))));
-            var hello = hello(socket);
-            field(hello, 3); // cipher suite and compression method
-            return extension(hello, KEY_SHARE).getShort();
-        }
+        socket.setSoTimeout(120_000);
+        socket.getOutputStream().write(HexFormat.of().parseHex("160301" + sized("0100" + sized(body))));
+        var hello = hello(socket);
+        field(hello, 3); // cipher suite and compression method
+        return extension(hello, KEY_SHARE).getShort();
     }
 
     private static String entry(int type, String hex) {

@@ -52,15 +52,9 @@ final class FeaturesTest {
     }
 
     @Test
-    void arm64HasAFeatureWithTheSameNativeCode() throws Exception {
-        var forX86 = artifactsOf(Distribution.bundles())
-                .filter(artifact ->
-                        artifact.isBoringSsl() || !artifact.classifier().isEmpty());
-        var listed = elements(forX86).replace("x86_64", "aarch_64");
-        new Listing(FEATURES, "The native code for ARM64. -->\n", "    <!-- end of ARM64 -->").isNow(listed);
-        assertThat(elements(artifactsOf(Distribution.aarch64())).lines())
-                .containsExactlyElementsOf(
-                        listed.lines().filter(line -> line.contains("aarch_64")).toList());
+    void arm64HasAFeatureOfItsOwn() throws Exception {
+        new Listing(FEATURES, "and so does not attach. -->\n", "    <!-- end of ARM64 -->")
+                .isNow(elements(artifactsOf(Distribution.aarch64()).filter(artifact -> !artifact.isBoringSsl())));
     }
 
     @Test
