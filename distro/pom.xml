@@ -349,16 +349,19 @@
                 <copy file="${io.netty:netty-transport-native-epoll:jar:linux-aarch_64}" todir="${kvorum.home}/lib/aarch64"/>
                 <copy file="${io.netty:netty-tcnative-boringssl-static:jar:linux-aarch_64}" todir="${kvorum.home}/lib/aarch64"/>
                 <copy file="${org.kvorum:org.kvorum.launcher:jar}" tofile="${kvorum.home}/lib/org.kvorum.launcher.jar"/>
+                <copy file="${org.kvorum:org.kvorum.proxy:jar}" tofile="${kvorum.home}/lib/proxy/org.kvorum.proxy.jar"/>
                 <copy file="${org.apache.felix:org.apache.felix.framework:jar}" tofile="${kvorum.home}/lib/org.apache.felix.framework.jar"/>
                 <!--
                   a jar that only has a manifest, with the class path and access to JDK packages. Xodus needs such a
-                  package to prevent interrupted threads from closing its files; TLS needs one to send the alerts of Go.
+                  package to prevent interrupted threads from closing its files; TLS needs one to send the alerts of Go,
+                  and the launcher to end by a signal.
                 -->
                 <path id="classes">
                   <fileset dir="${kvorum.home}" includes="lib/*.jar"/>
                   <fileset dir="${kvorum.home}" includes="bundle/*.jar"/>
                   <fileset dir="${kvorum.home}" includes="platform/*.jar"/>
                   <fileset dir="${kvorum.home}" includes="lib/aarch64/*.jar"/>
+                  <fileset dir="${kvorum.home}" includes="lib/proxy/*.jar"/>
                 </path>
                 <manifestclasspath property="kvorum.classes" jarfile="${kvorum.home}/lib/kvorum.jar">
                   <classpath refid="classes"/>
@@ -367,12 +370,11 @@
                   <manifest>
                     <attribute name="Main-Class" value="org.kvorum.launcher.Main"/>
                     <attribute name="Class-Path" value="${kvorum.classes}"/>
-                    <attribute name="Add-Opens" value="java.base/sun.nio.ch java.base/sun.security.ssl"/>
+                    <attribute name="Add-Opens" value="java.base/java.lang java.base/sun.nio.ch java.base/sun.security.ssl"/>
                     <attribute name="Add-Exports" value="java.base/sun.nio.ch"/>
                     <attribute name="Enable-Native-Access" value="ALL-UNNAMED"/>
                   </manifest>
                 </jar>
-                <copy file="${org.kvorum:org.kvorum.proxy:jar}" tofile="${kvorum.home}/lib/proxy/org.kvorum.proxy.jar"/>
                 <!-- the client: its own jars, and those of the member's jars that it needs -->
                 <copy file="${org.kvorum:org.kvorum.ctl:jar}" tofile="${kvorum.home}/lib/ctl/org.kvorum.ctl.jar"/>
                 <copy file="${org.kvorum:org.kvorum.cli:jar}" tofile="${kvorum.home}/lib/ctl/org.kvorum.cli.jar"/>

@@ -395,6 +395,21 @@ class ScriptTest {
         assertThat(run(Map.of("JAVA_HOME", link.toString())).status()).isEqualTo(42);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"kvorum", "kvorumctl", "kvorumutl"})
+    void aCopiedExecutableSaysToUseALink(String name, @TempDir Path directory) throws Exception {
+        var copy = Files.createDirectory(directory.resolve("bin")).resolve(name.replace("kvorum", "etcd"));
+        Files.copy(SCRIPT.resolveSibling(name), copy);
+
+        var process = new ProcessBuilder("sh", copy.toString(), "--help").start();
+
+        assertThat(process.getErrorStream())
+                .asString(java.nio.charset.StandardCharsets.UTF_8)
+                .hasLineCount(1)
+                .contains("is a copy", "ln -sf /opt/kvorum/bin/" + name + " " + copy);
+        assertThat(process.waitFor()).isOne();
+    }
+
     @Test
     void aMissingJdkIsAnError() throws Exception {
         var ended = run(Map.of("KVORUM_JAVA_HOME", "/nonexistent"));
