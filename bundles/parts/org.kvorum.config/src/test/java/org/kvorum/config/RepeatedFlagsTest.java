@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.config;
 
-import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -37,8 +37,9 @@ class RepeatedFlagsTest {
     }
 
     private static Map<String, String> given(String flag, String... values) {
-        return CommandLine.parse(
-                        Stream.of(values).map(value -> "--" + flag + "=" + value).toList())
+        return CommandLine.parse(Stream.of(values)
+                        .map(value -> "--" + flag + "=" + value)
+                        .toList())
                 .given();
     }
 
@@ -57,8 +58,7 @@ class RepeatedFlagsTest {
         var values = values(Setting.named(flag).orElseThrow());
         var variable = "ETCD_" + flag.toUpperCase(Locale.ROOT).replace('-', '_');
 
-        assertThat(Variables.addTo(
-                        given(flag, values.get(0)), Map.of(variable, values.get(1)), new ArrayList<>()))
+        assertThat(Variables.addTo(given(flag, values.get(0)), Map.of(variable, values.get(1)), new ArrayList<>()))
                 .isEqualTo(variable);
     }
 

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.proxy;
 
-import org.kvorum.proxy.grpc.GrpcProxyCommand;
-import org.kvorum.proxy.gateway.GatewayCommand;
-import org.kvorum.cli.flags.WordReader;
-import org.kvorum.cli.flags.Kind;
-import org.kvorum.cli.flags.FlagException;
-import org.kvorum.cli.flags.Flag;
-import java.util.List;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.List;
 import org.junit.jupiter.api.Test;
+import org.kvorum.cli.flags.Flag;
+import org.kvorum.cli.flags.FlagException;
+import org.kvorum.cli.flags.Kind;
+import org.kvorum.cli.flags.WordReader;
+import org.kvorum.proxy.gateway.GatewayCommand;
+import org.kvorum.proxy.grpc.GrpcProxyCommand;
 
 final class ProxiesTest {
     @Test
@@ -36,6 +36,9 @@ final class ProxiesTest {
     }
 
     private static List<String> lists(List<Flag> flags) {
-        return flags.stream().filter(flag -> flag.kind() == Kind.LIST).map(Flag::name).toList();
+        return flags.stream()
+                .filter(flag -> flag.kind() == Kind.LIST)
+                .map(Flag::name)
+                .toList();
     }
 }

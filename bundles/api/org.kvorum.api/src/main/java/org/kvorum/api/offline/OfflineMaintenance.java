@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.api.offline;
 
-import java.util.function.Consumer;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Consumer;
 import org.kvorum.api.env.DiskLockedException;
 import org.kvorum.api.kv.KvHash;
 import org.kvorum.settings.MemberSettings;

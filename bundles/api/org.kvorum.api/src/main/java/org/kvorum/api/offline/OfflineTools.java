@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.api.offline;
 
-import org.kvorum.api.member.MemberInfo;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.kvorum.api.member.MemberInfo;
 import org.kvorum.settings.MemberSettings;
 import org.osgi.annotation.versioning.ProviderType;
 

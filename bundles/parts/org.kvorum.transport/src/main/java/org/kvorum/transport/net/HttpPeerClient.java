@@ -272,7 +272,7 @@ public final class HttpPeerClient implements PeerClient {
         }
         var unused = requests.send(url, request.get(), timeout)
                 .whenComplete(UnexpectedErrors.logged((reply, failure) -> {
-                    var reason = String.valueOf(failure);
+                    var reason = failure == null ? "" : PeerErrors.text(url, failure);
                     if (failure == null) {
                         try {
                             response.complete(read.apply(reply));

@@ -8,9 +8,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.regex.Pattern;
-import org.kvorum.concurrent.Futures;
 import org.kvorum.sockets.UnexpectedErrors;
 import org.kvorum.transport.net.HttpReply;
+import org.kvorum.transport.net.PeerErrors;
 import org.kvorum.transport.net.PeerUrls;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -59,8 +59,9 @@ final class Prober {
         long begun = local.environment().ticker().nanos();
         var request = new DefaultFullHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, "/raft/probing");
         local.headers().stamp(request.headers());
+        var url = urls.pick();
         var unused = local.requests()
-                .send(urls.pick(), request, local.options().readTimeout())
+                .send(url, request, local.options().readTimeout())
                 .whenComplete(UnexpectedErrors.logged((reply, failure) -> {
                     asking = false;
                     if (failure == null && reply.status() == 200) {
@@ -72,7 +73,9 @@ final class Prober {
                                 .addKeyValue("round-tripper-name", "ROUND_TRIPPER_RAFT_MESSAGE")
                                 .addKeyValue("remote-peer-id", Long.toHexString(peerId))
                                 .addKeyValue("rtt", roundTrip)
-                                .addKeyValue("error", failure == null ? "status " + reply.status() : text(failure))
+                                .addKeyValue(
+                                        "error",
+                                        failure == null ? "status " + reply.status() : PeerErrors.text(url, failure))
                                 .log("prober detected unhealthy status");
                     }
                 }));
@@ -90,11 +93,6 @@ final class Prober {
         System.arraycopy(recent, 0, recent, 1, recent.length - 1);
         recent[0] = seconds;
         local.traffic().recentRoundTrip(peerId, Math.min(recent[0], Math.min(recent[1], recent[2])));
-    }
-
-    private static String text(Throwable failure) {
-        var cause = Futures.unwrap(failure);
-        return cause.getMessage() == null ? cause.toString() : cause.getMessage();
     }
 
     private void answered(HttpReply reply, long nanos) {

@@ -160,7 +160,8 @@ public final class StreamOutlet {
         queue.clear();
         queuedBytes = 0;
         logged(LOG.atWarn(), "lost TCP streaming connection with remote peer");
-        activity.writerLost("lost stream " + kind.label());
+        activity.writerLost(
+                "failed to write " + Long.toHexString(peerId) + " on " + kind.label() + " (connection closed)");
         // Messages in the buffers of both sides may be lost, too, not only the queued ones.
         local.handler().reportUnreachable(peerId, SendFailure.CONNECTION_LOST);
     }

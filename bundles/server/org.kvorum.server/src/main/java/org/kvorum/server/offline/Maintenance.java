@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server.offline;
 
-import java.util.function.Consumer;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.offline.OfflineMaintenance;

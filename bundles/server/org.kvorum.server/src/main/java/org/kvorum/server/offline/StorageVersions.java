@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server.offline;
 
-import java.util.stream.IntStream;
-import java.util.List;
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.server.settings.ReleaseVersion;

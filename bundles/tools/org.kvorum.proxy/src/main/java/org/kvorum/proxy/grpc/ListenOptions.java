@@ -3,7 +3,6 @@ package org.kvorum.proxy.grpc;
 
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 import org.kvorum.cli.Values;
 import org.kvorum.cli.flags.Flag;
 import org.kvorum.cli.flags.Kind;
