@@ -22,13 +22,6 @@ jobs:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
-      # It cannot run on this machine, so it comes before the JDK that builds.
-      - id: arm64
-        uses: actions/setup-java@v4
-        with:
-          distribution: temurin
-          java-version: 25
-          architecture: aarch64
       # The last one builds; the image gets the other one.
       - uses: actions/setup-java@v4
         with:
@@ -36,7 +29,7 @@ jobs:
           java-version: |
             25
             17
-      - run: sudo apt-get update && sudo apt-get install -y --no-install-recommends qemu-user
+      - run: sudo apt-get update
       - name: Import the key, if there is one
         env:
           GPG_KEY: ${{ secrets.GPG_KEY }}
@@ -47,9 +40,7 @@ jobs:
           fi
       - env:
           KVORUM_GPG_PASSPHRASE: ${{ secrets.GPG_PASSPHRASE }}
-          KVORUM_ARM64_JAVA_HOME: ${{ steps.arm64.outputs.path }}
         run: KVORUM_JAVA_HOME="$JAVA_HOME_25_X64" distro/release ${KEY:+--sign "$KEY"} --output staged "${GITHUB_REF_NAME#v}"
-      - run: distro/image/test-arm64 staged/kvorum-*-image-arm64.tar staged/kvorum-*-rocksdb.jar
       - uses: actions/upload-artifact@v4
         with:
           name: kvorum-${{ github.ref_name }}

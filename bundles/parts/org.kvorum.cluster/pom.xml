@@ -25,10 +25,6 @@
       <artifactId>org.kvorum.api</artifactId>
     </dependency>
     <dependency>
-      <groupId>org.kvorum</groupId>
-      <artifactId>org.kvorum.support</artifactId>
-    </dependency>
-    <dependency>
       <groupId>com.google.code.gson</groupId>
       <artifactId>gson</artifactId>
     </dependency>

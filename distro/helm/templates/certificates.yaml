@@ -1,5 +1,5 @@
 {{- /* SPDX-License-Identifier: Apache-2.0 */ -}}
-{{- $name := include "kvorum.fullname" . }}
+{{- $name := include "kvorum.name" . }}
 {{- range $port := list "client" "peer" }}
 {{- $tls := get $.Values.tls $port }}
 {{- if $tls.issuerRef }}
@@ -8,7 +8,9 @@ apiVersion: cert-manager.io/v1
 kind: Certificate
 metadata:
   name: {{ $name }}-{{ $port }}
-  {{- include "kvorum.metadata" (dict "root" $) | nindent 2 }}
+  namespace: {{ $.Release.Namespace | quote }}
+  labels:
+    {{- include "kvorum.labels" $ | nindent 4 }}
 spec:
   secretName: {{ include "kvorum.secret" (list $ $port) }}
   issuerRef:

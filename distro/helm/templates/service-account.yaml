@@ -4,7 +4,13 @@ apiVersion: v1
 kind: ServiceAccount
 metadata:
   name: {{ include "kvorum.serviceAccount" . | quote }}
-  {{- include "kvorum.metadata" (dict "root" $ "annotations" .Values.serviceAccount.annotations) | nindent 2 }}
+  namespace: {{ .Release.Namespace | quote }}
+  labels:
+    {{- include "kvorum.labels" . | nindent 4 }}
+  {{- with .Values.serviceAccount.annotations }}
+  annotations:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
 automountServiceAccountToken: false
 {{- else if .Values.serviceAccount.annotations }}
 {{- fail "serviceAccount.annotations needs serviceAccount.create" }}

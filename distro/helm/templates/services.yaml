@@ -3,8 +3,14 @@
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ include "kvorum.fullname" . }}
-  {{- include "kvorum.metadata" (dict "root" $ "annotations" .Values.service.annotations) | nindent 2 }}
+  name: {{ include "kvorum.name" . }}
+  namespace: {{ .Release.Namespace | quote }}
+  labels:
+    {{- include "kvorum.labels" . | nindent 4 }}
+  {{- with .Values.service.annotations }}
+  annotations:
+    {{- toYaml . | nindent 4 }}
+  {{- end }}
 spec:
   type: {{ .Values.service.type }}
   selector:
@@ -16,8 +22,10 @@ spec:
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ include "kvorum.fullname" . }}-members
-  {{- include "kvorum.metadata" (dict "root" $) | nindent 2 }}
+  name: {{ include "kvorum.name" . }}-members
+  namespace: {{ .Release.Namespace | quote }}
+  labels:
+    {{- include "kvorum.labels" . | nindent 4 }}
 spec:
   clusterIP: None
   publishNotReadyAddresses: true

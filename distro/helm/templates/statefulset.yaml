@@ -1,5 +1,5 @@
 {{- /* SPDX-License-Identifier: Apache-2.0 */ -}}
-{{- $name := include "kvorum.fullname" . }}
+{{- $name := include "kvorum.name" . }}
 {{- $domain := include "kvorum.domain" . }}
 {{- $client := include "kvorum.scheme" .Values.tls.client }}
 {{- $peer := include "kvorum.scheme" .Values.tls.peer }}
@@ -9,22 +9,25 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: {{ $name }}
-  {{- include "kvorum.metadata" (dict "root" $) | nindent 2 }}
+  namespace: {{ .Release.Namespace | quote }}
+  labels:
+    {{- include "kvorum.labels" . | nindent 4 }}
 spec:
-  replicas: {{ int .Values.replicaCount }}
+  replicas: {{ int .Values.replicas }}
   serviceName: {{ $name }}-members
   # No member is ready without the others, so they must start together.
   podManagementPolicy: Parallel
   persistentVolumeClaimRetentionPolicy:
-    {{- toYaml .Values.persistentVolumeClaimRetentionPolicy | nindent 4 }}
+    whenScaled: {{ .Values.storage.whenScaled }}
+    whenDeleted: {{ .Values.storage.whenDeleted }}
   selector:
     matchLabels:
       {{- include "kvorum.selector" . | nindent 6 }}
   template:
     metadata:
       labels:
-        {{- merge (include "kvorum.selector" . | fromYaml) .Values.podLabels .Values.commonLabels | toYaml | nindent 8 }}
-      {{- with merge (dict) .Values.podAnnotations .Values.commonAnnotations }}
+        {{- merge (include "kvorum.selector" . | fromYaml) .Values.podLabels | toYaml | nindent 8 }}
+      {{- with .Values.podAnnotations }}
       annotations:
         {{- toYaml . | nindent 8 }}
       {{- end }}
@@ -38,24 +41,36 @@ spec:
       securityContext:
         {{- toYaml .Values.podSecurityContext | nindent 8 }}
       affinity:
-        {{- $affinity := deepCopy .Values.affinity }}
-        {{- if not (hasKey $affinity "podAntiAffinity") }}
-        {{- $_ := set $affinity "podAntiAffinity" (include "kvorum.antiAffinity" . | fromYaml) }}
+        podAntiAffinity:
+          {{- $others := dict "matchLabels" (include "kvorum.selector" . | fromYaml) | toJson }}
+          {{- if eq .Values.antiAffinity "required" }}
+          requiredDuringSchedulingIgnoredDuringExecution:
+            - {topologyKey: kubernetes.io/hostname, labelSelector: {{ $others }}}
+          {{- end }}
+          preferredDuringSchedulingIgnoredDuringExecution:
+            {{- if eq .Values.antiAffinity "preferred" }}
+            - weight: 100
+              podAffinityTerm: {topologyKey: kubernetes.io/hostname, labelSelector: {{ $others }}}
+            {{- end }}
+            - weight: 50
+              podAffinityTerm: {topologyKey: topology.kubernetes.io/zone, labelSelector: {{ $others }}}
+        {{- with .Values.nodeAffinity }}
+        nodeAffinity:
+          {{- toYaml . | nindent 10 }}
         {{- end }}
-        {{- toYaml $affinity | nindent 8 }}
       {{- range $field := list "nodeSelector" "tolerations" "topologySpreadConstraints" "priorityClassName" }}
       {{- with get $.Values $field }}
       {{ $field }}:
         {{- toYaml . | nindent 8 }}
       {{- end }}
       {{- end }}
-      {{- with include "kvorum.pullSecrets" . }}
+      {{- with .Values.image.pullSecrets }}
       imagePullSecrets:
-        {{- trim . | nindent 8 }}
+        {{- toYaml . | nindent 8 }}
       {{- end }}
       containers:
         - name: kvorum
-          image: {{ include "kvorum.image" . | quote }}
+          image: {{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) | quote }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
           args:
             - --name=$(POD_NAME)
@@ -132,7 +147,10 @@ spec:
           resources:
             {{- toYaml .Values.resources | nindent 12 }}
           securityContext:
-            {{- toYaml .Values.securityContext | nindent 12 }}
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities:
+              drop: [ALL]
           terminationMessagePolicy: FallbackToLogsOnError
           volumeMounts:
             - {name: data, mountPath: /var/lib/kvorum}
@@ -151,10 +169,6 @@ spec:
             {{- toYaml . | nindent 12 }}
             {{- end }}
       volumes:
-        {{- if not .Values.persistence.enabled }}
-        - name: data
-          emptyDir: {}
-        {{- end }}
         - name: tmp
           emptyDir: {}
         - name: members
@@ -174,31 +188,14 @@ spec:
         {{- with .Values.extraVolumes }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
-  {{- with .Values.persistence }}
-  {{- if .enabled }}
-  # Immutable, so it has none of the common labels and annotations.
   volumeClaimTemplates:
     - metadata:
         name: data
-        {{- range $field := list "labels" "annotations" }}
-        {{- with get $.Values.persistence $field }}
-        {{ $field }}:
-          {{- toYaml . | nindent 10 }}
-        {{- end }}
-        {{- end }}
       spec:
-        accessModes: {{ toJson .accessModes }}
-        {{- with .storageClass | default $.Values.global.defaultStorageClass }}
-        storageClassName: {{ eq . "-" | ternary "" . | quote }}
-        {{- end }}
-        {{- with .selector }}
-        selector:
-          {{- toYaml . | nindent 10 }}
+        accessModes: [ReadWriteOnce]
+        {{- with .Values.storage.className }}
+        storageClassName: {{ quote . }}
         {{- end }}
         resources:
           requests:
-            storage: {{ .size }}
-  {{- else if eq (int $.Values.replicaCount) 2 }}
-  {{- fail "without persistence, two members lose their quorum permanently when one pod is replaced: set replicaCount to 3" }}
-  {{- end }}
-  {{- end }}
+            storage: {{ .Values.storage.size }}

@@ -456,8 +456,7 @@ final class BackupWriterSimTest {
                             s.dbSizeBytes(),
                             s.dbSizeInUseBytes(),
                             -1,
-                            s.alarms(),
-                            MemberStatus.DEFAULT_PRIORITY)
+                            s.alarms())
                     : result;
         };
         assertNoticed(

@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
-import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
@@ -20,7 +19,6 @@ import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.member.RepairReport.State;
 import org.kvorum.api.member.StartException;
-import org.kvorum.api.member.StepProgress;
 import org.kvorum.concurrent.Futures;
 import org.kvorum.settings.Setting;
 import org.kvorum.text.FileFailure;
@@ -36,9 +34,6 @@ final class RecoveryDriver {
     private static final Logger LOG = LoggerFactory.getLogger(RecoveryDriver.class);
     private static final Duration ROUND = Duration.ofMillis(200);
     private static final Duration REMINDER = Duration.ofSeconds(30);
-
-    /** For this long, it is not a reason for a warning that an empty member waits for the others. */
-    private static final Duration FIRST_START = Duration.ofMinutes(5);
 
     private final RepairContext context;
     private final RecoveringMember member;
@@ -63,7 +58,7 @@ final class RecoveryDriver {
     private RetryState attempts = RetryState.NONE;
     private Line logged = new Line("", 0);
 
-    private record Status(State state, String detail, boolean blank, long announcedClusterId, String error) {}
+    private record Status(State state, String detail, boolean blank, long announcedClusterId) {}
 
     private record Line(String reason, long nanos) {}
 
@@ -98,7 +93,7 @@ final class RecoveryDriver {
         this.salt = state.salt() != 0
                 ? state.salt()
                 : context.environment().random().nextLong() | 1;
-        this.status = new Status(corruption == null ? State.EMPTY : State.CORRUPT, cause, isBlank(), 0, "");
+        this.status = new Status(corruption == null ? State.EMPTY : State.CORRUPT, cause, isBlank(), 0);
     }
 
     /** Begins the rounds. Any thread. */
@@ -109,7 +104,6 @@ final class RecoveryDriver {
                     .log("this member cannot use its data; it serves no clients until it is repaired");
         }
         member.loop().execute(this::round);
-
         return recovered;
     }
 
@@ -126,10 +120,7 @@ final class RecoveryDriver {
                 false,
                 false,
                 RepairReport.Cluster.of(now.announcedClusterId()),
-                MaintenanceStatus.NONE,
-                now.state() == State.REPAIRING
-                        ? member.incomingSnapshot().orError(now.error())
-                        : StepProgress.NONE.orError(now.error()));
+                MaintenanceStatus.NONE);
     }
 
     private void round() {
@@ -238,7 +229,7 @@ final class RecoveryDriver {
                     if (failure == null) {
                         attempts = attempts.succeeded();
                     } else {
-                        attempts = attempts.failed(reason(step, Futures.unwrap(failure)), context.nanos());
+                        attempts = attempts.failed(Futures.unwrap(failure).toString(), context.nanos());
                         remind(State.REPAIRING, "a repair step failed and will be retried: " + attempts.error());
                     }
                     return true;
@@ -248,7 +239,7 @@ final class RecoveryDriver {
 
     private CompletionStage<?> change(RecoveryStep.Change step, BiConsumer<String, String> journal) throws IOException {
         if (step instanceof RecoveryStep.Fetch fetch) {
-            tell(State.REPAIRING, fetch.task());
+            tell(State.REPAIRING, "downloading a snapshot from " + RecoveryPolicy.names(Stream.of(fetch.source())));
             return member.fetchStore(fetch.source());
         }
         if (step instanceof RecoveryStep.Install) {
@@ -288,15 +279,6 @@ final class RecoveryDriver {
         return member.proposeStart(through(announce.healthyQuorum()), clusterId, announce.id());
     }
 
-    /** If this member could not save a snapshot, it knows the cause better than the sender. */
-    private String reason(RecoveryStep.Change step, Throwable failure) {
-        var text = failure instanceof IOException io
-                ? FileFailure.text(io)
-                : Objects.requireNonNullElse(failure.getMessage(), failure.toString());
-        var transfer = step instanceof RecoveryStep.Fetch ? member.incomingSnapshot() : StepProgress.NONE;
-        return transfer.orError(step.task() + ": " + text).error();
-    }
-
     /** Each attempt goes through another member. */
     private MemberInfo through(RecoveryStep.HealthyQuorum healthyQuorum) {
         return healthyQuorum
@@ -325,10 +307,7 @@ final class RecoveryDriver {
 
     private void tell(State state, String detail) {
         long announced = phase instanceof Phase.Bootstrapping agreed ? agreed.clusterId() : 0;
-        // A member that waits for another reason must report that reason, and not an earlier error.
-        var error =
-                state == State.REPAIRING || attempts.isBackingOff(context.nanos()) ? attempts.persistentError() : "";
-        status = new Status(state, detail + " (" + cause + ")", isBlank(), announced, error);
+        status = new Status(state, detail + " (" + cause + ")", isBlank(), announced);
     }
 
     /** Returns whether this member allows bootstrapping an empty cluster. */
@@ -343,11 +322,7 @@ final class RecoveryDriver {
         boolean due = !reason.equals(logged.reason()) || REMINDER.toNanos() < context.nanos() - logged.nanos();
         if (due && 2 <= poller.waited().toSeconds()) {
             logged = new Line(reason, context.nanos());
-            // The initial members of a new cluster are started one after another.
-            boolean normal = (state == State.EMPTY || state == State.BOOTSTRAP)
-                    && isBlank()
-                    && poller.waited().compareTo(FIRST_START) < 0;
-            (state == State.BACKOFF || state == State.BLOCKED ? LOG.atError() : normal ? LOG.atInfo() : LOG.atWarn())
+            (state == State.BACKOFF || state == State.BLOCKED ? LOG.atError() : LOG.atWarn())
                     .addKeyValue("reason", reason)
                     .addKeyValue("cause", cause)
                     .log("startup of this member is delayed");

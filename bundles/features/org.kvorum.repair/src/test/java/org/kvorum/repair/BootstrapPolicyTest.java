@@ -15,7 +15,6 @@ import org.kvorum.api.member.MaintenanceStatus;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.member.RepairReport.State;
-import org.kvorum.api.member.StepProgress;
 import org.kvorum.api.transport.PeerClient;
 
 /**
@@ -89,8 +88,7 @@ final class BootstrapPolicyTest {
                 false,
                 false,
                 RepairReport.Cluster.of(77),
-                MaintenanceStatus.NONE,
-                StepProgress.NONE);
+                MaintenanceStatus.NONE);
         return switch (kind) {
             case "blank" -> idle(urls, State.EMPTY, true);
             case "expecting" -> idle(urls, State.EMPTY, false);
@@ -108,8 +106,7 @@ final class BootstrapPolicyTest {
                                 false,
                                 false,
                                 RepairReport.Cluster.of(99),
-                                MaintenanceStatus.NONE,
-                                StepProgress.NONE),
+                                MaintenanceStatus.NONE),
                         null,
                         false));
             case "corrupt" -> idle(urls, State.CORRUPT, false);

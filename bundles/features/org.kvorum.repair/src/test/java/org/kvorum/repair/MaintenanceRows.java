@@ -12,7 +12,6 @@ import org.kvorum.api.member.MaintenanceStatus.Defragmentation;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberStatus;
 import org.kvorum.api.member.RepairReport;
-import org.kvorum.api.member.StepProgress;
 import org.kvorum.command.AlarmRequest;
 
 /** Makes situations from the rows of tables. */
@@ -49,8 +48,7 @@ final class MaintenanceRows {
                 }
             }
         }
-        var status = new MemberStatus(
-                own, 1, 1, leader, false, 100, 100, 1, "", "", 0, 0, 0, alarms, MemberStatus.DEFAULT_PRIORITY);
+        var status = new MemberStatus(own, 1, 1, leader, false, 100, 100, 1, "", "", 0, 0, 0, alarms);
         return new ClusterSample(0, status, members, reports, connected);
     }
 
@@ -74,8 +72,7 @@ final class MaintenanceRows {
                 false,
                 false,
                 RepairReport.Cluster.NONE,
-                maintenance,
-                StepProgress.NONE);
+                maintenance);
     }
 
     private static <E extends Enum<E>> E named(E usual, Set<String> words) {

@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.kvorum.settings.FeatureGate;
@@ -63,9 +62,7 @@ final class SettingTableTest {
                 A *live* flag may [change while the member runs](../operate/configuration.md#change-settings-at-run-time).
                 """);
         Setting.Group group = null;
-        for (var setting : Setting.configurable().stream()
-                .sorted(Comparator.comparing(Setting::group))
-                .toList()) {
+        for (var setting : Setting.configurable()) {
             if (setting.group() != group) {
                 group = setting.group();
                 page.append("\n## " + group.title() + "\n\n| flag | type | default | effect |\n|---|---|---|---|\n");

@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Environment;
-import org.kvorum.api.member.StepProgress;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.transport.PeerHandler;
 import org.kvorum.api.transport.PeerListener;
@@ -100,11 +99,6 @@ final class NettyListener implements PeerListener {
     @Override
     public void serveRecovering(RecoveringPeerHandler handler) {
         port.serveRecovering(handler);
-    }
-
-    @Override
-    public StepProgress incomingSnapshot() {
-        return port.incomingSnapshot();
     }
 
     @Override

@@ -9,7 +9,6 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.member.StepProgress;
 import org.kvorum.api.transport.DatabaseSource;
 import org.kvorum.api.transport.PeerClient;
 import org.kvorum.api.transport.PeerService;
@@ -186,11 +185,6 @@ final class NettyTransport implements Transport, Directory {
                             });
                         },
                         database::close);
-    }
-
-    @Override
-    public StepProgress incomingSnapshot() {
-        return listener.incomingSnapshot();
     }
 
     @Override

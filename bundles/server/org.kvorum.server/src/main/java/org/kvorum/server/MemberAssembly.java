@@ -26,7 +26,6 @@ import org.kvorum.raft.Message;
 import org.kvorum.server.admission.Admission;
 import org.kvorum.server.apply.Applier;
 import org.kvorum.server.auth.Logins;
-import org.kvorum.server.cluster.LeaderPriority;
 import org.kvorum.server.cluster.LiveMemberGuard;
 import org.kvorum.server.cluster.MemberQueries;
 import org.kvorum.server.cluster.RaftPeerHandler;
@@ -48,7 +47,6 @@ import org.kvorum.server.request.RecoveryRequests;
 import org.kvorum.server.request.StatusReporter;
 import org.kvorum.server.request.UserRequests;
 import org.kvorum.server.request.Writes;
-import org.kvorum.server.runtime.CpuMonitor;
 import org.kvorum.server.runtime.EventFile;
 import org.kvorum.server.runtime.Extensions;
 import org.kvorum.server.runtime.FairExecutor;
@@ -76,14 +74,12 @@ final class MemberAssembly {
     private static final Logger LOG = LoggerFactory.getLogger(MemberAssembly.class);
 
     private final MemoryBudget.Tenant tenant;
-    private final EventLoop watchdogLoop;
     private final StorageAssembly storage;
     private final WalFactory wals;
     private final Logins logins;
     private final LeaseExpiry leaseExpiry;
     private final RevisionClock revisionClock;
     private final Extensions extensions;
-    private final RecoveryRequests recoveries;
     private final List<EventLoop> extensionLoops = new CopyOnWriteArrayList<>();
 
     final MemberRuntime runtime;
@@ -118,8 +114,7 @@ final class MemberAssembly {
             @Nullable Recovered recovered) {
         wals = parts.wals();
         tenant = resources.track(resources.memory().join());
-        watchdogLoop = resources.newEventLoop("kvorum-watchdog", lifecycle::fail);
-        var watchdog = new Watchdog(watchdogLoop, options.stallTimeout());
+        var watchdog = new Watchdog(resources.newEventLoop("kvorum-watchdog", lifecycle::fail), options.stallTimeout());
         resources.wrapNewLoops(watchdog::watch);
         // Listen before anything else, like etcd. So another process at the same address is noticed early, and peers
         // get a response immediately.
@@ -161,7 +156,7 @@ final class MemberAssembly {
                 data.memberId(), data.membership()::member, raft.peers::client, loops.raft(), resources.random());
         roles = newRoles(leases, questions);
 
-        recoveries = new RecoveryRequests(
+        var recoveries = new RecoveryRequests(
                 extensions.recovery(),
                 runtime,
                 data.memberId(),
@@ -375,13 +370,7 @@ final class MemberAssembly {
         runtime.lifecycle().participate();
         raft.consensus.start();
         startWatchdog();
-        var delays = runtime.environment().cpuDelays();
-        if (delays.isPresent()) {
-            new CpuMonitor(delays.get(), watchdogLoop, runtime.ticker(), runtime.metrics()).start();
-        }
         storage.startScrub();
-        new LeaderPriority(runtime, member, raft.peers::client, recoveries::report, raft.consensus::transferLeadership)
-                .start();
         return cluster.start(extensions.recovery().isEmpty());
     }
 

@@ -14,7 +14,6 @@ import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.member.Corruption;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.RestartException;
-import org.kvorum.api.member.StepProgress;
 import org.kvorum.api.snapshot.SnapshotContent;
 import org.kvorum.api.storage.CorruptStoreException;
 import org.kvorum.api.transport.PeerClient;
@@ -73,8 +72,8 @@ record Supervised(
     }
 
     @Override
-    public StepProgress incomingSnapshot() {
-        return connections.incomingSnapshot();
+    public boolean isConnected(long id) {
+        return connections.activeSinceNanos(id).isPresent();
     }
 
     @Override

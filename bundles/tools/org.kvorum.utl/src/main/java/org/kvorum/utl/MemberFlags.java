@@ -44,7 +44,7 @@ final class MemberFlags {
                                 Flag.of(
                                         "initial-memory-map-size",
                                         Kind.COUNT,
-                                        "10737418240",
+                                        "0",
                                         "accepted for compatibility; has no effect")))
                 .toArray(Flag[]::new);
     }

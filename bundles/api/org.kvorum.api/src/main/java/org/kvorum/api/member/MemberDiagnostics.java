@@ -2,7 +2,6 @@
 package org.kvorum.api.member;
 
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -30,10 +29,9 @@ public interface MemberDiagnostics {
     Tracer tracer();
 
     /**
-     * Returns the {@linkplain Inspection#forPeers status and build} of all members that respond within a second, by ID,
-     * this one included. For an etcd member, it is {@link Inspection#ETCD}.
+     * Returns the state of all members that respond within a second, this one included. etcd members do not respond.
      */
-    CompletableFuture<Map<Long, Inspection>> statuses();
+    CompletableFuture<List<MemberStatus>> statuses();
 
     /** Returns the status of this type that an extension reports; empty if none does. Cheap. */
     <T> Optional<T> extensionStatus(Class<T> type);
@@ -58,9 +56,6 @@ public interface MemberDiagnostics {
                 .map(TimelineLister::timelines)
                 .orElseGet(() -> CompletableFuture.completedFuture(List.of()));
     }
-
-    /** Returns whether this member has a working connection to another one. Cheap. */
-    boolean isConnected(long id);
 
     /** Returns the event log. */
     EventLog eventLog();

@@ -9,7 +9,6 @@ import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.api.member.BackupRange;
 import org.kvorum.api.member.Inspection;
-import org.kvorum.api.member.KvorumBuild;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.RevisionTimes;
 import org.kvorum.api.rpc.RpcContext;
@@ -73,8 +72,7 @@ public final class InspectionService extends MemberRpcService {
                     member.diagnostics().eventLog().events(),
                     learnersMax,
                     Optional.of(member.status()),
-                    Optional.empty(),
-                    Optional.of(KvorumBuild.CURRENT));
+                    Optional.empty());
             return (root ? inspection : inspection.withoutPrefixes()).encode();
         });
     }

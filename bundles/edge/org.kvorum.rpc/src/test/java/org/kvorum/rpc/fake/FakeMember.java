@@ -206,8 +206,7 @@ public final class FakeMember
                 20480,
                 16384,
                 2147483648L,
-                List.copyOf(alarms),
-                MemberStatus.DEFAULT_PRIORITY);
+                List.copyOf(alarms));
     }
 
     @Override

@@ -43,8 +43,7 @@ final class Statuses {
                 status.getDbSize(),
                 status.getDbSizeInUse(),
                 status.getDbSizeQuota() == 0 ? quotaBytes : status.getDbSizeQuota(),
-                alarms(status),
-                MemberStatus.DEFAULT_PRIORITY);
+                alarms(status));
     }
 
     /** The method for alarms needs a quorum; the status does not. */

@@ -75,7 +75,6 @@ public final class Peer {
                         () -> {
                             appends.heartbeat();
                             messages.heartbeat();
-                            activity.publish();
                         },
                         beat,
                         beat,

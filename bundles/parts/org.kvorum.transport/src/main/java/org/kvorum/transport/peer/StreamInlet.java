@@ -32,7 +32,6 @@ import org.kvorum.sockets.UnexpectedErrors;
 import org.kvorum.text.MemberUrl;
 import org.kvorum.transport.codec.StreamDecoder;
 import org.kvorum.transport.codec.StreamKind;
-import org.kvorum.transport.net.PeerErrors;
 import org.kvorum.transport.net.PeerHeaders;
 import org.kvorum.transport.net.PeerUrls;
 import org.slf4j.Logger;
@@ -119,7 +118,7 @@ final class StreamInlet {
                 connected.closeFuture().addListener(ended -> lost(connected));
             } else {
                 urls.failed(url);
-                activity.failed(failure("dial", PeerErrors.text(url, done.cause())));
+                activity.failed(String.valueOf(done.cause()));
                 goneAgain();
                 retryLater();
             }
@@ -180,11 +179,6 @@ final class StreamInlet {
                 local.loop().executor().schedule(this::dial, nanos + jitter, TimeUnit.NANOSECONDS));
     }
 
-    /** Returns a failure of this stream in the words of etcd. */
-    private String failure(String action, String reason) {
-        return "failed to " + action + " " + Long.toHexString(peerId) + " on " + kind.label() + " (" + reason + ")";
-    }
-
     private String describe() {
         return kind.label() + " peer-id=" + Long.toHexString(peerId);
     }
@@ -205,7 +199,6 @@ final class StreamInlet {
         private @Nullable StreamDecoder decoder;
         private int status;
         private String clusterId = "";
-        private String error = "unexpected EOF";
 
         Reader(MemberUrl url) {
             this.url = url;
@@ -257,26 +250,15 @@ final class StreamInlet {
                 up = true;
                 wasUp = false;
                 loggedRejection = "";
-                activity.readerOpened();
+                activity.succeeded();
                 logged(LOG.atInfo(), "established TCP streaming connection with remote peer");
             }
         }
 
         private void end(ChannelHandlerContext context) {
-            if (decoder != null) {
-                error = "EOF";
-            } else {
+            if (decoder == null) {
                 urls.failed(url);
-                var reason =
-                        switch (status) {
-                            case 404 ->
-                                "peer " + Long.toHexString(peerId) + " failed to find local node "
-                                        + local.headers().localId();
-                            case 410 -> "the member has been permanently removed from the cluster";
-                            case 412 -> refusal.toString().strip();
-                            default -> "unhandled http status " + status;
-                        };
-                activity.failed(failure("dial", reason));
+                activity.failed("peer refused stream " + kind.label() + ": " + status + " " + refusal);
                 if (status == 410) {
                     LOG.atWarn()
                             .addKeyValue("stream", describe())
@@ -284,16 +266,11 @@ final class StreamInlet {
                     local.handler().removed();
                 } else if (status == 412 && !refusal.toString().equals(loggedRejection)) {
                     loggedRejection = refusal.toString();
-                    var cause =
-                            reason.equals(PeerHeaders.INCOMPATIBLE_VERSION) ? "server version incompatibility" : reason;
-                    LOG.atWarn()
-                            .addKeyValue("remote-peer-id", Long.toHexString(peerId))
+                    var event = LOG.atWarn()
                             .addKeyValue("remote-peer-cluster-id", clusterId)
-                            .addKeyValue("local-member-id", local.headers().localId())
                             .addKeyValue(
-                                    "local-member-cluster-id", local.headers().clusterId())
-                            .addKeyValue("error", reason)
-                            .log("request sent was ignored by remote peer due to " + cause);
+                                    "local-member-cluster-id", local.headers().clusterId());
+                    logged(event, "request sent was ignored by remote peer due to " + loggedRejection.strip());
                 } else {
                     LOG.atDebug()
                             .addKeyValue("stream", describe())
@@ -308,11 +285,11 @@ final class StreamInlet {
         @Override
         public void channelInactive(ChannelHandlerContext context) {
             if (decoder != null) {
-                logged(LOG.atWarn().addKeyValue("error", error), "lost TCP streaming connection with remote peer");
-                activity.readerLost(failure("read", error));
+                logged(LOG.atWarn(), "lost TCP streaming connection with remote peer");
+                activity.failed("stream " + kind.label() + " ended");
             } else if (status == 0) {
                 urls.failed(url);
-                activity.failed(failure("dial", error));
+                activity.failed("no response for stream " + kind.label());
             }
         }
 
@@ -321,7 +298,6 @@ final class StreamInlet {
             if (ConnectionFailures.include(cause)
                     || cause instanceof WireFormatException
                     || cause instanceof ReadTimeoutException) {
-                error = PeerErrors.text(url, cause);
                 LOG.atDebug()
                         .addKeyValue("stream", describe())
                         .addKeyValue("error", cause.toString())

@@ -85,9 +85,7 @@ public final class StreamOutlet {
             }
         });
         channel.closeFuture().addListener(done -> lost(attached));
-        if (before == null) {
-            activity.writerOpened();
-        }
+        activity.succeeded();
         logged(LOG.atInfo(), "established TCP streaming connection with remote peer");
         // Show the reader immediately that the stream works.
         heartbeat();
@@ -160,8 +158,7 @@ public final class StreamOutlet {
         queue.clear();
         queuedBytes = 0;
         logged(LOG.atWarn(), "lost TCP streaming connection with remote peer");
-        activity.writerLost(
-                "failed to write " + Long.toHexString(peerId) + " on " + kind.label() + " (connection closed)");
+        activity.failed("lost stream " + kind.label());
         // Messages in the buffers of both sides may be lost, too, not only the queued ones.
         local.handler().reportUnreachable(peerId, SendFailure.CONNECTION_LOST);
     }

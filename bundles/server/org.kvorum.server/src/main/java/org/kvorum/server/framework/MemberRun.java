@@ -277,9 +277,7 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
     }
 
     private void failed(Throwable reason) {
-        // the two lines of etcd for any failed start, also without discovery
-        LOG.atError().addKeyValue("error", reason.getMessage()).log("bootstrap failed");
-        LOG.atError().addMarker(FATAL).addKeyValue("error", reason.getMessage()).log("discovery failed");
+        LOG.atError().addMarker(FATAL).addKeyValue("error", reason.getMessage()).log("failed to start member");
         exit.accept(FAILED);
     }
 

@@ -14,10 +14,10 @@ final class Campaigns {
     private final Runnable campaign;
 
     /** Whether this member is about to stop. */
-    private volatile boolean leaving;
+    private boolean leaving;
 
     /** Whether this member cannot do the work of a leader now. */
-    private volatile boolean ineligible;
+    private boolean ineligible;
 
     /** Creates the object; {@code campaign} starts a campaign and passes on the output of Raft. */
     Campaigns(long memberId, Raft raft, EventLoop loop, Duration tickInterval, Runnable campaign) {
@@ -46,12 +46,7 @@ final class Campaigns {
 
     void setIneligible(boolean isIneligible) {
         ineligible = isIneligible;
-        raft.declineLeadership(declines());
-    }
-
-    /** Any thread. */
-    boolean declines() {
-        return leaving || ineligible;
+        raft.declineLeadership(ineligible || leaving);
     }
 
     /** Forgets the member if it is the leader, and then campaigns in turn. */
@@ -77,7 +72,7 @@ final class Campaigns {
         int turn = voters.indexOf(memberId);
         if (0 <= turn) {
             loop.schedule(Duration.ofNanos(turn * tickInterval.toNanos()), () -> {
-                if (!declines() && raft.softState().leader() == 0) {
+                if (!leaving && !ineligible && raft.softState().leader() == 0) {
                     campaign.run();
                 }
             });

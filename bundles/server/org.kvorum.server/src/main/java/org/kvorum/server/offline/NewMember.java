@@ -42,7 +42,6 @@ final class NewMember {
     private final ServerSettings options;
     private final InitialCluster cluster;
     private final Path making;
-    private long revisionBeforeBump;
 
     /**
      * Checks the settings and the directory, and changes nothing.
@@ -76,11 +75,6 @@ final class NewMember {
 
     InitialCluster cluster() {
         return cluster;
-    }
-
-    /** Returns the revision that {@link #restore} has bumped; 0 if it has not. */
-    long revisionBeforeBump() {
-        return revisionBeforeBump;
     }
 
     /**
@@ -158,7 +152,7 @@ final class NewMember {
             membership.apply(parts.memberships().pendingReplacement(awaited.id()));
         }
         if (bumpRevision != 0) {
-            revisionBeforeBump = parts.stores().bumpRevision(backend, bumpRevision);
+            parts.stores().bumpRevision(backend, bumpRevision);
         }
         backend.applied(start.commit(), start.term());
         return new Snapshot(start.commit(), start.term(), membership.confState(), legacyStore);

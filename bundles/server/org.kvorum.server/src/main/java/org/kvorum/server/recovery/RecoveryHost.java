@@ -26,7 +26,6 @@ import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.member.Replacement;
 import org.kvorum.api.member.StartException;
-import org.kvorum.api.member.StepProgress;
 import org.kvorum.api.offline.OfflineTools;
 import org.kvorum.api.transport.PeerCall;
 import org.kvorum.api.transport.PeerClient;
@@ -100,7 +99,7 @@ public final class RecoveryHost implements RecoveringMember, RecoveringPeerHandl
     private List<String> inventory;
 
     /** One of these has the peer port, from {@link #recover} on. */
-    private volatile @Nullable PeerListener listener;
+    private @Nullable PeerListener listener;
 
     private volatile @Nullable Voter voter;
 
@@ -428,12 +427,6 @@ public final class RecoveryHost implements RecoveringMember, RecoveringPeerHandl
                             ? new IOException("the snapshot transfer failed; see the log output of both members")
                             : Futures.unwrap(error));
         });
-    }
-
-    @Override
-    public StepProgress incomingSnapshot() {
-        var port = listener;
-        return port == null ? StepProgress.NONE : port.incomingSnapshot();
     }
 
     @Override

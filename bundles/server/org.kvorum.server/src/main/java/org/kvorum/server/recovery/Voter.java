@@ -258,8 +258,7 @@ final class Voter implements ConsensusOutput, PeerService, AutoCloseable {
                 0,
                 0,
                 0,
-                List.of(),
-                MemberStatus.CANNOT_LEAD);
+                List.of());
     }
 
     @Override

@@ -9,7 +9,6 @@ import org.kvorum.server.log.ConsensusLoop;
 import org.kvorum.server.settings.ServerSettings;
 import org.kvorum.server.state.StateMachine;
 import org.kvorum.server.state.StorageVersion;
-import org.kvorum.settings.Setting;
 
 /** Reports the state of this member. Thread-safe. */
 public record StatusReporter(
@@ -39,7 +38,6 @@ public record StatusReporter(
                 state.backend().sizeBytes(),
                 sizeInUse,
                 options.quotaBytes(),
-                state.alarms().list(AlarmRequest.NONE),
-                consensus.declinesLeadership() ? MemberStatus.CANNOT_LEAD : options.get(Setting.LEADER_PRIORITY));
+                state.alarms().list(AlarmRequest.NONE));
     }
 }

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.cli.flags;
 
-import java.util.OptionalLong;
 import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.text.GoQuote;
 
@@ -13,16 +12,23 @@ public final class Ids {
         try {
             return Long.parseLong(text, 16);
         } catch (IllegalArgumentException wrong) {
-            throw CommandFailure.badArguments("a lease ID must be a hexadecimal number, not " + GoQuote.quote(text));
+            throw invalid("lease", text);
         }
     }
 
-    /** Returns the member ID; empty if the text is not one. */
-    public static OptionalLong member(String text) {
+    public static long member(String text) {
         try {
-            return text.startsWith("+") ? OptionalLong.empty() : OptionalLong.of(Long.parseUnsignedLong(text, 16));
+            if (text.startsWith("+")) {
+                throw invalid("member", text);
+            }
+            return Long.parseUnsignedLong(text, 16);
         } catch (IllegalArgumentException wrong) {
-            return OptionalLong.empty();
+            throw invalid("member", text);
         }
+    }
+
+    private static CommandFailure invalid(String owner, String text) {
+        return CommandFailure.badArguments(
+                "a " + owner + " ID must be a hexadecimal number, not " + GoQuote.quote(text));
     }
 }

@@ -27,7 +27,7 @@ final class DoctorOfEtcdTest {
     @TempDir
     private Path directory;
 
-    static List<Path> programs() throws IOException {
+    static List<Path> processRunner() throws IOException {
         try (var directories = Files.list(Path.of(System.getenv("KVORUM_ETCDS")))) {
             return directories
                     .map(dir -> dir.resolve("etcd"))
@@ -80,9 +80,7 @@ final class DoctorOfEtcdTest {
         var ctl = new Ctl(start(program));
         ctl.runUntil("OK", "put", "kept", "yes");
         ctl.runUntil("Failure tolerance: 1 (", "doctor", "--hashes");
-        assertThat(ctl.output())
-                .contains(" etcd │")
-                .doesNotContain("Kvorum 0", "CRITICAL", "auto-repair", "(access", "(clock");
+        assertThat(ctl.output()).doesNotContain("CRITICAL", "auto-repair", "(access", "(clock");
 
         ctl.runUntil("database space exceeded", "put", "large", "x".repeat(200_000));
         assertThat(ctl.runUntil("The NOSPACE alarm is active for e0", "doctor")).isEqualTo(11);
