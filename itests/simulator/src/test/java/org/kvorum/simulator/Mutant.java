@@ -74,6 +74,7 @@ import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.kv.KvStoreFactory;
 import org.kvorum.api.lease.Lessor;
 import org.kvorum.api.lease.LessorFactory;
+import org.kvorum.api.member.Inspection;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberKeys;
@@ -863,11 +864,12 @@ enum Mutant implements Sabotage {
     BOOTSTRAPPED_BESIDE_A_SILENT_MEMBER(repairs(Fault.MISPLACED_DISKS)) {
         @Override
         public MemberExtensionFactory onRepair(MemberExtensionFactory repairs) {
-            var empty = Optional.of(RepairReport.withoutData(RepairReport.State.BOOTSTRAP, "", true));
+            var empty = Inspection.forPeers(
+                    Optional.empty(), Optional.of(RepairReport.withoutData(RepairReport.State.BOOTSTRAP, "", true)));
             return answers(
                     repairs,
                     (method, response) ->
-                            method.equals("repairReport") ? response.exceptionally(silence -> empty) : response);
+                            method.equals("inspect") ? response.exceptionally(silence -> empty) : response);
         }
     },
 
