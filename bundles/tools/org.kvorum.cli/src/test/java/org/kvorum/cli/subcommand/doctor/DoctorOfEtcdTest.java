@@ -27,7 +27,7 @@ final class DoctorOfEtcdTest {
     @TempDir
     private Path directory;
 
-    static List<Path> processRunner() throws IOException {
+    static List<Path> programs() throws IOException {
         try (var directories = Files.list(Path.of(System.getenv("KVORUM_ETCDS")))) {
             return directories
                     .map(dir -> dir.resolve("etcd"))
