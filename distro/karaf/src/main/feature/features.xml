@@ -36,12 +36,12 @@
     <bundle>mvn:org.kvorum/org.kvorum.rpc/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.server/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.settings/${project.version}</bundle>
-    <bundle>mvn:org.kvorum/org.kvorum.support/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.sockets/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.storage/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.storage.bbolt/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.storage.memory/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.storage.xodus/${project.version}</bundle>
+    <bundle>mvn:org.kvorum/org.kvorum.support/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.text/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.tls/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.transport/${project.version}</bundle>
