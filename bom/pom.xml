@@ -281,11 +281,6 @@
       </dependency>
       <dependency>
         <groupId>org.kvorum</groupId>
-        <artifactId>org.kvorum.support</artifactId>
-        <version>${project.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.kvorum</groupId>
         <artifactId>org.kvorum.shell</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -322,6 +317,11 @@
       <dependency>
         <groupId>org.kvorum</groupId>
         <artifactId>org.kvorum.storage.xodus</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.kvorum</groupId>
+        <artifactId>org.kvorum.support</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>
