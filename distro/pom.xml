@@ -243,6 +243,19 @@
       <classifier>linux-x86_64</classifier>
       <scope>runtime</scope>
     </dependency>
+    <!-- "provided" hides them from the resolver: both fragments of BoringSSL have the same name and version -->
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport-native-epoll</artifactId>
+      <classifier>linux-aarch_64</classifier>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-tcnative-boringssl-static</artifactId>
+      <classifier>linux-aarch_64</classifier>
+      <scope>provided</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -332,16 +345,23 @@
                 <copy file="${org.kvorum:org.kvorum.backup:jar}" tofile="${kvorum.home}/backup/org.kvorum.backup-${project.version}.jar"/>
                 <copy file="${org.kvorum:org.kvorum.backup.s3:jar}" tofile="${kvorum.home}/backup/org.kvorum.backup.s3-${project.version}.jar"/>
                 <copy file="${com.github.luben:zstd-jni:jar}" tofile="${kvorum.home}/backup/zstd-jni-${zstd.version}.jar"/>
+                <!-- on ARM64, the launcher installs these instead of the fragments for x86-64 -->
+                <copy file="${io.netty:netty-transport-native-epoll:jar:linux-aarch_64}" todir="${kvorum.home}/lib/aarch64"/>
+                <copy file="${io.netty:netty-tcnative-boringssl-static:jar:linux-aarch_64}" todir="${kvorum.home}/lib/aarch64"/>
                 <copy file="${org.kvorum:org.kvorum.launcher:jar}" tofile="${kvorum.home}/lib/org.kvorum.launcher.jar"/>
+                <copy file="${org.kvorum:org.kvorum.proxy:jar}" tofile="${kvorum.home}/lib/proxy/org.kvorum.proxy.jar"/>
                 <copy file="${org.apache.felix:org.apache.felix.framework:jar}" tofile="${kvorum.home}/lib/org.apache.felix.framework.jar"/>
                 <!--
                   a jar that only has a manifest, with the class path and access to JDK packages. Xodus needs such a
-                  package to prevent interrupted threads from closing its files; TLS needs one to send the alerts of Go.
+                  package to prevent interrupted threads from closing its files; TLS needs one to send the alerts of Go,
+                  and the launcher to end by a signal.
                 -->
                 <path id="classes">
                   <fileset dir="${kvorum.home}" includes="lib/*.jar"/>
                   <fileset dir="${kvorum.home}" includes="bundle/*.jar"/>
                   <fileset dir="${kvorum.home}" includes="platform/*.jar"/>
+                  <fileset dir="${kvorum.home}" includes="lib/aarch64/*.jar"/>
+                  <fileset dir="${kvorum.home}" includes="lib/proxy/*.jar"/>
                 </path>
                 <manifestclasspath property="kvorum.classes" jarfile="${kvorum.home}/lib/kvorum.jar">
                   <classpath refid="classes"/>
@@ -350,12 +370,11 @@
                   <manifest>
                     <attribute name="Main-Class" value="org.kvorum.launcher.Main"/>
                     <attribute name="Class-Path" value="${kvorum.classes}"/>
-                    <attribute name="Add-Opens" value="java.base/sun.nio.ch java.base/sun.security.ssl"/>
+                    <attribute name="Add-Opens" value="java.base/java.lang java.base/sun.nio.ch java.base/sun.security.ssl"/>
                     <attribute name="Add-Exports" value="java.base/sun.nio.ch"/>
                     <attribute name="Enable-Native-Access" value="ALL-UNNAMED"/>
                   </manifest>
                 </jar>
-                <copy file="${org.kvorum:org.kvorum.proxy:jar}" tofile="${kvorum.home}/lib/proxy/org.kvorum.proxy.jar"/>
                 <!-- the client: its own jars, and those of the member's jars that it needs -->
                 <copy file="${org.kvorum:org.kvorum.ctl:jar}" tofile="${kvorum.home}/lib/ctl/org.kvorum.ctl.jar"/>
                 <copy file="${org.kvorum:org.kvorum.cli:jar}" tofile="${kvorum.home}/lib/ctl/org.kvorum.cli.jar"/>
@@ -380,6 +399,11 @@
                   <fileset dir="${project.basedir}" includes="bin/**,conf/**,lib/**,licenses/**,monitoring/**,plugins/**,systemd/**"/>
                   <fileset dir="${kvorum.root}" includes="LICENSE,NOTICE"/>
                 </copy>
+                <!-- the scripts print the version without starting Java -->
+                <loadproperties prefix="current">
+                  <zipentry zipfile="${org.kvorum:org.kvorum.api:jar}" name="org/kvorum/api/member/build.properties"/>
+                </loadproperties>
+                <replace dir="${kvorum.home}/bin" encoding="UTF-8" token="@BUILD@" value="${current.version} (${current.commit})"/>
                 <chmod dir="${kvorum.home}/bin" includes="*" perm="755"/>
                 <!--
                   a hash of the jars; it is part of the cache directory's name, because a cache is only valid for the
@@ -442,6 +466,13 @@
                   </filterset>
                 </copy>
                 <gzip src="${project.build.directory}/filtered/changelog" destfile="${kvorum.deb}/usr/share/doc/kvorum/changelog.gz"/>
+                <exec executable="${java.home}/bin/java" failonerror="true">
+                  <arg value="-XX:TieredStopAtLevel=1"/>
+                  <arg value="-cp"/>
+                  <arg value="${kvorum.home}/lib/utl/*:${kvorum.home}/lib/ctl/*:${kvorum.home}/bundle/*:${kvorum.home}/backup/*"/>
+                  <arg file="${project.basedir}/deb/ManPages.java"/>
+                  <arg file="${kvorum.deb}/usr/share"/>
+                </exec>
                 <mkdir dir="${kvorum.deb}/usr/bin"/>
                 <!-- a link without a target would be omitted -->
                 <copy todir="${kvorum.deb}/usr/share/kvorum/bin">
@@ -472,7 +503,6 @@
               <goal>list</goal>
             </goals>
             <configuration>
-              <includeScope>runtime</includeScope>
               <outputAbsoluteArtifactFilename>true</outputAbsoluteArtifactFilename>
               <outputFile>${project.build.directory}/artifacts.txt</outputFile>
             </configuration>

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # The searches that have no end: new seeds for the simulation, and new inputs for the parsers. The log of a failed job
-# has the seed or the input; itests/README.md says how to repeat it.
+# has the seed or the input; itests/README.md says how to repeat it. Also the smoke test of ARM64, which is slow.
 name: Nightly
 
 on:
@@ -26,6 +26,31 @@ jobs:
           cache: maven
       - run: ./mvnw -B -ntp -Pquick -DskipTests -pl itests/simulator -am package
       - run: itests/simulator/simulate --hours 4
+
+  arm64:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      # It cannot run on this machine, so it comes before the JDK that builds.
+      - id: arm64
+        uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 25
+          architecture: aarch64
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - run: sudo apt-get update && sudo apt-get install -y --no-install-recommends qemu-user
+      - env:
+          JDK: ${{ steps.arm64.outputs.path }}
+        run: ./mvnw -B -ntp -Pquick,runtime -DskipTests -pl distro/image,:org.kvorum.storage.rocksdb -am "-Dkvorum.image.jdk=$JDK" verify
+      - run: distro/image/test-arm64 distro/image/target/kvorum-image.tar bundles/parts/org.kvorum.storage.rocksdb/target/*-SNAPSHOT.jar
 
   fuzz:
     runs-on: ubuntu-24.04

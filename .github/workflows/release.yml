@@ -22,6 +22,13 @@ jobs:
       - uses: actions/checkout@v4
         with:
           persist-credentials: false
+      # It cannot run on this machine, so it comes before the JDK that builds.
+      - id: arm64
+        uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 25
+          architecture: aarch64
       # The last one builds; the image gets the other one.
       - uses: actions/setup-java@v4
         with:
@@ -29,7 +36,7 @@ jobs:
           java-version: |
             25
             17
-      - run: sudo apt-get update
+      - run: sudo apt-get update && sudo apt-get install -y --no-install-recommends qemu-user
       - name: Import the key, if there is one
         env:
           GPG_KEY: ${{ secrets.GPG_KEY }}
@@ -40,7 +47,9 @@ jobs:
           fi
       - env:
           KVORUM_GPG_PASSPHRASE: ${{ secrets.GPG_PASSPHRASE }}
+          KVORUM_ARM64_JAVA_HOME: ${{ steps.arm64.outputs.path }}
         run: KVORUM_JAVA_HOME="$JAVA_HOME_25_X64" distro/release ${KEY:+--sign "$KEY"} --output staged "${GITHUB_REF_NAME#v}"
+      - run: distro/image/test-arm64 staged/kvorum-*-image-arm64.tar staged/kvorum-*-rocksdb.jar
       - uses: actions/upload-artifact@v4
         with:
           name: kvorum-${{ github.ref_name }}

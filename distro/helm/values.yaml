@@ -1,16 +1,37 @@
 # SPDX-License-Identifier: Apache-2.0
-# Chart settings. See docs/start/helm.md for how to install and scale a cluster.
+# Chart settings; README.md lists them. See docs/start/helm.md for how to install and scale a cluster.
+
+# The values that a parent chart shares with its subcharts.
+global:
+  # Overrides image.registry.
+  imageRegistry: ""
+  # Added to image.pullSecrets.
+  imagePullSecrets: []
+  # Used if persistence.storageClass is empty.
+  defaultStorageClass: ""
+
+# Set these before you install. They cannot change later, because the name is part of the peer URLs and volume claims.
+nameOverride: ""
+fullnameOverride: ""
+
+# For all objects and pods, but not for selectors and volume claims, which cannot change.
+commonLabels: {}
+commonAnnotations: {}
 
 # The number of members. Three members tolerate one failure, and five tolerate two. Change it with "helm upgrade", not
 # with "kubectl scale". A quorum of the current members must remain: 5 -> 3 is possible, 3 -> 1 is not.
-replicas: 3
+replicaCount: 3
 
 image:
   # Build the image, and push it to a registry that the nodes can reach: see docs/start/install.md.
+  registry: ""
   repository: kvorum
   # Defaults to the chart version.
   tag: ""
+  # Overrides the tag, such as sha256:0a1b...
+  digest: ""
   pullPolicy: IfNotPresent
+  # The names of secrets.
   pullSecrets: []
 
 # Additional flags, such as --auto-compaction-retention=1h. Without that flag, clients must compact the history.
@@ -29,13 +50,22 @@ resources:
   limits:
     memory: 1Gi
 
-# Kubernetes does not allow you to change the size or the storage class of a StatefulSet later.
-storage:
+# Kubernetes does not allow you to change these values of a StatefulSet later.
+persistence:
+  # With false, a member loses its data with its pod, and recovers from the others. If a majority of the pods is
+  # replaced at once, the cluster is lost. Use it only for tests.
+  enabled: true
   # Must fit the 2 GiB quota, a copy during defragmentation, the WAL, and files that a repair quarantines.
   size: 10Gi
-  # Defaults to the cluster's default storage class.
-  className: ""
-  # The volume retention policy when scaling down and on "helm uninstall": Retain or Delete.
+  # Defaults to the cluster's default storage class. "-" selects volumes without a class.
+  storageClass: ""
+  accessModes: [ReadWriteOnce]
+  annotations: {}
+  labels: {}
+  selector: {}
+
+# What happens to the volumes when scaling down and on "helm uninstall": Retain or Delete.
+persistentVolumeClaimRetentionPolicy:
   whenScaled: Retain
   whenDeleted: Retain
 
@@ -92,9 +122,25 @@ service:
   type: ClusterIP
   annotations: {}
 
+# Restricts incoming connections, if the cluster's network plugin enforces it. Only members reach the peer port.
+networkPolicy:
+  enabled: true
+  # With false, only pods of the namespace with the label "FULLNAME-client: true" reach the client port.
+  allowExternal: true
+  # Additional ingress rules, such as for clients in other namespaces.
+  extraIngress: []
+
+# The PodDisruptionBudget. Set at most one limit; without any, one member may be unavailable. A limit that allows the
+# loss of the quorum is rejected.
+pdb:
+  create: true
+  minAvailable: ""
+  maxUnavailable: ""
+
 # required: each member needs its own node. preferred: members share a node if necessary.
 antiAffinity: required
-nodeAffinity: {}
+# The affinity of the pods. If it has a podAntiAffinity, that replaces the rules of antiAffinity.
+affinity: {}
 nodeSelector: {}
 tolerations: []
 topologySpreadConstraints: []
@@ -111,6 +157,13 @@ podSecurityContext:
   fsGroupChangePolicy: OnRootMismatch
   seccompProfile:
     type: RuntimeDefault
+
+# The security context of the container.
+securityContext:
+  allowPrivilegeEscalation: false
+  readOnlyRootFilesystem: true
+  capabilities:
+    drop: [ALL]
 
 monitoring:
   # A PodMonitor for the Prometheus Operator.

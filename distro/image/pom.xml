@@ -25,6 +25,8 @@
       shell and Java. The profile "runtime" builds such a base; docs/start/install.md names others.
     -->
     <kvorum.image.base>scratch</kvorum.image.base>
+    <!-- For the profile "runtime": another JDK than the newest installed one, such as a JDK for ARM64. -->
+    <kvorum.image.jdk/>
     <kvorum.image>kvorum:${project.version}</kvorum.image>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
@@ -212,6 +214,7 @@
                       <arg value="${kvorum.home}"/>
                       <arg value="${project.build.outputTimestamp}"/>
                       <arg value="${project.build.directory}/base.tar"/>
+                      <arg value="${kvorum.image.jdk}"/>
                     </exec>
                   </target>
                 </configuration>

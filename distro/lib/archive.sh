@@ -70,6 +70,15 @@ has() {
     [ "$state" = "$home" ] && [ -r "$cache/$1.archive" ]
 }
 
+# Ends this script by the signal $1, as a member would end. Process 1 survives its own signal, and exits with 0.
+abort_training() {
+    kill -9 "$training" 2>/dev/null
+    rm -rf "$scratch" "$cache/training"
+    trap - "$1"
+    kill -s "$1" $$
+    exit 0
+}
+
 # Creates the archive of a kind, if it is missing. Other members that start at the same time do not wait for it.
 provide() {
     kind=$1
@@ -88,7 +97,10 @@ provide() {
     log info "$2"
     scratch=$cache/training.$$
     mkdir -p "$scratch"
-    trap 'kill -9 "$training"; rm -rf "$scratch" "$cache/training"; exit 143' HUP INT TERM
+    for signal in HUP INT TERM; do
+        # shellcheck disable=SC2064 # the name of the signal is expanded now
+        trap "abort_training $signal" "$signal"
+    done
     if "create_$kind" && [ -s "$scratch/archive" ]; then
         # the JVM crashes with an archive that a power failure has left incomplete
         sync "$scratch/archive" 2>/dev/null

@@ -44,4 +44,4 @@ fi
 # The JVM runs this command when the heap is full, and then exits. A semicolon would end the command; %% is a percent
 # sign.
 on_full_heap='{"level":"fatal","ts":"'\''$(date -u +%%Y-%%m-%%dT%%H:%%M:%%SZ)'\''","caller":"bin/kvorum","msg":"out of memory: the heap is full, the member stops"'
-on_full_heap="echo '$on_full_heap"',"hint":"start it with a larger heap, such as KVORUM_JAVA_OPTS=-Xmx4g, or give its machine or container more memory"}'\'' >&2'
+on_full_heap="echo '${journal:+<2>}$on_full_heap"',"hint":"start it with a larger heap, such as KVORUM_JAVA_OPTS=-Xmx4g, or give its machine or container more memory"}'\'' >&2'

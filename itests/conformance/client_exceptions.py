@@ -27,6 +27,7 @@ class OwnErrors:
 EXCEPTIONS = [
     OwnErrors(),
     Replaced("name", "each client has its own name", r"\bkvorumctl\b", "etcdctl"),
+    Dropped("own-version", "kvorumctl also prints the version of Kvorum", r"^Kvorum version: "),
     Replaced("caller", "lines of other sources", r'"caller":"[^"]*"', '"caller":CALLER'),
     Replaced("target", "a memory address, different in every run", r'"target":"etcd-endpoints://POINTER/', '"target":"etcd-endpoints:///'),
     Replaced("time-left", "one client is slower", r'(remaining\(|"TTL" : |"ttl":)\d+', r"\1LEFT"),

@@ -69,5 +69,6 @@ EXCEPTIONS = [
     Dropped("canceled-watch", "the last line of the client, printed only if there is time", r"^Error: watch is canceled by the server$"),
     Dropped("runtime-series", "metrics of the Go runtime and the JVM", r"^(# )?(go|jvm)_"),
     Dropped("own-series", "additional metrics of Kvorum", r"^(# )?kvorum_"),
+    Dropped("own-version", "/version also has the version and the commit of Kvorum", r'^ "kvorum(Commit)?": '),
     Dropped("interrupted", "a warning at the end of the client, printed only if there is time", r'"level":"warn".* = context canceled"'),
 ]

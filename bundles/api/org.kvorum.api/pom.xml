@@ -37,4 +37,43 @@
       <artifactId>org.kvorum.command</artifactId>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <executions>
+          <!-- The only source of the version and the commit, for KvorumBuild and for the scripts of the distribution. -->
+          <execution>
+            <id>build-properties</id>
+            <phase>generate-resources</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <target>
+                <property file="${kvorum.root}/.mvn/commit"/>
+                <!-- git-dir: the sources may have been unpacked inside another repository -->
+                <exec executable="git" outputproperty="head.commit" errorproperty="git.error" failifexecutionfails="false" resultproperty="git.status">
+                  <arg value="--git-dir=${kvorum.root}/.git"/>
+                  <arg value="rev-parse"/>
+                  <arg value="HEAD"/>
+                </exec>
+                <concat destfile="${project.build.outputDirectory}/org/kvorum/api/member/build.properties">
+                  <string value="version=${project.version}&#10;commit=${archived.commit} ${head.commit}&#10;"/>
+                  <filterchain>
+                    <tokenfilter>
+                      <replaceregex pattern="^commit=.*?([0-9a-f]{8})[0-9a-f]{32}.*" replace="commit=\1"/>
+                      <replaceregex pattern="^commit=.* .*" replace="commit=unknown"/>
+                    </tokenfilter>
+                  </filterchain>
+                </concat>
+              </target>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -1,13 +1,18 @@
 {{/* SPDX-License-Identifier: Apache-2.0 */}}
 
-{{/* The name of the StatefulSet and of the client service. Kubernetes adds 11 characters for a label of at most 63. */}}
 {{- define "kvorum.name" -}}
-{{- $name := contains "kvorum" .Release.Name | ternary .Release.Name (printf "%s-kvorum" .Release.Name) -}}
-{{- $name | replace "." "-" | trunc 52 | trimSuffix "-" -}}
+{{ .Values.nameOverride | default "kvorum" | trunc 63 | trimSuffix "-" }}
+{{- end -}}
+
+{{/* The name of the StatefulSet and of the client service. Kubernetes adds 11 characters for a label of at most 63. */}}
+{{- define "kvorum.fullname" -}}
+{{- $name := include "kvorum.name" . -}}
+{{- $name = contains $name .Release.Name | ternary .Release.Name (printf "%s-%s" .Release.Name $name) -}}
+{{- .Values.fullnameOverride | default $name | replace "." "-" | trunc 52 | trimSuffix "-" -}}
 {{- end -}}
 
 {{- define "kvorum.selector" -}}
-app.kubernetes.io/name: kvorum
+app.kubernetes.io/name: {{ include "kvorum.name" . | quote }}
 app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{- end -}}
 
@@ -17,14 +22,61 @@ app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
 app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- end -}}
 
+{{/* The metadata of an object except its name, for a dict of "root", and optionally "labels" and "annotations". */}}
+{{- define "kvorum.metadata" -}}
+{{- $values := .root.Values -}}
+{{- $selector := include "kvorum.selector" .root | fromYaml -}}
+{{- $defaults := include "kvorum.labels" .root | fromYaml -}}
+namespace: {{ .root.Release.Namespace | quote }}
+labels:
+  {{- merge $selector (.labels | default dict) $values.commonLabels $defaults | toYaml | nindent 2 }}
+{{- with merge (dict) (.annotations | default dict) $values.commonAnnotations }}
+annotations:
+  {{- toYaml . | nindent 2 }}
+{{- end }}
+{{- end -}}
+
+{{- define "kvorum.image" -}}
+{{- $image := .Values.image -}}
+{{- with .Values.global.imageRegistry | default $image.registry }}{{ trimSuffix "/" . }}/{{ end -}}
+{{ $image.repository }}{{ with $image.digest }}@{{ . }}{{ else }}:{{ $image.tag | default $.Chart.AppVersion }}{{ end }}
+{{- end -}}
+
+{{/* The pull secrets, as the items of a list. A value is a name, or an object with a name. */}}
+{{- define "kvorum.pullSecrets" -}}
+{{- $names := list -}}
+{{- range concat (.Values.global.imagePullSecrets | default list) (.Values.image.pullSecrets | default list) -}}
+{{- if kindIs "map" . }}{{ $names = append $names .name }}{{ else }}{{ $names = append $names . }}{{ end -}}
+{{- end -}}
+{{- range uniq $names }}
+- name: {{ quote . }}
+{{- end }}
+{{- end -}}
+
+{{/* The rules for the value antiAffinity. */}}
+{{- define "kvorum.antiAffinity" -}}
+{{- $others := dict "matchLabels" (include "kvorum.selector" . | fromYaml) | toJson -}}
+{{- if eq .Values.antiAffinity "required" }}
+requiredDuringSchedulingIgnoredDuringExecution:
+  - {topologyKey: kubernetes.io/hostname, labelSelector: {{ $others }}}
+{{- end }}
+preferredDuringSchedulingIgnoredDuringExecution:
+  {{- if eq .Values.antiAffinity "preferred" }}
+  - weight: 100
+    podAffinityTerm: {topologyKey: kubernetes.io/hostname, labelSelector: {{ $others }}}
+  {{- end }}
+  - weight: 50
+    podAffinityTerm: {topologyKey: topology.kubernetes.io/zone, labelSelector: {{ $others }}}
+{{- end -}}
+
 {{/* The host name of the client service. */}}
 {{- define "kvorum.host" -}}
-{{ include "kvorum.name" . }}.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
+{{ include "kvorum.fullname" . }}.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
 {{- end -}}
 
 {{/* The domain in which each member has its host name. */}}
 {{- define "kvorum.domain" -}}
-{{ include "kvorum.name" . }}-members.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
+{{ include "kvorum.fullname" . }}-members.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
 {{- end -}}
 
 {{/* The scheme of a port, for tls.client or tls.peer. */}}
@@ -39,13 +91,13 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- if $tls.secretName -}}
 {{ $tls.secretName }}
 {{- else if $tls.issuerRef -}}
-{{ include "kvorum.name" $root }}-{{ last . }}-tls
+{{ include "kvorum.fullname" $root }}-{{ last . }}-tls
 {{- end -}}
 {{- end -}}
 
 {{/* The service account of the pods. Empty for the default of the namespace. */}}
 {{- define "kvorum.serviceAccount" -}}
-{{ .Values.serviceAccount.name | default (.Values.serviceAccount.create | ternary (include "kvorum.name" .) "") }}
+{{ .Values.serviceAccount.name | default (.Values.serviceAccount.create | ternary (include "kvorum.fullname" .) "") }}
 {{- end -}}
 
 {{/* The flags for the values below "backup", as the items of a list. */}}

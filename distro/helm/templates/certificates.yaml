@@ -1,5 +1,5 @@
 {{- /* SPDX-License-Identifier: Apache-2.0 */ -}}
-{{- $name := include "kvorum.name" . }}
+{{- $name := include "kvorum.fullname" . }}
 {{- range $port := list "client" "peer" }}
 {{- $tls := get $.Values.tls $port }}
 {{- if $tls.issuerRef }}
@@ -8,9 +8,7 @@ apiVersion: cert-manager.io/v1
 kind: Certificate
 metadata:
   name: {{ $name }}-{{ $port }}
-  namespace: {{ $.Release.Namespace | quote }}
-  labels:
-    {{- include "kvorum.labels" $ | nindent 4 }}
+  {{- include "kvorum.metadata" (dict "root" $) | nindent 2 }}
 spec:
   secretName: {{ include "kvorum.secret" (list $ $port) }}
   issuerRef:

@@ -1,23 +1,22 @@
 {{- /* SPDX-License-Identifier: Apache-2.0 */ -}}
-{{- $name := include "kvorum.name" . }}
-{{- $labels := merge (include "kvorum.labels" . | fromYaml) .Values.monitoring.labels | toYaml }}
+{{- $name := include "kvorum.fullname" . }}
+{{- $labels := .Values.monitoring.labels }}
 {{- if .Values.monitoring.podMonitor }}
 ---
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
   name: {{ $name }}
-  namespace: {{ .Release.Namespace | quote }}
-  labels:
-    {{- $labels | nindent 4 }}
+  {{- include "kvorum.metadata" (dict "root" $ "labels" $labels) | nindent 2 }}
 spec:
-  # The alerts expect the job "kvorum".
-  jobLabel: app.kubernetes.io/name
   selector:
     matchLabels:
       {{- include "kvorum.selector" . | nindent 6 }}
   podMetricsEndpoints:
     - port: metrics
+      # The alerts and the dashboard expect one job for each cluster, with "kvorum" in its name.
+      relabelings:
+        - {action: replace, targetLabel: job, replacement: "kvorum/{{ .Release.Namespace }}/{{ $name }}"}
 {{- end }}
 {{- if .Values.monitoring.alerts }}
 ---
@@ -25,9 +24,7 @@ apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
   name: {{ $name }}
-  namespace: {{ .Release.Namespace | quote }}
-  labels:
-    {{- $labels | nindent 4 }}
+  {{- include "kvorum.metadata" (dict "root" $ "labels" $labels) | nindent 2 }}
 spec:
   {{- .Files.Get "monitoring/prometheus-alerts.yml" | required "the chart lacks its directory monitoring" | nindent 2 }}
 {{- end }}
@@ -37,10 +34,7 @@ apiVersion: v1
 kind: ConfigMap
 metadata:
   name: {{ $name }}-dashboard
-  namespace: {{ .Release.Namespace | quote }}
-  labels:
-    {{- $labels | nindent 4 }}
-    grafana_dashboard: "1"
+  {{- include "kvorum.metadata" (dict "root" $ "labels" (merge (dict "grafana_dashboard" "1") $labels)) | nindent 2 }}
 data:
   kvorum.json: |
     {{- .Files.Get "monitoring/grafana-dashboard.json" | required "the chart lacks its directory monitoring" | nindent 4 }}

@@ -4,13 +4,7 @@ apiVersion: v1
 kind: ServiceAccount
 metadata:
   name: {{ include "kvorum.serviceAccount" . | quote }}
-  namespace: {{ .Release.Namespace | quote }}
-  labels:
-    {{- include "kvorum.labels" . | nindent 4 }}
-  {{- with .Values.serviceAccount.annotations }}
-  annotations:
-    {{- toYaml . | nindent 4 }}
-  {{- end }}
+  {{- include "kvorum.metadata" (dict "root" $ "annotations" .Values.serviceAccount.annotations) | nindent 2 }}
 automountServiceAccountToken: false
 {{- else if .Values.serviceAccount.annotations }}
 {{- fail "serviceAccount.annotations needs serviceAccount.create" }}

@@ -3,14 +3,8 @@
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ include "kvorum.name" . }}
-  namespace: {{ .Release.Namespace | quote }}
-  labels:
-    {{- include "kvorum.labels" . | nindent 4 }}
-  {{- with .Values.service.annotations }}
-  annotations:
-    {{- toYaml . | nindent 4 }}
-  {{- end }}
+  name: {{ include "kvorum.fullname" . }}
+  {{- include "kvorum.metadata" (dict "root" $ "annotations" .Values.service.annotations) | nindent 2 }}
 spec:
   type: {{ .Values.service.type }}
   selector:
@@ -22,10 +16,8 @@ spec:
 apiVersion: v1
 kind: Service
 metadata:
-  name: {{ include "kvorum.name" . }}-members
-  namespace: {{ .Release.Namespace | quote }}
-  labels:
-    {{- include "kvorum.labels" . | nindent 4 }}
+  name: {{ include "kvorum.fullname" . }}-members
+  {{- include "kvorum.metadata" (dict "root" $) | nindent 2 }}
 spec:
   clusterIP: None
   publishNotReadyAddresses: true

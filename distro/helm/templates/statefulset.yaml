@@ -1,5 +1,5 @@
 {{- /* SPDX-License-Identifier: Apache-2.0 */ -}}
-{{- $name := include "kvorum.name" . }}
+{{- $name := include "kvorum.fullname" . }}
 {{- $domain := include "kvorum.domain" . }}
 {{- $client := include "kvorum.scheme" .Values.tls.client }}
 {{- $peer := include "kvorum.scheme" .Values.tls.peer }}
@@ -9,25 +9,22 @@ apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: {{ $name }}
-  namespace: {{ .Release.Namespace | quote }}
-  labels:
-    {{- include "kvorum.labels" . | nindent 4 }}
+  {{- include "kvorum.metadata" (dict "root" $) | nindent 2 }}
 spec:
-  replicas: {{ int .Values.replicas }}
+  replicas: {{ int .Values.replicaCount }}
   serviceName: {{ $name }}-members
   # No member is ready without the others, so they must start together.
   podManagementPolicy: Parallel
   persistentVolumeClaimRetentionPolicy:
-    whenScaled: {{ .Values.storage.whenScaled }}
-    whenDeleted: {{ .Values.storage.whenDeleted }}
+    {{- toYaml .Values.persistentVolumeClaimRetentionPolicy | nindent 4 }}
   selector:
     matchLabels:
       {{- include "kvorum.selector" . | nindent 6 }}
   template:
     metadata:
       labels:
-        {{- merge (include "kvorum.selector" . | fromYaml) .Values.podLabels | toYaml | nindent 8 }}
-      {{- with .Values.podAnnotations }}
+        {{- merge (include "kvorum.selector" . | fromYaml) .Values.podLabels .Values.commonLabels | toYaml | nindent 8 }}
+      {{- with merge (dict) .Values.podAnnotations .Values.commonAnnotations }}
       annotations:
         {{- toYaml . | nindent 8 }}
       {{- end }}
@@ -41,36 +38,24 @@ spec:
       securityContext:
         {{- toYaml .Values.podSecurityContext | nindent 8 }}
       affinity:
-        podAntiAffinity:
-          {{- $others := dict "matchLabels" (include "kvorum.selector" . | fromYaml) | toJson }}
-          {{- if eq .Values.antiAffinity "required" }}
-          requiredDuringSchedulingIgnoredDuringExecution:
-            - {topologyKey: kubernetes.io/hostname, labelSelector: {{ $others }}}
-          {{- end }}
-          preferredDuringSchedulingIgnoredDuringExecution:
-            {{- if eq .Values.antiAffinity "preferred" }}
-            - weight: 100
-              podAffinityTerm: {topologyKey: kubernetes.io/hostname, labelSelector: {{ $others }}}
-            {{- end }}
-            - weight: 50
-              podAffinityTerm: {topologyKey: topology.kubernetes.io/zone, labelSelector: {{ $others }}}
-        {{- with .Values.nodeAffinity }}
-        nodeAffinity:
-          {{- toYaml . | nindent 10 }}
+        {{- $affinity := deepCopy .Values.affinity }}
+        {{- if not (hasKey $affinity "podAntiAffinity") }}
+        {{- $_ := set $affinity "podAntiAffinity" (include "kvorum.antiAffinity" . | fromYaml) }}
         {{- end }}
+        {{- toYaml $affinity | nindent 8 }}
       {{- range $field := list "nodeSelector" "tolerations" "topologySpreadConstraints" "priorityClassName" }}
       {{- with get $.Values $field }}
       {{ $field }}:
         {{- toYaml . | nindent 8 }}
       {{- end }}
       {{- end }}
-      {{- with .Values.image.pullSecrets }}
+      {{- with include "kvorum.pullSecrets" . }}
       imagePullSecrets:
-        {{- toYaml . | nindent 8 }}
+        {{- trim . | nindent 8 }}
       {{- end }}
       containers:
         - name: kvorum
-          image: {{ printf "%s:%s" .Values.image.repository (.Values.image.tag | default .Chart.AppVersion) | quote }}
+          image: {{ include "kvorum.image" . | quote }}
           imagePullPolicy: {{ .Values.image.pullPolicy }}
           args:
             - --name=$(POD_NAME)
@@ -147,10 +132,7 @@ spec:
           resources:
             {{- toYaml .Values.resources | nindent 12 }}
           securityContext:
-            allowPrivilegeEscalation: false
-            readOnlyRootFilesystem: true
-            capabilities:
-              drop: [ALL]
+            {{- toYaml .Values.securityContext | nindent 12 }}
           terminationMessagePolicy: FallbackToLogsOnError
           volumeMounts:
             - {name: data, mountPath: /var/lib/kvorum}
@@ -169,6 +151,10 @@ spec:
             {{- toYaml . | nindent 12 }}
             {{- end }}
       volumes:
+        {{- if not .Values.persistence.enabled }}
+        - name: data
+          emptyDir: {}
+        {{- end }}
         - name: tmp
           emptyDir: {}
         - name: members
@@ -188,14 +174,31 @@ spec:
         {{- with .Values.extraVolumes }}
         {{- toYaml . | nindent 8 }}
         {{- end }}
+  {{- with .Values.persistence }}
+  {{- if .enabled }}
+  # Immutable, so it has none of the common labels and annotations.
   volumeClaimTemplates:
     - metadata:
         name: data
+        {{- range $field := list "labels" "annotations" }}
+        {{- with get $.Values.persistence $field }}
+        {{ $field }}:
+          {{- toYaml . | nindent 10 }}
+        {{- end }}
+        {{- end }}
       spec:
-        accessModes: [ReadWriteOnce]
-        {{- with .Values.storage.className }}
-        storageClassName: {{ quote . }}
+        accessModes: {{ toJson .accessModes }}
+        {{- with .storageClass | default $.Values.global.defaultStorageClass }}
+        storageClassName: {{ eq . "-" | ternary "" . | quote }}
+        {{- end }}
+        {{- with .selector }}
+        selector:
+          {{- toYaml . | nindent 10 }}
         {{- end }}
         resources:
           requests:
-            storage: {{ .Values.storage.size }}
+            storage: {{ .size }}
+  {{- else if eq (int $.Values.replicaCount) 2 }}
+  {{- fail "without persistence, two members lose their quorum permanently when one pod is replaced: set replicaCount to 3" }}
+  {{- end }}
+  {{- end }}

@@ -98,6 +98,12 @@
     <bundle dependency="true">mvn:io.netty/netty-tcnative-classes/2.0.86.Final</bundle>
     <!-- end of BoringSSL -->
   </feature>
+  <feature name="kvorum-aarch64" version="${project.version}" description="Native sockets (epoll) for Linux on ARM64">
+    <feature>kvorum-libraries</feature>
+    <!-- Without BoringSSL: its fragment for ARM64 declares the processor x86_64, and so does not attach. -->
+    <bundle>mvn:io.netty/netty-transport-native-epoll/4.2.22.Final/jar/linux-aarch_64</bundle>
+    <!-- end of ARM64 -->
+  </feature>
   <feature name="kvorum-libraries" version="${project.version}" description="The libraries of Kvorum" hidden="true">
     <feature prerequisite="true">wrap</feature>
     <feature>scr</feature>

@@ -83,7 +83,11 @@ editing('a problem names its line', {}, editor => {
     ['yaml', 'a: 1\n---\nb: 2\n', /^$/],
     ['yaml', 'a: 1\nb: c: d\n', /^The YAML is malformed in line 2: \w.*\.$/],
     ['yaml', 'a: 1\n\na: 2\n', /line 3/],
-    ['yaml', '['.repeat(20_000), /^The YAML/],
+    ['yaml', '['.repeat(20_000), /^The YAML is nested too deeply/],
+    ['yaml', '- '.repeat(20_000), /^The YAML is nested too deeply/],
+    ['json', '{"a":'.repeat(20_000), /^The JSON is malformed\.$/],
+    ['json', '['.repeat(2_000) + ']'.repeat(2_000), /^$/],
+    ['yaml', '- [a]\n'.repeat(2_000), /^$/],
     ['text', '{', /^$/],
   ]) {
     Object.assign(editor, {language, value});

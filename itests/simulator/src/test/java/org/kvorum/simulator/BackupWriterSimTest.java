@@ -456,7 +456,8 @@ final class BackupWriterSimTest {
                             s.dbSizeBytes(),
                             s.dbSizeInUseBytes(),
                             -1,
-                            s.alarms())
+                            s.alarms(),
+                            MemberStatus.DEFAULT_PRIORITY)
                     : result;
         };
         assertNoticed(

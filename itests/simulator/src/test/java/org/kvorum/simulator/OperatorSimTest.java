@@ -10,6 +10,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -224,6 +225,30 @@ final class OperatorSimTest {
         m3.disk().empty();
         assertThat(m1.start()).isEmpty();
         cluster.await(() -> cluster.actions("rebuild-store") == 1);
+    }
+
+    @Test
+    void stepThatKeepsFailingIsReportedAlsoWhileItIsRetried() {
+        lead(m1);
+        write("key", 5);
+        run(Duration.ofSeconds(5));
+        loseStore(m3);
+        var files = stop(m3);
+        files.put(Path.of("/data/quarantine"), Bytes.utf8("not a directory"));
+        restart(m3, files);
+        Supplier<RepairReport> report =
+                () -> cluster.leader().diagnostics().repairs().reports().get(m3.lastId());
+        run(Duration.ofSeconds(20));
+
+        for (int poll = 0; poll < 200; poll++) {
+            run(Duration.ofMillis(200));
+            // With new entries, each download succeeds; the installation does not.
+            if (poll < 100) {
+                write("more" + poll, 1);
+            }
+            assertThat(report.get().effectiveState()).isEqualTo(RepairReport.State.BLOCKED);
+            assertThat(report.get().progress().error()).contains("rebuilding the database", "quarantine");
+        }
     }
 
     /** The store is unreadable, so that the start does not rebuild it from the WAL. */

@@ -9,7 +9,11 @@ import static org.kvorum.settings.Setting.Group.AUTH;
 import static org.kvorum.settings.Setting.Group.CLUSTERING;
 import static org.kvorum.settings.Setting.Group.FEATURES;
 import static org.kvorum.settings.Setting.Group.GENERAL;
-import static org.kvorum.settings.Setting.Group.KVORUM;
+import static org.kvorum.settings.Setting.Group.KVORUM_BACKUP;
+import static org.kvorum.settings.Setting.Group.KVORUM_CLUSTER;
+import static org.kvorum.settings.Setting.Group.KVORUM_PLATFORM;
+import static org.kvorum.settings.Setting.Group.KVORUM_POLICY;
+import static org.kvorum.settings.Setting.Group.KVORUM_STORAGE;
 import static org.kvorum.settings.Setting.Group.LOGGING;
 import static org.kvorum.settings.Setting.Group.MEMBER;
 import static org.kvorum.settings.Setting.Group.MONITORING;
@@ -467,184 +471,192 @@ public final class Setting<T> {
             "Force a new one-member cluster from this member's data; all other members are removed.");
 
     public static final Setting<String> STORAGE_ENGINE = text(
-            KVORUM,
+            KVORUM_STORAGE,
             "storage-engine",
             "bbolt",
             "Storage engine for a new data directory: bbolt, xodus, memory, or a plugin's engine, such"
                     + " as rocksdb.");
     public static final Setting<Duration> SCRUB_INTERVAL = duration(
-            KVORUM,
+            KVORUM_STORAGE,
             "scrub-interval",
             Duration.ofHours(8),
             "Interval of the scrub, a background integrity check of all stored data; 0 disables it.");
     public static final Setting<Long> HINT_INTERVAL_BYTES = count(
-            KVORUM,
+            KVORUM_STORAGE,
             "hint-interval-bytes",
             64 << 20,
             "Minimum number of bytes written between two hint files, which speed up startup; 0"
                     + " disables them, so that every startup reads and verifies all data.");
     public static final Setting<String> PLUGINS_DIR = text(
-            KVORUM,
+            KVORUM_PLATFORM,
             "plugins-dir",
             "",
             "Additional plugin directory, besides the distribution's 'plugins'. Its jars are installed"
                     + " at startup and at runtime.");
     public static final Setting<String> CONFIG_DIR = text(
-            KVORUM,
+            KVORUM_PLATFORM,
             "config-dir",
             "",
             "Directory with *.cfg files that are applied at runtime; the distribution's 'conf' if empty.");
     public static final Setting<Boolean> ISOLATE_BUNDLES = bool(
-            KVORUM,
+            KVORUM_PLATFORM,
             "isolate-bundles",
             false,
             "Give each bundle its own class loader. Startup is slower, but libraries can be updated at" + " runtime.");
-    public static final Setting<Boolean> SHELL =
-            bool(KVORUM, "shell", false, "Open the Gogo shell on the terminal; the member stops when the shell exits.");
+    public static final Setting<Boolean> SHELL = bool(
+            KVORUM_PLATFORM,
+            "shell",
+            false,
+            "Open the Gogo shell on the terminal; the member stops when the shell exits.");
     public static final Setting<String> SHELL_LISTEN = text(
-            KVORUM,
+            KVORUM_PLATFORM,
             "shell-listen",
             "",
             "Loopback address and port of the remote shell, such as 127.0.0.1:2399; disabled if empty.");
     public static final Setting<String> SHELL_TOKEN_FILE = text(
-            KVORUM,
+            KVORUM_PLATFORM,
             "shell-token-file",
             "",
             "File with the token that clients of --shell-listen must send first; 'member/kvorum/shell.token' in"
                     + " the data directory if empty, created if missing.");
     public static final Setting<Boolean> CONSOLE_WEB = bool(
-            KVORUM,
+            KVORUM_PLATFORM,
             "console-web",
             false,
             "Allow access to the web console (/console on the client port) from other hosts.");
     public static final Setting<Boolean> AUTO_PROMOTE_LEARNERS = bool(
-            KVORUM,
+            KVORUM_CLUSTER,
             "auto-promote-learners",
             false,
             "Promote learners to voting members as soon as they have caught up.");
+    public static final Setting<Long> LEADER_PRIORITY = number(
+            KVORUM_CLUSTER,
+            "leader-priority",
+            1,
+            "Leadership is transferred to the healthy voting member with the highest priority. With 0, this member leads only while no other member can.");
     public static final Setting<Boolean> AUTO_REPAIR = bool(
-            KVORUM,
+            KVORUM_CLUSTER,
             "auto-repair",
             false,
             "Repair this member automatically while a quorum of other members is healthy: corrupt or"
                     + " lost data, a fragmented or full database, a slow leader. A new cluster then waits for"
                     + " all its initial members.");
     public static final Setting<String> MEMBERS_FILE = text(
-            KVORUM,
+            KVORUM_CLUSTER,
             "members-file",
             "",
             "With --auto-repair: file with the desired cluster membership, in the format of"
                     + " --initial-cluster. Listed members join automatically; unlisted members are removed once"
                     + " they have stopped.");
     public static final Setting<String> BACKUP_TO = text(
-            KVORUM,
+            KVORUM_BACKUP,
             "backup-to",
             "",
             "Target URL of the continuous backup, such as file:///mnt/backup or s3://bucket/prefix;"
                     + " disabled if empty.");
     public static final Setting<Duration> BACKUP_LOG_INTERVAL = duration(
-            KVORUM,
+            KVORUM_BACKUP,
             "backup-log-interval",
             ofSeconds(1),
             "Maximum delay until a write is in the backup (recovery point objective, RPO).");
     public static final Setting<Duration> BACKUP_SNAPSHOT_INTERVAL = duration(
-            KVORUM,
+            KVORUM_BACKUP,
             "backup-snapshot-interval",
             ofHours(1),
             "Interval between base snapshots in the backup, as long as the database changes.");
     public static final Setting<Long> BACKUP_SNAPSHOT_LOG_BYTES = count(
-            KVORUM,
+            KVORUM_BACKUP,
             "backup-snapshot-log-bytes",
             256L << 20,
             "Also take a base snapshot when the Raft log since the last one exceeds both this size and"
                     + " the database size.");
     public static final Setting<List<String>> BACKUP_RECIPIENTS = list(
-            KVORUM,
+            KVORUM_BACKUP,
             "backup-recipients",
             "",
             "Public keys (age1...) for encrypting the backup with age; unencrypted if empty.");
     public static final Setting<String> BACKUP_IDENTITY_FILE = text(
-            KVORUM,
+            KVORUM_BACKUP,
             "backup-identity-file",
             "",
             "File with an age private key. The member needs it to read its encrypted backup for"
                     + " verification, undo and automatic restore.");
     public static final Setting<Duration> BACKUP_RETENTION_LOG = duration(
-            KVORUM,
+            KVORUM_BACKUP,
             "backup-retention-log",
             ofHours(24),
             "Length of the recovery window for point-in-time recovery (PITR); 0 for unlimited.");
     public static final Setting<Duration> BACKUP_RETENTION_AGE = duration(
-            KVORUM,
+            KVORUM_BACKUP,
             "backup-retention-age",
             Duration.ofDays(30),
             "Retention of snapshots older than the recovery window: daily ones for a week, then weekly"
                     + " ones; 0 for unlimited.");
     public static final Setting<Long> BACKUP_RETENTION_COUNT = count(
-            KVORUM,
+            KVORUM_BACKUP,
             "backup-retention-count",
             3,
             "Minimum number of recent snapshots to retain, regardless of their age.");
     public static final Setting<Duration> BACKUP_VERIFY_INTERVAL = duration(
-            KVORUM,
+            KVORUM_BACKUP,
             "backup-verify-interval",
             Duration.ZERO,
             "Interval of backup verification, a test restore by a member, such as 24h; 0 disables it.");
     public static final Setting<Boolean> RESTORE_IF_EMPTY = bool(
-            KVORUM,
+            KVORUM_BACKUP,
             "restore-if-empty",
             false,
             "If all initial members are empty, restore the cluster from --backup-to instead of"
                     + " bootstrapping a new one. Requires --auto-repair.");
     public static final Setting<String> MAX_CLUSTER_VERSION = text(
-            KVORUM,
+            KVORUM_CLUSTER,
             "max-cluster-version",
             "",
             "Maximum cluster version that this member sets as the leader, such as 3.5; its own version"
                     + " if empty. Allows a rollback to older members.");
     public static final Setting<List<String>> UNSAFE_SKIP_ENTRIES = list(
-            KVORUM,
+            KVORUM_STORAGE,
             "unsafe-skip-entries",
             "",
             "Indexes of Raft log entries to skip, such as 17,20-25. Use it only for an entry that"
                     + " crashes every member. Must be the same on all members.");
     public static final Setting<String> AUDIT_LOG = text(
-            KVORUM,
+            KVORUM_POLICY,
             "audit-log",
             "",
             "Audit log output: a file, 'stdout', or 'journal' for systemd; disabled if empty.");
     public static final Setting<String> AUDIT_POLICY = text(
-            KVORUM,
+            KVORUM_POLICY,
             "audit-policy",
             "writes",
             "Requests to audit: none, writes, all, or a file with rules. Denied requests are always" + " audited.");
     public static final Setting<String> TLS_PROVIDER = text(
-            KVORUM,
+            KVORUM_POLICY,
             "tls-provider",
             "auto",
             "TLS provider of the client port: 'jdk', 'boringssl' or 'auto', which selects one based on the"
                     + " certificates. BoringSSL uses less CPU for client certificates, but rejects some that"
                     + " etcd accepts; such a client succeeds when it reconnects.");
     public static final Setting<String> LIMITS_FILE = text(
-                    KVORUM,
+                    KVORUM_POLICY,
                     "limits-file",
                     "",
                     "File with rate limits and quotas per user and key prefix: requests, bytes, large reads,"
                             + " watches, leases, keys. Reloaded when it changes.")
             .live();
     public static final Setting<Boolean> METRICS_WITH_NAMES = bool(
-            KVORUM,
+            KVORUM_POLICY,
             "metrics-with-names",
             false,
             "Export request metrics per user and key prefix. Note that /metrics requires no" + " authentication.");
     public static final Setting<String> DISCOVERY_MODE = text(
-            KVORUM,
+            KVORUM_CLUSTER,
             "discovery-mode",
             "",
             "Discovery mode for bootstrapping: static, dns, etcd, or a plugin's mode; derived from the"
                     + " other flags if empty.");
     public static final Setting<String> DISCOVERY_DNS_SERVER = text(
-            KVORUM,
+            KVORUM_CLUSTER,
             "discovery-dns-server",
             "",
             "DNS server for --discovery-srv, as 'host' or 'host:port'; the system's resolver if empty.");
@@ -683,6 +695,11 @@ public final class Setting<T> {
 
     /** The sections of the help text, in order. */
     public enum Group {
+        KVORUM_CLUSTER("Kvorum: self-repair and cluster"),
+        KVORUM_BACKUP("Kvorum: continuous backup"),
+        KVORUM_STORAGE("Kvorum: storage"),
+        KVORUM_POLICY("Kvorum: audit, limits and TLS"),
+        KVORUM_PLATFORM("Kvorum: console, shell and plugins"),
         MEMBER("Member"),
         CLUSTERING("Clustering"),
         SECURITY("Security"),
@@ -692,7 +709,6 @@ public final class Setting<T> {
         TRACING("Distributed tracing"),
         FEATURES("Features"),
         UNSAFE("Unsafe feature"),
-        KVORUM("Kvorum"),
         GENERAL("General"),
         /** Flags of earlier releases that start scripts may still contain. They are ignored with a warning. */
         REMOVED("Removed");

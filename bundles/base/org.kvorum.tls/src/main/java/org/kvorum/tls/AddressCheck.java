@@ -35,8 +35,13 @@ public final class AddressCheck implements CertificateCheck {
         if (nameless || (remote != null && (names.include(address) || isOneOf(names.hosts(), remote)))) {
             return;
         }
-        throw new CertificateException("tls: \"" + address + "\" does not match any of IPAddresses "
-                + names.addressStrings() + " or DNSNames " + names.hosts() + " of the certificate");
+        // the messages of etcd
+        throw new CertificateException(
+                names.hosts().isEmpty()
+                        ? "x509: certificate is valid for " + String.join(", ", names.addressStrings()) + ", not "
+                                + address
+                        : "tls: \"" + address + "\" does not match any of DNSNames [\""
+                                + String.join("\" \"", names.hosts()) + "\"]");
     }
 
     private boolean isOneOf(List<String> hosts, InetAddress remote) {

@@ -56,8 +56,10 @@ final class HandshakeEnd extends ChannelInboundHandlerAdapter {
     void failed(Channel channel, String error) {
         if (!over) {
             over = true;
-            LOG.atWarn()
+            // As in etcd, a probe that only opens a connection causes no warning. The server name (SNI) is never read.
+            (error.equals("EOF") ? LOG.atDebug() : LOG.atWarn())
                     .addKeyValue("remote-addr", HandshakeErrors.address(channel.remoteAddress()))
+                    .addKeyValue("server-name", "")
                     .addKeyValue("error", error)
                     .log("rejected connection on " + endpoint + " endpoint");
         }

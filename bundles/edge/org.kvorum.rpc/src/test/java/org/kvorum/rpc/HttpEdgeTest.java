@@ -41,6 +41,7 @@ import org.kvorum.api.client.StatusCode;
 import org.kvorum.api.client.rpc.MethodAccess;
 import org.kvorum.api.client.rpc.RequestStream;
 import org.kvorum.api.client.rpc.RpcException;
+import org.kvorum.api.member.KvorumBuild;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.RpcService;
 import org.kvorum.api.web.WebPages;
@@ -66,7 +67,10 @@ final class HttpEdgeTest {
         var version = get("/version");
 
         assertThat(version.body())
-                .isEqualTo("{\"etcdserver\":\"3.7.5\",\"etcdcluster\":\"3.7.0\",\"storage\":\"3.7.0\"}");
+                .isEqualTo(
+                        "{\"etcdserver\":\"3.7.5\",\"etcdcluster\":\"3.7.0\",\"storage\":\"3.7.0\","
+                                + "\"kvorum\":\"%s\",\"kvorumCommit\":\"%s\"}",
+                        KvorumBuild.CURRENT.version(), KvorumBuild.CURRENT.commit());
         assertThat(version.headers().firstValue("content-type")).contains("application/json");
         assertThat(version.headers().firstValue("access-control-allow-origin")).contains("*");
     }

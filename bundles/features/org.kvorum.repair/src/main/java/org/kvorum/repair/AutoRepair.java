@@ -73,14 +73,17 @@ final class AutoRepair implements MemberExtension {
                 slowLeader.isCoolingDown());
         var check = new HashCheck(context, member);
         hashes = check;
+        var recovery = new RecoveryTask(context, member);
         var tasks = List.of(
-                new RecoveryTask(context, member),
+                new RepairLog(),
+                recovery,
                 check,
                 new UnlistedMembers(context, member, membersFile),
                 defragmentation,
                 alarm,
                 slowLeader);
-        var next = new Supervisor(context, member, tasks, maintenance, check::isConfirmed, flags.token());
+        var next = new Supervisor(
+                context, member, tasks, maintenance, recovery::progress, check::isConfirmed, flags.token());
         supervisor = next;
         reporter = next::report;
         next.start();

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
@@ -19,6 +20,7 @@ import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.member.RepairReport.State;
 import org.kvorum.api.member.StartException;
+import org.kvorum.api.member.StepProgress;
 import org.kvorum.concurrent.Futures;
 import org.kvorum.settings.Setting;
 import org.kvorum.text.FileFailure;
@@ -34,6 +36,9 @@ final class RecoveryDriver {
     private static final Logger LOG = LoggerFactory.getLogger(RecoveryDriver.class);
     private static final Duration ROUND = Duration.ofMillis(200);
     private static final Duration REMINDER = Duration.ofSeconds(30);
+
+    /** For this long, it is not a reason for a warning that an empty member waits for the others. */
+    private static final Duration FIRST_START = Duration.ofMinutes(5);
 
     private final RepairContext context;
     private final RecoveringMember member;
@@ -58,7 +63,7 @@ final class RecoveryDriver {
     private RetryState attempts = RetryState.NONE;
     private Line logged = new Line("", 0);
 
-    private record Status(State state, String detail, boolean blank, long announcedClusterId) {}
+    private record Status(State state, String detail, boolean blank, long announcedClusterId, String error) {}
 
     private record Line(String reason, long nanos) {}
 
@@ -93,7 +98,7 @@ final class RecoveryDriver {
         this.salt = state.salt() != 0
                 ? state.salt()
                 : context.environment().random().nextLong() | 1;
-        this.status = new Status(corruption == null ? State.EMPTY : State.CORRUPT, cause, isBlank(), 0);
+        this.status = new Status(corruption == null ? State.EMPTY : State.CORRUPT, cause, isBlank(), 0, "");
     }
 
     /** Begins the rounds. Any thread. */
@@ -104,6 +109,7 @@ final class RecoveryDriver {
                     .log("this member cannot use its data; it serves no clients until it is repaired");
         }
         member.loop().execute(this::round);
+
         return recovered;
     }
 
@@ -120,7 +126,10 @@ final class RecoveryDriver {
                 false,
                 false,
                 RepairReport.Cluster.of(now.announcedClusterId()),
-                MaintenanceStatus.NONE);
+                MaintenanceStatus.NONE,
+                now.state() == State.REPAIRING
+                        ? member.incomingSnapshot().orError(now.error())
+                        : StepProgress.NONE.orError(now.error()));
     }
 
     private void round() {
@@ -229,7 +238,7 @@ final class RecoveryDriver {
                     if (failure == null) {
                         attempts = attempts.succeeded();
                     } else {
-                        attempts = attempts.failed(Futures.unwrap(failure).toString(), context.nanos());
+                        attempts = attempts.failed(reason(step, Futures.unwrap(failure)), context.nanos());
                         remind(State.REPAIRING, "a repair step failed and will be retried: " + attempts.error());
                     }
                     return true;
@@ -239,7 +248,7 @@ final class RecoveryDriver {
 
     private CompletionStage<?> change(RecoveryStep.Change step, BiConsumer<String, String> journal) throws IOException {
         if (step instanceof RecoveryStep.Fetch fetch) {
-            tell(State.REPAIRING, "downloading a snapshot from " + RecoveryPolicy.names(Stream.of(fetch.source())));
+            tell(State.REPAIRING, fetch.task());
             return member.fetchStore(fetch.source());
         }
         if (step instanceof RecoveryStep.Install) {
@@ -279,6 +288,15 @@ final class RecoveryDriver {
         return member.proposeStart(through(announce.healthyQuorum()), clusterId, announce.id());
     }
 
+    /** If this member could not save a snapshot, it knows the cause better than the sender. */
+    private String reason(RecoveryStep.Change step, Throwable failure) {
+        var text = failure instanceof IOException io
+                ? FileFailure.text(io)
+                : Objects.requireNonNullElse(failure.getMessage(), failure.toString());
+        var transfer = step instanceof RecoveryStep.Fetch ? member.incomingSnapshot() : StepProgress.NONE;
+        return transfer.orError(step.task() + ": " + text).error();
+    }
+
     /** Each attempt goes through another member. */
     private MemberInfo through(RecoveryStep.HealthyQuorum healthyQuorum) {
         return healthyQuorum
@@ -307,7 +325,10 @@ final class RecoveryDriver {
 
     private void tell(State state, String detail) {
         long announced = phase instanceof Phase.Bootstrapping agreed ? agreed.clusterId() : 0;
-        status = new Status(state, detail + " (" + cause + ")", isBlank(), announced);
+        // A member that waits for another reason must report that reason, and not an earlier error.
+        var error =
+                state == State.REPAIRING || attempts.isBackingOff(context.nanos()) ? attempts.persistentError() : "";
+        status = new Status(state, detail + " (" + cause + ")", isBlank(), announced, error);
     }
 
     /** Returns whether this member allows bootstrapping an empty cluster. */
@@ -322,7 +343,11 @@ final class RecoveryDriver {
         boolean due = !reason.equals(logged.reason()) || REMINDER.toNanos() < context.nanos() - logged.nanos();
         if (due && 2 <= poller.waited().toSeconds()) {
             logged = new Line(reason, context.nanos());
-            (state == State.BACKOFF || state == State.BLOCKED ? LOG.atError() : LOG.atWarn())
+            // The initial members of a new cluster are started one after another.
+            boolean normal = (state == State.EMPTY || state == State.BOOTSTRAP)
+                    && isBlank()
+                    && poller.waited().compareTo(FIRST_START) < 0;
+            (state == State.BACKOFF || state == State.BLOCKED ? LOG.atError() : normal ? LOG.atInfo() : LOG.atWarn())
                     .addKeyValue("reason", reason)
                     .addKeyValue("cause", cause)
                     .log("startup of this member is delayed");

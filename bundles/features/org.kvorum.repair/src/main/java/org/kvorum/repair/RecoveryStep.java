@@ -32,7 +32,21 @@ sealed interface RecoveryStep {
     record Compare(HealthyQuorum healthyQuorum) implements RecoveryStep {}
 
     /** A step that changes files or members. */
-    sealed interface Change extends RecoveryStep {}
+    sealed interface Change extends RecoveryStep {
+        /** Returns what it does, for operators. */
+        default String task() {
+            if (this instanceof Fetch fetch) {
+                return "downloading a snapshot from " + fetch.source().label();
+            }
+            if (this instanceof Leave) {
+                return "removing the old member ID";
+            }
+            if (this instanceof Add) {
+                return "adding a learner";
+            }
+            return this instanceof Announce ? "joining the cluster" : "rebuilding the database";
+        }
+    }
 
     /** Requests the database of another member. */
     record Fetch(MemberInfo source) implements Change {}

@@ -3,8 +3,11 @@ package org.kvorum.repair;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.jspecify.annotations.Nullable;
 import org.kvorum.api.extension.SupervisedMember;
 import org.kvorum.api.member.MemberInfo;
+import org.kvorum.api.member.StepProgress;
 import org.kvorum.concurrent.Futures;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,10 +22,15 @@ final class RecoveryTask implements MaintenanceTask {
     /** A learner has caught up if it has all committed entries within this time. */
     private static final Duration CAUGHT_UP = Duration.ofSeconds(1);
 
+    /** Under load, the leader may reject some promotions of a learner that is only just behind. */
+    private static final int TRANSIENT_REJECTIONS_MAX = 10;
+
     private final RepairContext context;
     private final SupervisedMember supervised;
     private int roundsAsLeader;
     private boolean promoting;
+    private final AtomicInteger rejections = new AtomicInteger();
+    private volatile String promotionError = "";
 
     RecoveryTask(RepairContext context, SupervisedMember supervised) {
         this.context = context;
@@ -66,7 +74,10 @@ final class RecoveryTask implements MaintenanceTask {
                 .thenComposeAsync(
                         read -> CAUGHT_UP.toNanos() < context.nanos() - now.nanos()
                                 ? CompletableFuture.completedFuture(null)
-                                : supervised.promote().thenRunAsync(this::promoted, supervised.loop()),
+                                : supervised
+                                        .promote()
+                                        .whenComplete((done, failure) -> count(failure))
+                                        .thenRunAsync(this::promoted, supervised.loop()),
                         supervised.loop())
                 .whenCompleteAsync(
                         (done, failure) -> {
@@ -79,6 +90,17 @@ final class RecoveryTask implements MaintenanceTask {
                             }
                         },
                         supervised.loop());
+    }
+
+    /** Returns how far this learner has come. Any thread. */
+    StepProgress progress() {
+        return supervised.incomingSnapshot().orError(promotionError);
+    }
+
+    private void count(@Nullable Throwable failure) {
+        if (failure != null && TRANSIENT_REJECTIONS_MAX < rejections.incrementAndGet()) {
+            promotionError = "promoting the learner: " + Futures.unwrap(failure).getMessage();
+        }
     }
 
     private void promoted() {

@@ -11,9 +11,10 @@ import org.kvorum.concurrent.Backoff;
  * @param nanos the monotonic time at which the last one began, or failed
  * @param failures the number of consecutive failures
  * @param error the cause of the last one
+ * @param failedKind the step that the error belongs to
  */
-record RetryState(Class<?> kind, int count, long nanos, int failures, String error) {
-    static final RetryState NONE = new RetryState(Void.class, 0, 0, 0, "");
+record RetryState(Class<?> kind, int count, long nanos, int failures, String error, Class<?> failedKind) {
+    static final RetryState NONE = new RetryState(Void.class, 0, 0, 0, "", Void.class);
 
     private static final int TRANSIENT_FAILURES_MAX = 2;
     private static final Backoff BACKOFF = new Backoff(Duration.ofSeconds(1), Duration.ofSeconds(32));
@@ -35,15 +36,27 @@ record RetryState(Class<?> kind, int count, long nanos, int failures, String err
         return TRANSIENT_FAILURES_MAX < failures && now - nanos < backoff().toNanos();
     }
 
+    /** Returns the last error if the step keeps failing; otherwise an empty string. */
+    String persistentError() {
+        return TRANSIENT_FAILURES_MAX < failures ? error : "";
+    }
+
     RetryState begun(RecoveryStep step, long now) {
-        return new RetryState(step.getClass(), count + 1, now, failures, error);
+        return new RetryState(step.getClass(), count + 1, now, failures, error, failedKind);
     }
 
     RetryState succeeded() {
-        return new RetryState(kind, count, nanos, 0, "");
+        return isRetryOfInstall() ? this : new RetryState(kind, count, nanos, 0, "", Void.class);
     }
 
     RetryState failed(String cause, long now) {
-        return new RetryState(kind, count, now, failures + 1, cause);
+        return isRetryOfInstall()
+                ? new RetryState(kind, count, now, failures + 1, error, failedKind)
+                : new RetryState(kind, count, now, failures + 1, cause, kind);
+    }
+
+    /** A failed installation is retried with a new download, whose outcome says nothing about that failure. */
+    private boolean isRetryOfInstall() {
+        return kind == RecoveryStep.Fetch.class && failedKind == RecoveryStep.Install.class;
     }
 }

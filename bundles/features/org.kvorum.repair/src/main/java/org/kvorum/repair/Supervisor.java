@@ -23,6 +23,7 @@ import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberStatus;
 import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.member.RepairReport.State;
+import org.kvorum.api.member.StepProgress;
 import org.kvorum.api.telemetry.Metrics;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -41,6 +42,7 @@ final class Supervisor {
     private final KvorumMember member;
     private final List<MaintenanceTask> tasks;
     private final Supplier<MaintenanceStatus> maintenance;
+    private final Supplier<StepProgress> progress;
     private final BooleanSupplier confirmed;
     private final long token;
     private final Metrics.Gauge states;
@@ -57,9 +59,11 @@ final class Supervisor {
             SupervisedMember supervised,
             List<MaintenanceTask> tasks,
             Supplier<MaintenanceStatus> maintenance,
+            Supplier<StepProgress> progress,
             BooleanSupplier confirmed,
             long token) {
         this.token = token;
+        this.progress = progress;
         this.confirmed = confirmed;
         this.context = context;
         this.supervised = supervised;
@@ -143,7 +147,8 @@ final class Supervisor {
                         membership.pendingReplacements(),
                         membership.replacements(),
                         membership.forcedOut()),
-                maintenance.get());
+                maintenance.get(),
+                state == State.REPAIRING ? progress.get() : StepProgress.NONE);
     }
 
     private void round() {
@@ -156,18 +161,22 @@ final class Supervisor {
             if (other.id() != status.memberId()) {
                 ask(other);
                 Optional.ofNullable(others.get(other.id())).ifPresent(report -> known.put(other.id(), report));
-                if (supervised.isConnected(other.id())) {
+                if (member.diagnostics().isConnected(other.id())) {
                     connected.add(other.id());
                 }
             }
         }
         // No other peer connects to the address of a pending replacement. The member there may know no peer, and would
         // bootstrap a cluster.
-        supervised.membership().pendingReplacements().forEach(this::ask);
-        others.keySet().retainAll(known.keySet());
-        show(reports, 0, known);
-        show(known, 1, reports);
-        reports = known;
+        var all = new TreeMap<>(known);
+        for (var pending : supervised.membership().pendingReplacements()) {
+            ask(pending);
+            Optional.ofNullable(others.get(pending.id())).ifPresent(report -> all.put(pending.id(), report));
+        }
+        others.keySet().retainAll(all.keySet());
+        show(reports, 0, all);
+        show(all, 1, reports);
+        reports = all;
         var now = new ClusterSample(context.nanos(), status, members, known, connected);
         // A new member first applies old lists, which say nothing about the cluster as it is.
         if (members.stream().anyMatch(each -> each.id() == status.memberId())) {
@@ -195,8 +204,11 @@ final class Supervisor {
     private void show(Map<Long, RepairReport> these, int value, Map<Long, RepairReport> unless) {
         these.forEach((id, report) -> {
             var same = unless.get(id);
-            if (same == null || same.state() != report.state()) {
-                states.set(value, Long.toHexString(id), report.state().name().toLowerCase(Locale.ROOT));
+            if (same == null || same.effectiveState() != report.effectiveState()) {
+                states.set(
+                        value,
+                        Long.toHexString(id),
+                        report.effectiveState().name().toLowerCase(Locale.ROOT));
             }
         });
     }

@@ -15,6 +15,7 @@ import org.kvorum.api.member.MaintenanceStatus;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.member.RepairReport.State;
+import org.kvorum.api.member.StepProgress;
 import org.kvorum.api.transport.PeerClient;
 
 /**
@@ -88,7 +89,8 @@ final class BootstrapPolicyTest {
                 false,
                 false,
                 RepairReport.Cluster.of(77),
-                MaintenanceStatus.NONE);
+                MaintenanceStatus.NONE,
+                StepProgress.NONE);
         return switch (kind) {
             case "blank" -> idle(urls, State.EMPTY, true);
             case "expecting" -> idle(urls, State.EMPTY, false);
@@ -106,7 +108,8 @@ final class BootstrapPolicyTest {
                                 false,
                                 false,
                                 RepairReport.Cluster.of(99),
-                                MaintenanceStatus.NONE),
+                                MaintenanceStatus.NONE,
+                                StepProgress.NONE),
                         null,
                         false));
             case "corrupt" -> idle(urls, State.CORRUPT, false);

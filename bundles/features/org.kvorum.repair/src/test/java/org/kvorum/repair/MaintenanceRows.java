@@ -12,6 +12,7 @@ import org.kvorum.api.member.MaintenanceStatus.Defragmentation;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberStatus;
 import org.kvorum.api.member.RepairReport;
+import org.kvorum.api.member.StepProgress;
 import org.kvorum.command.AlarmRequest;
 
 /** Makes situations from the rows of tables. */
@@ -48,7 +49,8 @@ final class MaintenanceRows {
                 }
             }
         }
-        var status = new MemberStatus(own, 1, 1, leader, false, 100, 100, 1, "", "", 0, 0, 0, alarms);
+        var status = new MemberStatus(
+                own, 1, 1, leader, false, 100, 100, 1, "", "", 0, 0, 0, alarms, MemberStatus.DEFAULT_PRIORITY);
         return new ClusterSample(0, status, members, reports, connected);
     }
 
@@ -72,7 +74,8 @@ final class MaintenanceRows {
                 false,
                 false,
                 RepairReport.Cluster.NONE,
-                maintenance);
+                maintenance,
+                StepProgress.NONE);
     }
 
     private static <E extends Enum<E>> E named(E usual, Set<String> words) {

@@ -24,6 +24,7 @@ import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.member.RepairReport.State;
 import org.kvorum.api.member.Replacement;
+import org.kvorum.api.member.StepProgress;
 import org.kvorum.api.transport.PeerCall;
 import org.kvorum.api.transport.PeerClient;
 
@@ -181,7 +182,8 @@ final class RecoveryPolicyTest {
                 false,
                 false,
                 RepairReport.Cluster.NONE,
-                MaintenanceStatus.NONE);
+                MaintenanceStatus.NONE,
+                StepProgress.NONE);
         peers.put(5, () -> new PeerObservation(urls(5), voting, null, false));
         assertThat(decide()).as("a member without a store may be a candidate").isInstanceOf(RecoveryStep.Leave.class);
 
@@ -224,7 +226,8 @@ final class RecoveryPolicyTest {
                 false,
                 false,
                 RepairReport.Cluster.of(CLUSTER),
-                MaintenanceStatus.NONE);
+                MaintenanceStatus.NONE,
+                StepProgress.NONE);
         peers.put(2, () -> new PeerObservation(urls(2), blank, list(), false));
         assertThat(decide()).isEqualTo(new RecoveryStep.Convince(5, CLUSTER));
     }
@@ -392,7 +395,8 @@ final class RecoveryPolicyTest {
                 id == 2,
                 confirmed,
                 new RepairReport.Cluster(CLUSTER, TOKEN, pendingReplacements, replacements, forcedOut),
-                MaintenanceStatus.NONE);
+                MaintenanceStatus.NONE,
+                StepProgress.NONE);
     }
 
     private PeerClient.MemberList list() {

@@ -36,6 +36,7 @@ import org.kvorum.raft.ConfChangeType;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.EntryType;
 import org.kvorum.raft.RaftCodec;
+import org.kvorum.support.LoggedNames;
 import org.kvorum.text.Json;
 
 /**
@@ -102,6 +103,7 @@ final class BackendMembership implements Membership {
         Snapshot {
             members = Collections.unmodifiableSortedMap(members);
             removed = Set.copyOf(removed);
+            LoggedNames.register(members.values());
         }
 
         Snapshot with(MemberInfo member) {

@@ -5,12 +5,13 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import org.kvorum.settings.Setting;
+import org.kvorum.text.Suggestions;
 
 /**
  * Parses arguments in Go's syntax: one dash or two, {@code -f=v} or {@code -f v}, and booleans without a value. The
  * first argument that is not a flag, or {@code --}, ends the flags.
  *
- * @param given the flags in the order of their first occurrence, with their last value
+ * @param given the flags in the order of their first occurrence, with their normalized values
  * @param rest the arguments after the flags
  * @param help whether help was requested
  */
@@ -36,8 +37,7 @@ record CommandLine(Map<String, String> given, List<String> rest, boolean help) {
             if (name.equals("help") || name.equals("h")) {
                 return new CommandLine(given, List.of(), true);
             }
-            var setting = Setting.named(name)
-                    .orElseThrow(() -> new IllegalArgumentException("flag provided but not defined: -" + name));
+            var setting = Setting.named(name).orElseThrow(() -> new IllegalArgumentException(undefined(name)));
             String value;
             if (equals >= 0) {
                 value = text.substring(equals + 1);
@@ -48,9 +48,37 @@ record CommandLine(Map<String, String> given, List<String> rest, boolean help) {
             } else {
                 throw new IllegalArgumentException("flag needs an argument: -" + name);
             }
-            given.put(name, checked(setting, value));
+            var normalized = checked(setting, value);
+            var earlier = given.get(name);
+            given.put(name, earlier == null ? normalized : repeated(setting, earlier, value));
         }
         return new CommandLine(given, List.copyOf(args.subList(next, args.size())), false);
+    }
+
+    /** Returns etcd's line, and a second one with the nearest flags. etcd 3.7 has dropped the prefix of many flags. */
+    private static String undefined(String name) {
+        var flags = Setting.all().stream()
+                .filter(setting -> setting.group() != Setting.Group.REMOVED)
+                .map(Setting::flag)
+                .toList();
+        var question =
+                Suggestions.question(name.replace('_', '-').replaceFirst("^experimental-(?=.)", ""), flags, "--");
+        return "flag provided but not defined: -" + name + (question.isEmpty() ? "" : "\n" + question);
+    }
+
+    /**
+     * Returns the value of a flag that is given again. As in etcd, the later value replaces the earlier one, with two
+     * exceptions: feature gates are merged, and a list of URLs is not replaced by an empty value or by one of its URLs.
+     */
+    private static String repeated(Setting<?> setting, String earlier, String later) {
+        return switch (setting.type()) {
+            case GATES -> FeatureGates.normalize(earlier + "," + later);
+            case URLS, ORIGINS ->
+                later.isEmpty() || List.of(earlier.split(",", -1)).contains(later)
+                        ? earlier
+                        : FlagSyntax.normalize(setting, later);
+            default -> FlagSyntax.normalize(setting, later);
+        };
     }
 
     private static String checked(Setting<?> setting, String value) {

@@ -29,7 +29,7 @@ public sealed interface CommandLineAction {
     /**
      * The command line is invalid: print the reason and the usage as plain text, and exit with status 2.
      *
-     * @param reason one line
+     * @param reason one line; a second one may suggest a flag
      */
     record Misuse(String reason) implements CommandLineAction {}
 

@@ -9,6 +9,8 @@ import java.util.Locale;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.kvorum.settings.FeatureGate;
 import org.kvorum.settings.MemberSettings;
 import org.kvorum.settings.Setting;
 import org.kvorum.text.GoDuration;
@@ -78,6 +80,41 @@ public final class FlagSyntax {
      * @throws IllegalArgumentException if it is invalid; as everywhere in this package, the message is for operators
      */
     static String normalize(Setting<?> setting, String text) {
+        try {
+            return parse(setting, text);
+        } catch (IllegalArgumentException e) {
+            throw new IllegalArgumentException(e.getMessage() + expecting(expected(setting)), e);
+        }
+    }
+
+    /** Returns the end of an error message. It follows etcd's text, which scripts may look for. */
+    static String expecting(String values) {
+        return " (expected " + values + ")";
+    }
+
+    private static String expected(Setting<?> setting) {
+        return switch (setting.type()) {
+            case TEXT, LIST -> String.join(" or ", setting.choices());
+            case LEVEL -> "debug, info, warn, error, panic or fatal";
+            case V2_STAGE -> "write-only or write-only-skip-check";
+            case BOOL -> "true or false";
+            case INT -> "a 64-bit integer without a unit, such as " + defaultOf(setting);
+            case UINT -> "a non-negative 64-bit integer without a unit, such as " + defaultOf(setting);
+            case UINT32 -> "an integer from 0 to 4294967295";
+            case DURATION -> "a duration with a unit, such as 500ms, 10s or 1h30m";
+            case URLS -> "URLs separated by commas, such as http://10.0.0.1:2379";
+            case ORIGINS -> "* or URLs separated by commas, such as https://example.com:443";
+            case GATES ->
+                "NAME=true or NAME=false, separated by commas, with the names "
+                        + String.join(
+                                ", ",
+                                Stream.of(FeatureGate.values())
+                                        .map(FeatureGate::key)
+                                        .toList());
+        };
+    }
+
+    private static String parse(Setting<?> setting, String text) {
         if (!setting.choices().isEmpty() && !setting.choices().contains(text)) {
             throw new IllegalArgumentException("invalid value");
         }
@@ -161,7 +198,7 @@ public final class FlagSyntax {
 
     private static String origins(String text) {
         if (text.isEmpty()) {
-            throw new IllegalArgumentException("it must be * or URLs");
+            throw new IllegalArgumentException("empty value");
         }
         return text.equals("*") ? text : urls(text);
     }

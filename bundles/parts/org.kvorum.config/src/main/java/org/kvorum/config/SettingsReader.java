@@ -67,7 +67,7 @@ public final class SettingsReader {
             notices.add(Notice.info(
                     "loaded server configuration, other configuration command line flags and environment variables will be ignored if provided",
                     Map.of("path", file)));
-            var given = YamlFile.parse(text(file));
+            var given = YamlFile.parse(text(file), notices);
             given.put(Setting.CONFIG_FILE.flag(), file);
             return run(given, true, notices);
         }

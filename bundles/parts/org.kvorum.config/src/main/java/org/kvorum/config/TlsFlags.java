@@ -49,7 +49,9 @@ public final class TlsFlags {
      */
     public static void check(String min, String max, List<String> suites) {
         for (var version : List.of(min, max)) {
-            require(version.isEmpty() || VERSIONS.contains(version), "unexpected TLS version \"" + version + "\"");
+            require(
+                    version.isEmpty() || VERSIONS.contains(version),
+                    "unexpected TLS version \"" + version + "\"" + FlagSyntax.expecting("TLS1.2 or TLS1.3"));
         }
         require(
                 max.isEmpty() || min.compareTo(max) <= 0,
@@ -58,7 +60,10 @@ public final class TlsFlags {
                 !min.equals("TLS1.3") || suites.isEmpty(),
                 "cipher suites cannot be configured when only TLS1.3 is enabled");
         for (var suite : suites) {
-            require(SUITES.contains(suite), "unexpected TLS cipher suite \"" + suite + "\"");
+            require(
+                    SUITES.contains(suite),
+                    "unexpected TLS cipher suite \"" + suite + "\""
+                            + FlagSyntax.expecting("an IANA name, such as TLS_ECDHE_RSA_WITH_AES_128_GCM_SHA256"));
         }
     }
 }

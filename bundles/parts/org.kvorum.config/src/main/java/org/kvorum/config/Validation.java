@@ -114,6 +114,8 @@ final class Validation {
     }
 
     private void timing() {
+        long priority = settings.get(Setting.LEADER_PRIORITY);
+        require(priority >= 0, "--leader-priority must be >=0 (set to " + priority + ")");
         long heartbeat = settings.get(Setting.HEARTBEAT_INTERVAL);
         long election = settings.get(Setting.ELECTION_TIMEOUT);
         require(heartbeat > 0, "--heartbeat-interval must be >0 (set to " + heartbeat + "ms)");
@@ -142,9 +144,7 @@ final class Validation {
 
     private void words() {
         oneOf(Setting.AUTO_COMPACTION_MODE, "unknown auto-compaction-mode ", List.of("periodic", "revision"));
-        require(
-                settings.get(Setting.LOGGER).equals("zap"),
-                "unknown logger option \"" + settings.get(Setting.LOGGER) + "\"");
+        oneOf(Setting.LOGGER, "unknown logger option ", List.of("zap"));
         oneOf(Setting.LOG_FORMAT, "unknown log format ", List.of("json", "console"));
         var outputs = settings.get(Setting.LOG_OUTPUTS);
         require(!outputs.isEmpty(), "--log-outputs must not be empty: omit it, or specify stderr, stdout or files");
@@ -162,7 +162,9 @@ final class Validation {
     }
 
     private void oneOf(Setting<String> setting, String message, List<String> words) {
-        require(words.contains(settings.text(setting)), message + "\"" + settings.text(setting) + "\"");
+        require(
+                words.contains(settings.text(setting)),
+                message + "\"" + settings.text(setting) + "\"" + FlagSyntax.expecting(String.join(" or ", words)));
     }
 
     /** Checks a number of hours or revisions, or a duration. */
@@ -176,7 +178,10 @@ final class Validation {
         } catch (IllegalArgumentException e) {
             valid = false;
         }
-        require(valid, "error parsing CompactionRetention: invalid value \"" + text + "\"");
+        require(
+                valid,
+                "error parsing CompactionRetention: invalid value \"" + text + "\""
+                        + FlagSyntax.expecting("a number of hours or revisions, or a duration such as 30m"));
     }
 
     private void gates() {

@@ -2,10 +2,12 @@
 package org.kvorum.config;
 
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import org.kvorum.settings.Setting;
+import org.kvorum.text.Suggestions;
 
 /** Reads flags from environment variables: {@code ETCD_DATA_DIR} sets {@code --data-dir}. */
 final class Variables {
@@ -31,7 +33,7 @@ final class Variables {
         var shadowed = new HashSet<String>();
         var used = new HashSet<String>();
         for (var setting : Setting.all()) {
-            var variable = PREFIX + setting.flag().toUpperCase(Locale.ROOT).replace('-', '_');
+            var variable = name(setting);
             var value = environment.getOrDefault(variable, "");
             if (given.containsKey(setting.flag())) {
                 shadowed.add(variable);
@@ -51,11 +53,25 @@ final class Variables {
             if (variable.equals(VERSION)) {
                 notices.add(Notice.warn("ETCD_VERSION is ignored", Map.of("environment-variable", VERSION)));
             } else if (variable.startsWith(PREFIX) && !used.contains(variable) && !variable.equals(UNSUPPORTED_ARCH)) {
-                notices.add(Notice.warn(
-                        "unrecognized environment variable",
-                        Map.of("environment-variable", variable + "=" + entry.getValue())));
+                notices.add(unrecognized(variable, entry.getValue()));
             }
         }
         return "";
+    }
+
+    private static String name(Setting<?> setting) {
+        return PREFIX + setting.flag().toUpperCase(Locale.ROOT).replace('-', '_');
+    }
+
+    private static Notice unrecognized(String variable, String value) {
+        var fields = new LinkedHashMap<String, Object>();
+        fields.put("environment-variable", variable + "=" + value);
+        var near = Suggestions.nearest(
+                variable, Setting.configurable().stream().map(Variables::name).toList());
+        // a known variable is also reported if it is empty
+        if (!near.isEmpty() && !near.contains(variable)) {
+            fields.put("hint", "did you mean " + String.join(" or ", near) + "?");
+        }
+        return Notice.warn("unrecognized environment variable", fields);
     }
 }

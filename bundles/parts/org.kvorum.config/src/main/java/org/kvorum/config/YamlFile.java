@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.settings.Setting;
+import org.kvorum.text.Suggestions;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
@@ -21,8 +22,8 @@ import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
 final class YamlFile {
     private YamlFile() {}
 
-    /** Returns the settings in the text of a file. */
-    static Map<String, String> parse(String text) {
+    /** Returns the settings in the text of a file, and adds a warning for each key that looks like a typo. */
+    static Map<String, String> parse(String text, List<Notice> notices) {
         var settings = LoadSettings.builder()
                 .setSchema(new GoYaml())
                 .setAllowDuplicateKeys(true)
@@ -48,7 +49,28 @@ final class YamlFile {
                 given.put(setting.flag(), checked(setting, value));
             }
         }
+        warnOfTypos(keys, "", notices);
         return given;
+    }
+
+    /** Other unknown keys get no warning: files for older versions of etcd have many. */
+    private static void warnOfTypos(Map<?, ?> keys, String parent, List<Notice> notices) {
+        var known = Setting.all().stream()
+                .map(Setting::yamlPath)
+                .filter(path -> !path.isEmpty() && path.startsWith(parent))
+                .map(path -> path.substring(parent.length()).split("/", 2)[0])
+                .distinct()
+                .toList();
+        inAnyCase(keys).forEach((key, value) -> {
+            var near = known.contains(key) ? List.<String>of() : Suggestions.nearest(key.replace('_', '-'), known);
+            if (!near.isEmpty()) {
+                notices.add(Notice.warn(
+                        "ignoring an unknown key in the configuration file",
+                        Map.of("key", parent + key, "hint", "did you mean " + String.join(" or ", near) + "?")));
+            } else if (value instanceof Map<?, ?> section) {
+                warnOfTypos(section, parent + key + "/", notices);
+            }
+        });
     }
 
     private static @Nullable Object find(Map<?, ?> keys, String path) {

@@ -76,7 +76,71 @@ class CommandLineTest {
                 "--feature-gates=Nope=true|invalid value \"Nope=true\" for flag -feature-gates: unrecognized feature gate: Nope"
             })
     void errorsHaveEtcdsTexts(String arg, String reason) {
-        assertThat(read(Map.of(), arg)).isEqualTo(new CommandLineAction.Misuse(reason));
+        assertThat(misuse(arg).replaceFirst("\ndid you mean .*| \\(expected .*", ""))
+                .isEqualTo(reason);
+    }
+
+    private static String misuse(String arg) {
+        return ((CommandLineAction.Misuse) read(Map.of(), arg)).reason();
+    }
+
+    @ParameterizedTest
+    @CsvSource({
+        "data-dri,data-dir",
+        "data_dir,data-dir",
+        "Auto-Repair,auto-repair",
+        "listen-client-url,listen-client-urls",
+        "experimental-compaction-batch-limit,compaction-batch-limit"
+    })
+    void aTypoIsFollowedByTheNearestFlag(String typed, String flag) {
+        assertThat(misuse("--" + typed + "=1"))
+                .isEqualTo("flag provided but not defined: -" + typed + "\ndid you mean --" + flag + "?");
+    }
+
+    @Test
+    void aTypoInAVariableOrInAFileIsFollowedByTheNearestName() {
+        var variable = (CommandLineAction.Run) read(Map.of("ETCD_DATADIR", "d"));
+        var file = (CommandLineAction.Run)
+                FakeHost.yamlOutcome("data_dir: d\nproxy: 'off'\npeer-transport-security:\n  certfile: c");
+
+        assertThat(variable.notices()).anyMatch(notice -> "did you mean ETCD_DATA_DIR?"
+                .equals(notice.fields().get("hint")));
+        assertThat(file.notices())
+                .filteredOn(notice -> notice.fields().containsKey("key"))
+                .map(notice -> notice.fields().get("hint"))
+                .containsExactly("did you mean data-dir?", "did you mean cert-file?");
+    }
+
+    @Test
+    void everyValueThatDoesNotParseSaysWhatIsExpected() {
+        for (var setting : Setting.configurable()) {
+            if (setting.type() != Setting.Type.LIST
+                    && (setting.type() != Setting.Type.TEXT
+                            || !setting.choices().isEmpty())) {
+                assertThat(misuse(setting + "=?")).containsPattern(" \\(expected \\S.*\\)$");
+            }
+        }
+        for (var flag : new String[] {
+            "auto-compaction-mode", "auto-compaction-retention", "log-format", "logger", "tls-min-version"
+        }) {
+            assertThat(refusal(read(Map.of(), "--" + flag + "=?"))).contains(" (expected ");
+        }
+        assertThat(refusal(FakeHost.yamlOutcome("log-level: loud")))
+                .endsWith("(expected debug, info, warn, error, panic or fatal)");
+    }
+
+    @Test
+    void helpBeginsWithExamplesThatWorkAndThenHasKvorumsFlags() {
+        var help = HelpText.flags();
+        var common = help.substring(0, help.indexOf("All flags"))
+                .lines()
+                .filter(line -> line.startsWith("  --"))
+                .map(String::strip);
+
+        assertThat(HelpText.usage()).contains("kvorum [flags]").doesNotContain("  etcd ");
+        assertThat(help).containsSubsequence("Examples:", "Common flags", "Kvorum: continuous backup:", "\nMember:");
+        assertThat(settings(common.toArray(String[]::new)).get(Setting.AUTO_REPAIR))
+                .isTrue();
     }
 
     @Test

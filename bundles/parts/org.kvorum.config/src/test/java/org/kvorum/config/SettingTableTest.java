@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.kvorum.settings.FeatureGate;
@@ -62,7 +63,9 @@ final class SettingTableTest {
                 A *live* flag may [change while the member runs](../operate/configuration.md#change-settings-at-run-time).
                 """);
         Setting.Group group = null;
-        for (var setting : Setting.configurable()) {
+        for (var setting : Setting.configurable().stream()
+                .sorted(Comparator.comparing(Setting::group))
+                .toList()) {
             if (setting.group() != group) {
                 group = setting.group();
                 page.append("\n## " + group.title() + "\n\n| flag | type | default | effect |\n|---|---|---|---|\n");

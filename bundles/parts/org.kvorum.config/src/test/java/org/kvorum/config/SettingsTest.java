@@ -41,7 +41,8 @@ class SettingsTest {
     @Test
     void aBadVariableIsRefused() {
         assertThat(refusal(read(Map.of("ETCD_MAX_WALS", "x"))))
-                .isEqualTo("invalid value \"x\" for ETCD_MAX_WALS: parse error");
+                .isEqualTo(
+                        "invalid value \"x\" for ETCD_MAX_WALS: parse error (expected a non-negative 64-bit integer without a unit, such as 5)");
     }
 
     @Test
@@ -83,7 +84,8 @@ class SettingsTest {
                 "x|\"x\" is not a valid flag"
             })
     void contradictionsAreRefused(String arg, String reason) {
-        assertThat(refusal(read(Map.of(), arg))).isEqualTo(reason);
+        assertThat(refusal(read(Map.of(), arg)).replaceFirst(" \\(expected .*", ""))
+                .isEqualTo(reason);
     }
 
     @Test

@@ -76,7 +76,7 @@ class YamlFileTest {
                 .startsWith("error converting YAML to JSON: line 2: found character '\\t(TAB)'");
         assertThat(refusal(yamlOutcome("- a"))).isEqualTo("the file must contain a YAML mapping");
         assertThat(refusal(yamlOutcome("initial-cluster-state: old")))
-                .isEqualTo("invalid value old for initial-cluster-state: invalid value");
+                .isEqualTo("invalid value old for initial-cluster-state: invalid value (expected new or existing)");
         assertThat(refusal(read(Map.of("ETCD_CONFIG_FILE", "nowhere")))).startsWith("open nowhere: ");
     }
 

@@ -5,6 +5,9 @@ import java.io.IOException;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.event.KeyValuePair;
 
@@ -15,8 +18,17 @@ final class LineLog {
     private final List<LogOutput> outputs;
     private final InstantSource clock;
     private final Sampler sampler = new Sampler();
+    private final MemberNames names = new MemberNames();
+    private final RepeatedWarnings repeated;
 
     LineLog(LogLevel level, LineFormat format, List<LogOutput> outputs, InstantSource clock) {
+        this(level, format, outputs, clock, task -> CompletableFuture.delayedExecutor(
+                        RepeatedWarnings.INTERVAL.toMillis(), TimeUnit.MILLISECONDS, Runnable::run)
+                .execute(task));
+    }
+
+    LineLog(LogLevel level, LineFormat format, List<LogOutput> outputs, InstantSource clock, Executor afterInterval) {
+        this.repeated = new RepeatedWarnings(afterInterval, this::write);
         this.level = level;
         this.format = format;
         this.outputs = List.copyOf(outputs);
@@ -33,10 +45,20 @@ final class LineLog {
 
     void log(LogLevel at, String caller, String message, List<KeyValuePair> fields, @Nullable Throwable error) {
         long now = micros(clock.instant());
-        if (at.compareTo(LogLevel.ERROR) <= 0 && !sampler.passes(at, message, now)) {
-            return;
+        var event = new LogEvent(at, now, caller, message, names.addTo(fields), error);
+        // for debugging, every warning is written
+        if ((level == LogLevel.DEBUG || repeated.passes(event))
+                && (at.compareTo(LogLevel.ERROR) > 0 || sampler.passes(at, message, now))) {
+            write(event);
         }
-        write(at, format.line(new LogEvent(at, now, caller, message, fields, error), level == LogLevel.DEBUG));
+    }
+
+    MemberNames names() {
+        return names;
+    }
+
+    private void write(LogEvent event) {
+        write(event.level(), format.line(event, level == LogLevel.DEBUG));
     }
 
     private synchronized void write(LogLevel at, byte[] line) {

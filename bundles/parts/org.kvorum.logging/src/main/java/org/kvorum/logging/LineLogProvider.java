@@ -19,7 +19,7 @@ import org.slf4j.spi.SLF4JServiceProvider;
 /**
  * The SLF4J provider. The launcher sets the system properties {@code kvorum.log.level}, {@code kvorum.log.outputs},
  * {@code kvorum.log.format} and {@code kvorum.log.rotation} before the first use, because SLF4J cannot pass settings to
- * its provider.
+ * its provider. The start script sets {@code kvorum.log.journal} if standard error needs the priorities of the journal.
  */
 public final class LineLogProvider implements SLF4JServiceProvider {
     private final IMarkerFactory markers = new BasicMarkerFactory();
@@ -54,7 +54,8 @@ public final class LineLogProvider implements SLF4JServiceProvider {
     }
 
     private static LogOutput error() {
-        return LogOutput.of(new FileOutputStream(FileDescriptor.err));
+        var stream = new FileOutputStream(FileDescriptor.err);
+        return Boolean.getBoolean("kvorum.log.journal") ? LogOutput.journal(stream) : LogOutput.of(stream);
     }
 
     private static LogOutput file(Path path, String rotation) {

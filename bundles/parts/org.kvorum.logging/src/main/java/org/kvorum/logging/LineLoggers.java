@@ -3,15 +3,17 @@ package org.kvorum.logging;
 
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.slf4j.ILoggerFactory;
 import org.slf4j.Logger;
 
 /**
- * Creates the loggers. It is also a consumer that changes the log level, by its name in {@code --log-level}. SLF4J
- * gives other code access only to the logger factory, so the method must be here.
+ * Creates the loggers. It is also a consumer that changes the log level, by its name in {@code --log-level}, and one
+ * that takes the ID and the name of a member. SLF4J gives other code access only to the logger factory, so the methods
+ * must be here.
  */
-final class LineLoggers implements ILoggerFactory, Consumer<String> {
+final class LineLoggers implements ILoggerFactory, Consumer<String>, BiConsumer<String, String> {
     private final Map<String, Logger> loggers = new ConcurrentHashMap<>();
     private final LineLog log;
 
@@ -27,5 +29,10 @@ final class LineLoggers implements ILoggerFactory, Consumer<String> {
     @Override
     public void accept(String level) {
         log.level(LogLevel.named(level));
+    }
+
+    @Override
+    public void accept(String id, String name) {
+        log.names().put(id, name);
     }
 }

@@ -10,6 +10,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.logging.Level;
@@ -220,5 +221,65 @@ class LineLoggerTest {
     })
     void durationsAreShort(String duration, String text) {
         assertThat(Json.encode(Duration.parse(duration))).isEqualTo('"' + text + '"');
+    }
+
+    @Test
+    void aLineWithTheIdOfAMemberAlsoHasItsName() {
+        var log = new LineLog(LogLevel.INFO, LineFormat.JSON, List.of(LogOutput.of(bytes)), () -> NOON);
+        new LineLoggers(log).accept("a1", "m1");
+
+        new LineLogger("org.kvorum.A", log)
+                .atInfo()
+                .addKeyValue("peer-id", "a1")
+                .addKeyValue("to", "a1")
+                .addKeyValue("key", "a1")
+                .addKeyValue("leader-id", "b2")
+                .log("sent");
+
+        assertThat(written()).endsWith("\"leader-id\":\"b2\",\"peer-name\":\"m1\",\"to-name\":\"m1\"}\n");
+    }
+
+    @Test
+    void aRepeatedWarningIsWrittenOnceAndThenCounted() {
+        var timers = new ArrayList<Runnable>();
+        var logger = new LineLogger(
+                "org.kvorum.A",
+                new LineLog(LogLevel.INFO, LineFormat.JSON, List.of(LogOutput.of(bytes)), () -> NOON, timers::add));
+        for (int i = 1; i <= 4; i++) {
+            for (var host : List.of("10.0.0.1", "10.0.0.2")) {
+                logger.atWarn()
+                        .addKeyValue("remote-addr", host + ":" + i)
+                        .addKeyValue("rtt", Duration.ofMillis(i))
+                        .log("rejected");
+            }
+        }
+        assertThat(written().lines()).hasSize(2).allMatch(line -> line.endsWith(":1\",\"rtt\":\"1ms\"}"));
+
+        timers.forEach(Runnable::run);
+
+        assertThat(written().lines().skip(2))
+                .hasSize(2)
+                .allMatch(line -> line.endsWith("\"rtt\":\"4ms\",\"repeated\":3}"));
+    }
+
+    @Test
+    void aWarningAfterARecoveryIsNotARepetitionAndAFatalLineIsTheLast() {
+        var logger = logger(LogLevel.INFO);
+        for (int i = 0; i < 2; i++) {
+            logger.info("active");
+            logger.warn("inactive");
+            logger.warn("inactive");
+        }
+        logger.error(new BasicMarkerFactory().getMarker("fatal"), "stopped");
+
+        assertThat(written().lines().map(line -> line.replaceAll(".*\"msg\":|[\"}]", "")))
+                .containsExactly(
+                        "active",
+                        "inactive",
+                        "inactive,repeated:1",
+                        "active",
+                        "inactive",
+                        "inactive,repeated:1",
+                        "stopped");
     }
 }

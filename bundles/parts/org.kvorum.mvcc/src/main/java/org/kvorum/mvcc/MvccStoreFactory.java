@@ -44,7 +44,7 @@ public final class MvccStoreFactory implements KvStoreFactory {
     }
 
     @Override
-    public void bumpRevision(Backend backend, long amount) {
+    public long bumpRevision(Backend backend, long amount) {
         long revision;
         try (var view = backend.view()) {
             revision = Restorer.revision(view);
@@ -55,5 +55,6 @@ public final class MvccStoreFactory implements KvStoreFactory {
         var bumped = RevisionKey.start(revision + amount);
         backend.put(Bucket.KEY, bumped, Bytes.EMPTY);
         backend.put(Bucket.META, Restorer.SCHEDULED_COMPACTION, bumped);
+        return revision;
     }
 }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Environment;
+import org.kvorum.api.member.StepProgress;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.transport.PeerHandler;
 import org.kvorum.api.transport.PeerListener;
@@ -99,6 +100,11 @@ final class NettyListener implements PeerListener {
     @Override
     public void serveRecovering(RecoveringPeerHandler handler) {
         port.serveRecovering(handler);
+    }
+
+    @Override
+    public StepProgress incomingSnapshot() {
+        return port.incomingSnapshot();
     }
 
     @Override

@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.member.StepProgress;
 import org.kvorum.api.transport.DatabaseSource;
 import org.kvorum.api.transport.PeerClient;
 import org.kvorum.api.transport.PeerService;
@@ -185,6 +186,11 @@ final class NettyTransport implements Transport, Directory {
                             });
                         },
                         database::close);
+    }
+
+    @Override
+    public StepProgress incomingSnapshot() {
+        return listener.incomingSnapshot();
     }
 
     @Override

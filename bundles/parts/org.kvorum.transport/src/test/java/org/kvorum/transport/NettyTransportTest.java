@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.InputStreamReader;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.Socket;
 import java.net.UnixDomainSocketAddress;
 import java.nio.ByteBuffer;
 import java.nio.channels.Channels;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.transport.SendFailure;
@@ -274,6 +276,38 @@ final class NettyTransportTest {
             Await.until("B has connected again", () -> before < toA.accepted.get());
             Await.until("B is back", () -> b.transport.activeSinceNanos(a.id).isPresent());
             a.reach(b);
+        }
+    }
+
+    @Test
+    void aLateFailureOfARequestDoesNotDeactivateAPeerWithOpenStreams() throws IOException {
+        var ofA = new SeriesRegistry(new SystemEnvironment());
+        var ofB = new SeriesRegistry(new SystemEnvironment());
+        try (var a = Node.patient(0xa, directory, ofA);
+                var b = Node.patient(0xb, directory, ofB)) {
+            Socket connection;
+            try (var silent = new ServerSocket(0, 50, InetAddress.getLoopbackAddress())) {
+                a.transport.addPeer(b.id, List.of("http://127.0.0.1:" + silent.getLocalPort()));
+                a.heartbeat(b, 1);
+                connection = silent.accept();
+                while (connection.getInputStream().read() != 'P') {
+                    connection.close();
+                    connection = silent.accept();
+                }
+            }
+            // The POST stays without a response while the streams come up.
+            a.transport.updatePeer(b.id, List.of(b.url()));
+            b.transport.addPeer(a.id, List.of(a.url()));
+            Await.until("both read a stream", () -> Stream.of(ofA, ofB).allMatch(metrics -> metrics.page(null)
+                    .body()
+                    .toStringUtf8()
+                    .contains("etcd_network_peer_received_bytes_total{")));
+            var since = a.transport.activeSinceNanos(b.id);
+
+            connection.close();
+            Await.until("the request has failed", () -> a.failures.contains(SendFailure.NOT_REACHED));
+
+            assertThat(a.transport.activeSinceNanos(b.id)).isPresent().isEqualTo(since);
         }
     }
 

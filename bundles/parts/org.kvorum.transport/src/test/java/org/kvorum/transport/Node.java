@@ -218,7 +218,7 @@ final class Node implements PeerHandler, PeerService, AutoCloseable {
 
     @Override
     public MemberStatus status() {
-        return new MemberStatus(-1, -2, 3, -4, true, 5, 6, 7, "3.7.0", "3.7.0", 8, 9, -1, List.of());
+        return new MemberStatus(-1, -2, 3, -4, true, 5, 6, 7, "3.7.0", "3.7.0", 8, 9, -1, List.of(), 10);
     }
 
     @Override

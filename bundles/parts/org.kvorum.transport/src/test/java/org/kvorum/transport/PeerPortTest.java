@@ -139,6 +139,7 @@ final class PeerPortTest {
         var unsaved = wire().post(path, framed(snapshot(0xa)).concat(Bytes.utf8("database")));
         assertThat(unsaved.statusCode()).isEqualTo(500);
         assertThat(unsaved.body()).startsWith("failed to save KV snapshot (");
+        assertThat(node.transport.incomingSnapshot().error()).startsWith("failed to save the received snapshot: ");
         assertThat(node.messages).isEmpty();
     }
 

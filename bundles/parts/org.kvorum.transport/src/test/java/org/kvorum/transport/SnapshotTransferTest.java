@@ -20,6 +20,7 @@ import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.kvorum.api.member.StepProgress;
 import org.kvorum.api.transport.DatabaseSource;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.raft.ConfState;
@@ -208,6 +209,30 @@ final class SnapshotTransferTest {
         }
     }
 
+    @Test
+    void receiverReportsItsProgress() throws IOException {
+        try (var a = Node.start(0xa, directory);
+                var b = Node.start(0xb, directory)) {
+            Node.connect(a, b);
+            a.reach(b);
+            var slow = new SlowDatabase();
+            slow.freeReads.set(1);
+            a.transport.sendSnapshot(snapshot(a, b), slow);
+            try {
+                Await.until("a part has arrived", () -> {
+                    var progress = b.transport.incomingSnapshot();
+                    return 0 < progress.receivedBytes()
+                            && progress.receivedBytes() < BIG
+                            && progress.totalBytes() == BIG;
+                });
+            } finally {
+                slow.allowed.countDown();
+            }
+            Await.until("the transfer has ended", () -> !a.snapshots.isEmpty());
+            assertThat(b.transport.incomingSnapshot()).isEqualTo(StepProgress.NONE);
+        }
+    }
+
     private static Set<Thread> loops() {
         return Thread.getAllStackTraces().keySet().stream()
                 .filter(thread -> thread.getName().startsWith("kvorum-peers-"))
@@ -269,6 +294,7 @@ final class SnapshotTransferTest {
     private static final class SlowDatabase implements DatabaseSource {
         final CountDownLatch asked = new CountDownLatch(1);
         final CountDownLatch allowed = new CountDownLatch(1);
+        final AtomicInteger freeReads = new AtomicInteger();
         final AtomicInteger closed = new AtomicInteger();
 
         @Override
@@ -280,7 +306,9 @@ final class SnapshotTransferTest {
         public int read(ByteBuffer target) {
             asked.countDown();
             try {
-                allowed.await();
+                if (freeReads.getAndDecrement() <= 0) {
+                    allowed.await();
+                }
             } catch (InterruptedException e) {
                 throw new AssertionError(e);
             }

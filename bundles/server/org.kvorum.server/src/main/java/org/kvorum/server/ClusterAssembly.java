@@ -124,7 +124,8 @@ final class ClusterAssembly {
             return proposer.propose(
                     new ClusterMemberAttrSet(id, options.name(), options.get(Setting.ADVERTISE_CLIENT_URLS)));
         };
-        joining = new Joining(options, membership, leader, peers, consensus::campaignSoon, publication, loop, ticker);
+        joining =
+                new Joining(id, options, membership, leader, peers, consensus::campaignSoon, publication, loop, ticker);
     }
 
     /**

@@ -26,6 +26,7 @@ import org.kvorum.raft.Message;
 import org.kvorum.server.admission.Admission;
 import org.kvorum.server.apply.Applier;
 import org.kvorum.server.auth.Logins;
+import org.kvorum.server.cluster.LeaderPriority;
 import org.kvorum.server.cluster.LiveMemberGuard;
 import org.kvorum.server.cluster.MemberQueries;
 import org.kvorum.server.cluster.RaftPeerHandler;
@@ -47,6 +48,7 @@ import org.kvorum.server.request.RecoveryRequests;
 import org.kvorum.server.request.StatusReporter;
 import org.kvorum.server.request.UserRequests;
 import org.kvorum.server.request.Writes;
+import org.kvorum.server.runtime.CpuMonitor;
 import org.kvorum.server.runtime.EventFile;
 import org.kvorum.server.runtime.Extensions;
 import org.kvorum.server.runtime.FairExecutor;
@@ -74,12 +76,14 @@ final class MemberAssembly {
     private static final Logger LOG = LoggerFactory.getLogger(MemberAssembly.class);
 
     private final MemoryBudget.Tenant tenant;
+    private final EventLoop watchdogLoop;
     private final StorageAssembly storage;
     private final WalFactory wals;
     private final Logins logins;
     private final LeaseExpiry leaseExpiry;
     private final RevisionClock revisionClock;
     private final Extensions extensions;
+    private final RecoveryRequests recoveries;
     private final List<EventLoop> extensionLoops = new CopyOnWriteArrayList<>();
 
     final MemberRuntime runtime;
@@ -114,7 +118,8 @@ final class MemberAssembly {
             @Nullable Recovered recovered) {
         wals = parts.wals();
         tenant = resources.track(resources.memory().join());
-        var watchdog = new Watchdog(resources.newEventLoop("kvorum-watchdog", lifecycle::fail), options.stallTimeout());
+        watchdogLoop = resources.newEventLoop("kvorum-watchdog", lifecycle::fail);
+        var watchdog = new Watchdog(watchdogLoop, options.stallTimeout());
         resources.wrapNewLoops(watchdog::watch);
         // Listen before anything else, like etcd. So another process at the same address is noticed early, and peers
         // get a response immediately.
@@ -156,7 +161,7 @@ final class MemberAssembly {
                 data.memberId(), data.membership()::member, raft.peers::client, loops.raft(), resources.random());
         roles = newRoles(leases, questions);
 
-        var recoveries = new RecoveryRequests(
+        recoveries = new RecoveryRequests(
                 extensions.recovery(),
                 runtime,
                 data.memberId(),
@@ -370,7 +375,13 @@ final class MemberAssembly {
         runtime.lifecycle().participate();
         raft.consensus.start();
         startWatchdog();
+        var delays = runtime.environment().cpuDelays();
+        if (delays.isPresent()) {
+            new CpuMonitor(delays.get(), watchdogLoop, runtime.ticker(), runtime.metrics()).start();
+        }
         storage.startScrub();
+        new LeaderPriority(runtime, member, raft.peers::client, recoveries::report, raft.consensus::transferLeadership)
+                .start();
         return cluster.start(extensions.recovery().isEmpty());
     }
 

@@ -14,6 +14,7 @@ import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.member.Corruption;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.RestartException;
+import org.kvorum.api.member.StepProgress;
 import org.kvorum.api.snapshot.SnapshotContent;
 import org.kvorum.api.storage.CorruptStoreException;
 import org.kvorum.api.transport.PeerClient;
@@ -72,8 +73,8 @@ record Supervised(
     }
 
     @Override
-    public boolean isConnected(long id) {
-        return connections.activeSinceNanos(id).isPresent();
+    public StepProgress incomingSnapshot() {
+        return connections.incomingSnapshot();
     }
 
     @Override

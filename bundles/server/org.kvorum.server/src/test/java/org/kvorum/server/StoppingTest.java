@@ -319,7 +319,7 @@ final class StoppingTest {
                 }
 
                 @Override
-                public void bumpRevision(Backend backend, long amount) {
+                public long bumpRevision(Backend backend, long amount) {
                     throw new UnsupportedOperationException();
                 }
             };

@@ -28,7 +28,8 @@ final class TerminologyTest {
     private static final List<Rule> RULES = List.of(
             new Rule("images?", "snapshot")
                     // These pages are about the container image.
-                    .exceptIn("docs/(start/install|start/helm|operate/kubernetes|internals/releasing)\\.md")
+                    .exceptIn(
+                            "(docs/(start/install|start/helm|operate/kubernetes|internals/releasing)|distro/helm/README)\\.md")
                     // A container image, the path of a picture, or a property of CSS.
                     .exceptNear("container|docker|\\boci\\b|helm|/image|images?/|(mask|background)-image"),
             new Rule("moments?", "point in time, recovery target"),

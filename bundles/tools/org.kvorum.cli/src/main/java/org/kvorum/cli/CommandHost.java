@@ -34,6 +34,11 @@ public interface CommandHost {
         return System.console() != null;
     }
 
+    /** Returns whether an operator reads standard error at a terminal, so that log lines are written as plain text. */
+    default boolean isErrorTerminal() {
+        return false;
+    }
+
     /** Asks for a password at the terminal without echo; empty if there is no terminal. */
     default Optional<String> askPassword(String prompt) {
         return Optional.empty();

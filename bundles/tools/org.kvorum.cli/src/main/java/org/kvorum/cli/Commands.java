@@ -22,7 +22,7 @@ import org.kvorum.cli.help.CommandTree;
 import org.kvorum.cli.help.CtlCommands;
 import org.kvorum.cli.help.Help;
 import org.kvorum.cli.text.BufferedOutput;
-import org.kvorum.cli.text.Suggestions;
+import org.kvorum.text.Suggestions;
 
 /** All commands. Immutable and thread-safe: several command lines may run concurrently. */
 public final class Commands {

@@ -9,6 +9,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
+import org.kvorum.api.member.KvorumBuild;
 import org.kvorum.cli.command.PlainConnections;
 
 class CommandsTest {
@@ -64,7 +65,8 @@ class CommandsTest {
     @Test
     void unambiguousPrefixOfANameIsEnough() {
         assertThat(run("vers")).isZero();
-        assertThat(output.toString(StandardCharsets.UTF_8)).startsWith("etcdctl version: 3.7.5\n");
+        assertThat(output.toString(StandardCharsets.UTF_8))
+                .startsWith("etcdctl version: 3.7.5\nAPI version: 3.7\nKvorum version: " + KvorumBuild.CURRENT.text());
     }
 
     @Test

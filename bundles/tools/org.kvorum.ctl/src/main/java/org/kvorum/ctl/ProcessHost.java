@@ -33,6 +33,12 @@ final class ProcessHost implements CommandHost {
         return System.nanoTime();
     }
 
+    /** The start script sets the property: Java cannot ask this about standard error. */
+    @Override
+    public boolean isErrorTerminal() {
+        return Boolean.getBoolean("kvorumctl.terminal");
+    }
+
     @Override
     public Optional<ProcessRunner> processRunner() {
         return Optional.of(ProcessHost::run);

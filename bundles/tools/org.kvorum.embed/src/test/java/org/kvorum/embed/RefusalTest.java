@@ -27,7 +27,7 @@ class RefusalTest {
     void invalidValue() {
         refused(
                 KvorumConfig.in(directory).flag("snapshot-count", "many"),
-                "invalid value \"many\" for flag -snapshot-count: parse error");
+                "invalid value \"many\" for flag -snapshot-count: parse error (expected a non-negative 64-bit integer without a unit, such as 10000)");
     }
 
     @Test

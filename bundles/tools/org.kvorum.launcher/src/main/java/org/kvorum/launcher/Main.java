@@ -17,6 +17,7 @@ import org.kvorum.config.SystemHost;
 import org.kvorum.launcher.framework.Distribution;
 import org.kvorum.launcher.framework.LifecycleListener;
 import org.kvorum.launcher.framework.OsgiContainer;
+import org.kvorum.launcher.framework.StopSignal;
 import org.kvorum.launcher.plugins.Plugins;
 import org.kvorum.launcher.trust.TrustedPaths;
 import org.kvorum.launcher.warmup.EarlyClasses;
@@ -27,7 +28,7 @@ import org.kvorum.sockets.ServiceManager;
 import org.osgi.framework.BundleException;
 import org.slf4j.LoggerFactory;
 
-/** The entry point. The start script sets {@code kvorum.home} and {@code kvorum.cache}. */
+/** The entry point. The start script sets {@code kvorum.home} and {@code kvorum.cache}, or {@code kvorum.proxy}. */
 public final class Main {
     private static final int REFUSED = 1;
     private static final int MISUSED = 2;
@@ -39,7 +40,14 @@ public final class Main {
     private Main() {}
 
     /** Runs until the process exits. */
-    public static void main(String[] args) throws InterruptedException, IOException {
+    public static void main(String[] args) throws InterruptedException, IOException, ReflectiveOperationException {
+        StopSignal.raiseAfterShutdown();
+        if (Boolean.getBoolean("kvorum.proxy")) {
+            Class.forName("org.kvorum.proxy.Proxies")
+                    .getMethod("main", String[].class)
+                    .invoke(null, (Object) args);
+            return;
+        }
         deleteStartMarker();
         NetworkDefaults.apply();
         var reader = new SettingsReader(new SystemHost());
@@ -148,8 +156,10 @@ public final class Main {
             // a training run must not load the operator's plugins
             var plugins =
                     listener instanceof TrainingRun ? new Plugins(List.of(), trust) : Plugins.of(home, config, trust);
-            new OsgiContainer(Distribution.in(home), plugins, cache(), isolated, config, listener).run();
-            System.exit(0);
+            // otherwise the thread that exits the process has the status
+            if (!new OsgiContainer(Distribution.in(home), plugins, cache(), isolated, config, listener).run()) {
+                refuse("stopping the member after a fatal error", "a bundle has stopped the OSGi framework");
+            }
         } catch (BundleException | IOException | RuntimeException | OutOfMemoryError e) {
             // exit, because threads of a partly started framework would keep the process alive without a member
             refuse("failed to start the framework", e.toString());

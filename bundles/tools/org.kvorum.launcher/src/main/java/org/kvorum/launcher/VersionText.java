@@ -4,6 +4,7 @@ package org.kvorum.launcher;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import org.kvorum.api.member.KvorumBuild;
 import org.kvorum.api.member.KvorumMember;
 
 /** The version strings. The start script prints the same text for {@code --version}. */
@@ -16,12 +17,13 @@ final class VersionText {
     static String text(String osName, String osArch) {
         return String.format(
                 Locale.ROOT,
-                "etcd Version: %s%nGit SHA: %s%nGo Version: %s%nGo OS/Arch: %s/%s%n",
+                "etcd Version: %s%nGit SHA: %s%nGo Version: %s%nGo OS/Arch: %s/%s%nKvorum Version: %s%n",
                 KvorumMember.ETCD_VERSION,
                 GIT_SHA,
                 GO,
                 osName.toLowerCase(Locale.ROOT),
-                goArch(osArch));
+                goArch(osArch),
+                KvorumBuild.CURRENT.text());
     }
 
     /** Returns the fields of the log line with all settings: first versions, then settings. */
@@ -29,6 +31,8 @@ final class VersionText {
         var fields = new LinkedHashMap<String, Object>();
         fields.put("etcd-version", KvorumMember.ETCD_VERSION);
         fields.put("git-sha", GIT_SHA);
+        fields.put("kvorum-version", KvorumBuild.CURRENT.version());
+        fields.put("kvorum-commit", KvorumBuild.CURRENT.commit());
         fields.put("go-version", GO);
         fields.put("java-version", String.valueOf(System.getProperty("java.version")));
         fields.put("go-os", System.getProperty("os.name", "").toLowerCase(Locale.ROOT));

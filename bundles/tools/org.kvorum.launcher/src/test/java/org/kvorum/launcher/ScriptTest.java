@@ -26,6 +26,7 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.kvorum.api.member.KvorumBuild;
 
 /** Runs the real script and the real launcher with only PATH in the environment, and without bundles. */
 @Tag("process")
@@ -54,6 +55,8 @@ class ScriptTest {
         for (var part : List.of("archive.sh", "jdk.sh", "memory.sh", "virtual-machine.sh")) {
             Files.copy(PARTS.resolve(part), home.resolve("lib").resolve(part));
         }
+        var script = bin.resolve("kvorum");
+        Files.writeString(script, Files.readString(script).replace("@BUILD@", KvorumBuild.CURRENT.text()));
         Files.createSymbolicLink(home.resolve("etcd"), bin.resolve("kvorum"));
         var classes = new ArrayList<String>();
         for (var entry : System.getProperty("java.class.path").split(java.io.File.pathSeparator, -1)) {
@@ -392,11 +395,42 @@ class ScriptTest {
         assertThat(run(Map.of("JAVA_HOME", link.toString())).status()).isEqualTo(42);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"kvorum", "kvorumctl", "kvorumutl"})
+    void aCopiedExecutableSaysToUseALink(String name, @TempDir Path directory) throws Exception {
+        var copy = Files.createDirectory(directory.resolve("bin")).resolve(name.replace("kvorum", "etcd"));
+        Files.copy(SCRIPT.resolveSibling(name), copy);
+
+        var process = new ProcessBuilder("sh", copy.toString(), "--help").start();
+
+        assertThat(process.getErrorStream())
+                .asString(java.nio.charset.StandardCharsets.UTF_8)
+                .hasLineCount(1)
+                .contains("is a copy", "ln -sf /opt/kvorum/bin/" + name + " " + copy);
+        assertThat(process.waitFor()).isOne();
+    }
+
     @Test
     void aMissingJdkIsAnError() throws Exception {
         var ended = run(Map.of("KVORUM_JAVA_HOME", "/nonexistent"));
 
         assertThat(ended.status()).isEqualTo(1);
         assertThat(ended.err()).startsWith("kvorum: needs a JDK 17 or newer");
+    }
+
+    @Test
+    void linesHaveAPriorityOnlyIfTheUnitAsksAndStandardErrorIsTheJournal() throws Exception {
+        run(Map.of(), "--version");
+        var file = Files.readAttributes(home.resolve("err"), "unix:dev,ino");
+        var stream = file.get("dev") + ":" + file.get("ino");
+
+        assertThat(run(Map.of("KVORUM_JOURNAL", "yes", "JOURNAL_STREAM", stream), "stray")
+                        .err())
+                .startsWith("<6>{")
+                .contains("\n<4>{\"level\":\"warn\"");
+        assertThat(run(Map.of("JOURNAL_STREAM", stream), "stray").err()).startsWith("{");
+        assertThat(run(Map.of("KVORUM_JOURNAL", "yes", "JOURNAL_STREAM", "1:1"), "stray")
+                        .err())
+                .startsWith("{");
     }
 }

@@ -44,7 +44,7 @@ final class MemberFlags {
                                 Flag.of(
                                         "initial-memory-map-size",
                                         Kind.COUNT,
-                                        "0",
+                                        "10737418240",
                                         "accepted for compatibility; has no effect")))
                 .toArray(Flag[]::new);
     }

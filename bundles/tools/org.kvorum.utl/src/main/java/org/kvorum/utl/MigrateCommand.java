@@ -34,6 +34,15 @@ final class MigrateCommand {
         MemberFlags.require(flags, "data-dir", "target-version");
         var target = flags.text("target-version");
         var version = VERSION.matcher(target);
+        var numbers = target.split("\\.", -1);
+        if (numbers.length == 2) {
+            for (var number : numbers) {
+                if (!number.matches("[0-9]+")) {
+                    throw CommandFailure.badArguments("failed to parse target version: strconv.ParseInt: parsing "
+                            + GoQuote.quote(number) + ": invalid syntax");
+                }
+            }
+        }
         if (!version.matches()) {
             throw CommandFailure.badArguments(
                     "wrong target version format, expected \"X.Y\", got " + GoQuote.quote(target));
@@ -44,10 +53,20 @@ final class MigrateCommand {
             throw CommandFailure.badArguments(
                     "target version " + GoQuote.quote(target) + " not supported. Minimal \"3.5\"");
         }
-        boolean changed = tools.whenReleased(
+        var migration = tools.whenReleased(
                 () -> tools.maintenance().migrate(MemberFlags.stopped(flags), major, minor, flags.is("force")));
-        var message = changed ? "updated storage version" : "storage version up-to-date";
-        call.log().line("info", "", "utl/MigrateCommand.java", message, "storage-version", target);
+        var log = new ConsoleLog(call, MigrateCommand.class);
+        migration.steps().forEach(step -> log.info("updated storage version", "new-storage-version", step));
+        if (!migration.forcedDespite().isEmpty()) {
+            log.info("normal migrate failed, trying with force", "error", migration.forcedDespite());
+            if (major == 3 && minor == 5) {
+                log.warn("forcefully cleared storage version");
+            } else {
+                log.warn("forcefully set storage version", "storage-version", target);
+            }
+        } else if (migration.steps().isEmpty()) {
+            log.info("storage version up-to-date", "storage-version", target);
+        }
         return 0;
     }
 }

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.kvorum.api.offline.OfflineTools.RestoredCluster;
 import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.command.Invocation;
 import org.kvorum.cli.command.Manual;
@@ -79,6 +80,36 @@ final class OfflineSnapshotCommand {
         return 0;
     }
 
+    private static void logChanges(ConsoleLog log, RestoredCluster cluster, long bump) {
+        log.info("Trimming membership information from the backend...");
+        if (bump != 0) {
+            long bumped = cluster.revision() + bump;
+            log.info(
+                    "bumping latest revision",
+                    "latest-revision",
+                    cluster.revision(),
+                    "bump-amount",
+                    bump,
+                    "new-latest-revision",
+                    bumped);
+            log.info("marking revision compacted", "revision", bumped);
+        }
+        cluster.members().stream()
+                .sorted((one, other) -> Long.compareUnsigned(one.id(), other.id()))
+                .forEach(added -> log.info(
+                        "added member",
+                        "cluster-id",
+                        Long.toHexString(cluster.clusterId()),
+                        "local-member-id",
+                        "0",
+                        "added-peer-id",
+                        Long.toHexString(added.id()),
+                        "added-peer-peer-urls",
+                        added.peerUrls(),
+                        "added-peer-is-learner",
+                        added.learner()));
+    }
+
     private static int restore(Invocation call, Tools tools) throws IOException {
         var file = file(call, "restore");
         var flags = call.values();
@@ -87,27 +118,30 @@ final class OfflineSnapshotCommand {
             throw CommandFailure.badArguments("--mark-compacted required if --revision-bump > 0");
         }
         var member = MemberFlags.newMember(flags);
+        var log = new ConsoleLog(call, OfflineSnapshotCommand.class);
+        var files = member.dataDirectory().resolve("member").normalize();
+        var wal = member.get(Setting.WAL_DIR);
+        Object[] places = {
+            "path", call.arguments().get(0),
+            "wal-dir", wal.isEmpty() ? files.resolve("wal").toString() : wal,
+            "data-dir", member.dataDirectory().toString(),
+            "snap-dir", files.resolve("snap").toString(),
+            "initial-memory-map-size", flags.number("initial-memory-map-size")
+        };
         try (var directory = new NewDirectory(member)) {
             tools.maintenance().requireRestorable(member);
+            log.info("restoring snapshot", places);
             if (Files.isDirectory(file)) {
                 var source = MemberSettings.DEFAULTS.with(Setting.DATA_DIR, file.toString());
                 tools.runWhenReleased(() -> tools.maintenance().export(source, directory.database()));
             } else {
                 SnapshotCopy.copy(call, file, directory.database(), !flags.is("skip-hash-check"));
             }
-            tools.offline().restore(directory.database(), member, bump);
+            var cluster = tools.offline().restore(directory.database(), member, bump);
             directory.keep();
+            logChanges(log, cluster, bump);
         }
-        call.log()
-                .line(
-                        "info",
-                        "",
-                        "utl/OfflineSnapshotCommand.java",
-                        "restored snapshot",
-                        "path",
-                        file.toString(),
-                        "data-dir",
-                        member.dataDirectory().toString());
+        log.info("restored snapshot", places);
         return 0;
     }
 }

@@ -3,17 +3,15 @@ package org.kvorum.utl;
 
 import java.util.List;
 import java.util.Map;
-import org.kvorum.api.member.KvorumMember;
 import org.kvorum.cli.Commands;
-import org.kvorum.cli.command.Invocation;
-import org.kvorum.cli.command.Manual;
 import org.kvorum.cli.command.Subcommand;
 import org.kvorum.cli.flags.Flag;
 import org.kvorum.cli.flags.Kind;
 import org.kvorum.cli.help.CommandTree;
+import org.kvorum.cli.help.VersionCommand;
 
 /** The commands of kvorumutl. */
-final class UtlCommands {
+public final class UtlCommands {
     private static final List<Flag> GLOBAL = List.of(
             Flag.text("write-out", "simple", "output format: simple, json, table or fields")
                     .taking("FORMAT")
@@ -24,7 +22,8 @@ final class UtlCommands {
 
     private UtlCommands() {}
 
-    static Commands commands() {
+    /** Returns the commands with their global flags. */
+    public static Commands commands() {
         return Commands.of("kvorumutl", tree(), GLOBAL);
     }
 
@@ -53,21 +52,8 @@ final class UtlCommands {
             case "migrate" -> MigrateCommand.command();
             case "restore" -> RestoreCommand.command();
             case "snapshot" -> OfflineSnapshotCommand.command();
-            case "version" ->
-                Subcommand.of(
-                        Manual.of("version", "", "Show the version")
-                                .details("Prints the version of the compatible etcdutl, because scripts expect that.")
-                                .examples("kvorumutl version"),
-                        UtlCommands::version);
+            case "version" -> VersionCommand.command("utl");
             default -> throw new IllegalArgumentException(name);
         };
-    }
-
-    private static int version(Invocation call) {
-        var version = KvorumMember.ETCD_VERSION;
-        call.output()
-                .line("etcdutl version: " + version)
-                .print("API version: " + version.substring(0, version.lastIndexOf('.')));
-        return 0;
     }
 }

@@ -15,6 +15,7 @@ import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.kvorum.api.member.KvorumBuild;
 import org.kvorum.api.storage.StorageEngine;
 import org.kvorum.api.storage.Store;
 import org.kvorum.api.storage.StoreOptions;
@@ -59,7 +60,10 @@ class ProgramTest {
     @Test
     void theScriptTellsTheSameVersion() throws IOException {
         assertThat(Files.readString(Path.of("../../../distro/bin/kvorumutl")))
-                .contains("'" + succeeds("version").replace("\n", "\\n") + "'");
+                .contains("'"
+                        + succeeds("version")
+                                .replace(KvorumBuild.CURRENT.text(), "@BUILD@")
+                                .replace("\n", "\\n") + "'");
     }
 
     @Test

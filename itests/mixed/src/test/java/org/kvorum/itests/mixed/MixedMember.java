@@ -204,10 +204,20 @@ final class MixedMember implements AutoCloseable {
         awaitEnd();
     }
 
-    /** Waits until the process has ended. */
-    void awaitEnd() throws InterruptedException {
+    /** Waits until the process has ended, and returns its exit status. */
+    int awaitEnd() throws InterruptedException {
         if (!running().waitFor(2, TimeUnit.MINUTES)) {
             throw new AssertionError(name + " still runs:\n" + log());
+        }
+        return running().exitValue();
+    }
+
+    /** Returns the process' output since its last start. */
+    List<String> lines() {
+        try {
+            return Files.readAllLines(logFile());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
     }
 

@@ -70,6 +70,51 @@ class OfflineToolTest {
         }
     }
 
+    /** Scripts and the tests of etcd match these lines. */
+    @Test
+    void logsWhatEtcdutlLogs() throws Exception {
+        try (var cluster = MixedCluster.found(directory, List.of(Kind.ETCD), kind -> List.of("--snapshot-count=1"))) {
+            var member = cluster.first(Kind.ETCD);
+            for (var words : List.of("put a 1", "put a 2", "put a 3", "put a 4", "snapshot save backup.db")) {
+                etcdctl(member, words);
+            }
+        }
+        var commands = List.of(
+                "snapshot restore backup.db --data-dir three --bump-revision 10 --mark-compacted --initial-cluster"
+                        + " default=http://localhost:2380,b=http://localhost:2,c=http://localhost:3,c=http://localhost:4",
+                "snapshot restore backup.db --data-dir one",
+                "snapshot restore backup.db --data-dir one",
+                "snapshot status backup.db",
+                "hashkv one/member/snap/db",
+                "defrag --data-dir one",
+                "defrag --data-dir missing",
+                "migrate --data-dir one --target-version 3.7",
+                "migrate --data-dir one --target-version 3.a",
+                "migrate --data-dir one --target-version 3.5",
+                "migrate --data-dir one --target-version 3.8 --force");
+        var expected = new ArrayList<String>();
+        for (var words : commands) {
+            expected.add(everything(etcdutl, words));
+        }
+        for (var made : List.of("one", "three")) {
+            Files.move(directory.resolve(made), directory.resolve("control-" + made));
+        }
+        var actual = new ArrayList<String>();
+        for (var words : commands) {
+            actual.add(everything(kvorumutl, words));
+        }
+        assertThat(String.join("\n", actual)).isEqualTo(String.join("\n", expected));
+    }
+
+    /** Returns the exit code and both streams, without times, callers and the sizes of a defragmentation. */
+    private String everything(Path program, String words) throws Exception {
+        var result = run(program, words);
+        var errors = Files.readString(directory.resolve("errors"))
+                .replaceAll("(?m)^\\d{4}-\\S+\\t(\\w+)\\t\\S+\\t", "$1\t")
+                .replaceAll("(\"(?:took|current-db-size[a-z-]*)\": )[^,}]+", "$1N");
+        return words + "\n" + result + "\n" + errors;
+    }
+
     /** The server is the program of a distribution, or the script in the repository, which builds one. */
     private static Path kvorumutl() {
         var beside = Kind.KVORUM.program().resolveSibling("kvorumutl");

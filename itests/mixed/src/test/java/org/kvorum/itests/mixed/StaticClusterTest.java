@@ -20,6 +20,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -66,6 +67,31 @@ class StaticClusterTest {
             cluster.checkEqual();
             cluster.awaitClusterVersion(cluster.members().get(0).kind().release());
         }
+    }
+
+    @Test
+    void aMemberWithAHighPriorityGetsTheLeadershipFromEtcd() {
+        try (var cluster = withPriority(2)) {
+            var preferred = cluster.first(Kind.KVORUM);
+            cluster.lead(cluster.first(Kind.ETCD));
+            Waiting.until("the preferred member leads", cluster::leader, preferred::equals);
+        }
+    }
+
+    @Test
+    void aLeaderWithPriorityZeroTransfersToEtcd() {
+        try (var cluster = withPriority(0)) {
+            cluster.lead(cluster.first(Kind.KVORUM));
+            Waiting.until("an etcd leads", cluster::leader, leader -> leader.kind() == Kind.ETCD);
+            assertThat(cluster.first(Kind.KVORUM).log()).contains("to a member with a higher priority");
+        }
+    }
+
+    private MixedCluster withPriority(int priority) {
+        return MixedCluster.found(
+                directory,
+                List.of(Kind.ETCD, Kind.ETCD, Kind.KVORUM),
+                kind -> kind == Kind.KVORUM ? List.of("--leader-priority=" + priority) : List.of());
     }
 
     /** The console cannot examine an etcd, and must not hold that against it. */

@@ -5,8 +5,6 @@ import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import com.google.gson.JsonElement;
-import com.google.gson.JsonParser;
 import java.io.IOException;
 import java.net.URI;
 import java.net.http.HttpClient;
@@ -15,7 +13,6 @@ import java.net.http.HttpResponse;
 import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -59,6 +56,10 @@ class CompatibilityTest {
             "kvorum_repair_member_state",
             "kvorum_scrub_bytes_total",
             "kvorum_scrub_errors_total");
+
+    /** The labels that Prometheus adds, and those of metrics that need a flag or an event. */
+    private static final Set<String> OTHER_LABELS =
+            Set.of("cluster", "namespace", "job", "instance", "To", "member", "state", "prefix");
 
     private static final String[] COMMON_PREFIXES = {"etcd_", "grpc_", "go_", "os_", "process_", "promhttp_"};
 
@@ -210,13 +211,7 @@ class CompatibilityTest {
     /** The dashboard and the alerts use only metrics and labels that exist. */
     @Test
     void monitoringFilesUseTheseMetrics() throws Exception {
-        var root = KvorumProcess.script().resolveSibling("distro/monitoring");
-        var expressions = new ArrayList<String>();
-        collect(JsonParser.parseString(Files.readString(root.resolve("grafana-dashboard.json"))), expressions);
-        Pattern.compile("(?m)^ +expr: (.*)$")
-                .matcher(Files.readString(root.resolve("prometheus-alerts.yml")))
-                .results()
-                .forEach(found -> expressions.add(found.group(1)));
+        var expressions = MonitoringTest.queries();
         assertThat(expressions).hasSizeGreaterThan(20);
         assertThat(send(post("/v3/kv/range", "{\"key\":\"YQ==\"}")).statusCode())
                 .isEqualTo(200);
@@ -239,24 +234,11 @@ class CompatibilityTest {
                     .map(found -> found.group(1))
                     .toList()) {
                 for (var name : label.split(", ", -1)) {
-                    assertThat(page.contains(name + "=\"") || name.equals("instance") || name.equals("To"))
+                    assertThat(page.contains(name + "=\"") || OTHER_LABELS.contains(name))
                             .as("label %s in %s", name, expression)
                             .isTrue();
                 }
             }
-        }
-    }
-
-    private static void collect(JsonElement element, List<String> expressions) {
-        if (element.isJsonArray()) {
-            element.getAsJsonArray().forEach(item -> collect(item, expressions));
-        } else if (element.isJsonObject()) {
-            element.getAsJsonObject().entrySet().forEach(entry -> {
-                if (entry.getKey().equals("expr")) {
-                    expressions.add(entry.getValue().getAsString());
-                }
-                collect(entry.getValue(), expressions);
-            });
         }
     }
 

@@ -3,6 +3,7 @@ package org.kvorum.itests.process;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.File;
 import java.io.IOException;
@@ -274,5 +275,28 @@ class KvorumctlTest {
                 "--endpoints",
                 "127.0.0.1:1," + member.clientUrls().get(1));
         assertThat(said.output()).isEqualTo("reached\nyes\n");
+    }
+
+    @Test
+    void aMemberIsSelectedByItsName() throws Exception {
+        var name = output("member", "list").split(", ", -1)[2];
+
+        assertThat(say("", "member", "promote", name).errors()).contains("can only promote a learner");
+        assertThat(say("", "member", "remove", "nobody").errors()).contains("nor the name of a member (" + name + ")");
+    }
+
+    @Test
+    void aTerminalGetsTheErrorWithoutALogLine() throws Exception {
+        assumeTrue(Files.isExecutable(Path.of("/usr/bin/script")), "needs script of util-linux");
+        Path script = KvorumProcess.script().resolveSibling("distro/target/kvorum/bin/kvorumctl");
+        var command = "'" + script + "' --command-timeout 1m --endpoints "
+                + member.clientUrls().get(0) + " lease revoke 1 >/dev/null";
+
+        var running = run(List.of("/usr/bin/script", "-qec", command, "/dev/null"));
+
+        assertThat(running.process().waitFor()).isOne();
+        assertThat(Files.readString(running.output()))
+                .contains("Error: ", "lease not found")
+                .doesNotContain("{");
     }
 }

@@ -150,7 +150,8 @@ class ProcessContractTest {
                         line -> assertThat(line).isEqualTo("etcd Version: 3.7.5"),
                         line -> assertThat(line).startsWith("Git SHA: "),
                         line -> assertThat(line).startsWith("Go Version: "),
-                        line -> assertThat(line).startsWith("Go OS/Arch: linux/"));
+                        line -> assertThat(line).startsWith("Go OS/Arch: linux/"),
+                        line -> assertThat(line).matches("Kvorum Version: \\d\\S+ \\(([0-9a-f]{8}|unknown)\\)"));
         assertThat(ended.stderr()).isEmpty();
     }
 
@@ -218,12 +219,16 @@ class ProcessContractTest {
         try (var member = KvorumProcess.start(directory, "--isolate-bundles=" + isolated)) {
             for (var url : member.clientUrls()) {
                 assertThat(get(url + "/version"))
-                        .isEqualTo("{\"etcdserver\":\"3.7.5\",\"etcdcluster\":\"3.7.0\",\"storage\":\"3.7.0\"}");
+                        .startsWith("{\"etcdserver\":\"3.7.5\",\"etcdcluster\":\"3.7.0\",\"storage\":\"3.7.0\",")
+                        .containsPattern("\"kvorum\":\"\\d[^\"]+\",\"kvorumCommit\":\"\\w+\"}$");
                 assertThat(get(url + "/health")).isEqualTo("{\"health\":\"true\",\"reason\":\"\"}");
                 assertThat(get(url + "/livez")).isEqualTo("ok\n");
                 assertThat(get(url + "/readyz?verbose")).contains("[+]linearizable_read ok", "[+]data_corruption ok");
                 assertThat(get(url + "/metrics"))
-                        .contains("etcd_server_has_leader 1", "etcd_server_version{server_version=\"3.7.5\"} 1");
+                        .contains(
+                                "etcd_server_has_leader 1",
+                                "etcd_server_version{server_version=\"3.7.5\"} 1",
+                                "kvorum_build_info{commit=\"");
             }
             var put = post(member.clientUrls().get(0) + "/v3/kv/put", "{\"key\":\"Zm9v\",\"value\":\"YmFy\"}");
             assertThat(JsonParser.parseString(put)

@@ -3,13 +3,16 @@ package org.kvorum.itests.published;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import java.util.zip.GZIPInputStream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
@@ -52,7 +55,7 @@ final class ArchivesTest {
     @Test
     void bothHaveEveryBundleOfTheDistribution() throws Exception {
         var home = Distribution.HOME;
-        for (var directory : List.of("backup", "bundle", "platform")) {
+        for (var directory : List.of("backup", "bundle", "lib/aarch64", "platform")) {
             try (var jars = Files.newDirectoryStream(home.resolve(directory))) {
                 for (var jar : jars) {
                     var bytes = Files.readAllBytes(jar);
@@ -96,6 +99,21 @@ final class ArchivesTest {
         assertThat(programs).contains("kvorum");
         for (var program : programs) {
             assertThat(entry(laidDown, "./usr/bin/" + program).target()).isEqualTo("../share/kvorum/bin/" + program);
+        }
+    }
+
+    @Test
+    void packageHasAManPageAndACompletionForEachProgram() throws Exception {
+        var flags = Map.of("kvorum", "--backup-to", "kvorumctl", "--peer-urls", "kvorumutl", "--skip-hash-check");
+        for (var program : flags.entrySet()) {
+            var page = contentOf(laidDown, "/usr/share/man/man1/" + program.getKey() + ".1.gz");
+            try (var text = new GZIPInputStream(new ByteArrayInputStream(page))) {
+                assertThat(new String(text.readAllBytes(), StandardCharsets.UTF_8))
+                        .startsWith(".TH ")
+                        .contains(program.getValue().replace("-", "\\-"));
+            }
+            var completion = contentOf(laidDown, "/usr/share/bash-completion/completions/" + program.getKey());
+            assertThat(new String(completion, StandardCharsets.UTF_8)).contains("complete -", program.getValue());
         }
     }
 

@@ -30,6 +30,11 @@ final class Distribution {
         return files(HOME.resolve("backup"), ".jar");
     }
 
+    /** Returns the fragments that replace those for x86-64 on ARM64. */
+    static List<Path> aarch64() {
+        return files(HOME.resolve("lib/aarch64"), ".jar");
+    }
+
     /** Returns the only file with this suffix, from the last build. */
     static Path packed(String end) {
         var found = files(TARGET, end);

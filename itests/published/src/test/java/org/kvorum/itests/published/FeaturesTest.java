@@ -52,6 +52,12 @@ final class FeaturesTest {
     }
 
     @Test
+    void arm64HasAFeatureOfItsOwn() throws Exception {
+        new Listing(FEATURES, "and so does not attach. -->\n", "    <!-- end of ARM64 -->")
+                .isNow(elements(artifactsOf(Distribution.aarch64()).filter(artifact -> !artifact.isBoringSsl())));
+    }
+
+    @Test
     void everyOwnBundleOfThePlatformAndTheBackupIsInAFeature() throws Exception {
         assertThat(FEATURES)
                 .content()
@@ -124,7 +130,7 @@ final class FeaturesTest {
 
     /** Reads the dependencies that the distribution has listed, by the name of the jar. */
     private static Map<String, Artifact> artifacts() throws IOException {
-        var line = Pattern.compile("^ +([^: ]+):([^:]+):jar:(?:([^:]+):)?([^:]+):(?:compile|runtime)\\b");
+        var line = Pattern.compile("^ +([^: ]+):([^:]+):jar:(?:([^:]+):)?([^:]+):(?:compile|runtime|provided)\\b");
         var found = new TreeMap<String, Artifact>();
         for (var text : Files.readAllLines(Distribution.TARGET.resolve("artifacts.txt"))) {
             var match = line.matcher(text);

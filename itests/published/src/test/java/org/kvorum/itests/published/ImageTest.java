@@ -46,8 +46,9 @@ final class ImageTest {
         // a variable in addition to a flag for the same setting would prevent the start
         assertThat(config.getAsJsonArray("Env").toString()).doesNotContain("ETCD_");
         assertThat(layers().stream().flatMap(List::stream))
-                .filteredOn(entry -> entry.name().matches("/?usr/local/bin/(etcd|etcdctl|etcdutl|kvorum-entrypoint)"))
-                .hasSize(4)
+                .filteredOn(
+                        entry -> entry.name().matches("/?usr/local/bin/((etcd|kvorum)(ctl|utl)?|kvorum-entrypoint)"))
+                .hasSize(7)
                 .allMatch(entry -> entry.permissions().equals("rwxr-xr-x"));
     }
 

@@ -49,6 +49,11 @@ public interface Disk {
     /** Returns how many more bytes this process may write to the disk of a directory; empty if unknown. */
     OptionalLong freeBytes(Path directory);
 
+    /** Returns how many bytes all files use on the disk of a directory; empty if unknown. */
+    default OptionalLong usedBytes(Path directory) {
+        return OptionalLong.empty();
+    }
+
     /** Makes creations, renames and deletions in the directory durable. */
     void syncDirectory(Path directory) throws IOException;
 

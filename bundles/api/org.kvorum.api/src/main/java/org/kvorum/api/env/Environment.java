@@ -2,6 +2,7 @@
 package org.kvorum.api.env;
 
 import java.time.InstantSource;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.kvorum.concurrent.EventLoop;
@@ -35,6 +36,11 @@ public interface Environment {
     /** Returns the number of processors that this process may use. */
     default int processors() {
         return 1;
+    }
+
+    /** Returns a new reader of the CPU delays of this process; empty if time is simulated. Does not block. */
+    default Optional<CpuDelays> cpuDelays() {
+        return Optional.empty();
     }
 
     /** Returns what happens at the fail points. Always the same object. */

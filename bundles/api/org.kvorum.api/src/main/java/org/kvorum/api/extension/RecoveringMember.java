@@ -12,6 +12,7 @@ import org.kvorum.api.member.Corruption;
 import org.kvorum.api.member.EventLog;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.Replacement;
+import org.kvorum.api.member.StepProgress;
 import org.kvorum.api.offline.OfflineTools;
 import org.kvorum.api.transport.PeerCall;
 import org.kvorum.api.transport.PeerClient;
@@ -75,6 +76,9 @@ public interface RecoveringMember {
      * continues, and another call waits for it again. Fails if the transfer has failed.
      */
     CompletionStage<Void> fetchStore(MemberInfo source);
+
+    /** Returns the progress of the snapshot that is arriving, and why the last one could not be saved. Any thread. */
+    StepProgress incomingSnapshot();
 
     /** Returns whether a database has arrived: on request, or as the snapshot of a leader. */
     boolean hasReceivedStore();

@@ -11,6 +11,7 @@ import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.member.Corruption;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.RestartException;
+import org.kvorum.api.member.StepProgress;
 import org.kvorum.api.snapshot.SnapshotContent;
 import org.kvorum.api.transport.PeerClient;
 import org.kvorum.concurrent.EventLoop;
@@ -37,8 +38,8 @@ public interface SupervisedMember {
     /** Returns the client for the peer ports of the other members. */
     PeerClient peers();
 
-    /** Returns whether the connection to a member works. */
-    boolean isConnected(long id);
+    /** Returns the progress of the snapshot that is arriving, and why the last one could not be saved. Cheap. */
+    StepProgress incomingSnapshot();
 
     /** Returns the applied membership, to read it. */
     Membership membership();

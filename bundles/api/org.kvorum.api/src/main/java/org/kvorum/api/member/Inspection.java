@@ -24,6 +24,7 @@ import org.kvorum.bytes.Bytes;
  * @param learnersMax its {@code --max-learners}
  * @param status the state of Raft and of the store; empty without a usable store. The alarms are not encoded
  * @param report its current report; only for peers, and only with {@code --auto-repair}
+ * @param build its build; empty only in {@link #ETCD}
  */
 public record Inspection(
         Instant time,
@@ -37,7 +38,11 @@ public record Inspection(
         List<MemberEvent> events,
         long learnersMax,
         Optional<MemberStatus> status,
-        Optional<RepairReport> report) {
+        Optional<RepairReport> report,
+        Optional<KvorumBuild> build) {
+    /** Stands for the response of an etcd member on its peer port, which has no such status. */
+    public static final Inspection ETCD = forPeers(Optional.empty(), Optional.empty(), Optional.empty());
+
     /** Copies the lists. */
     public Inspection {
         members = List.copyOf(members);
@@ -46,6 +51,11 @@ public record Inspection(
 
     /** Returns the part that a member serves on its peer port, which may be open to unauthenticated clients. */
     public static Inspection forPeers(Optional<MemberStatus> status, Optional<RepairReport> report) {
+        return forPeers(status, report, Optional.of(KvorumBuild.CURRENT));
+    }
+
+    private static Inspection forPeers(
+            Optional<MemberStatus> status, Optional<RepairReport> report, Optional<KvorumBuild> build) {
         return new Inspection(
                 Instant.EPOCH,
                 false,
@@ -58,14 +68,27 @@ public record Inspection(
                 List.of(),
                 0,
                 status,
-                report);
+                report,
+                build);
     }
 
     /** Returns the same status for a client that may not see all keys: prefixes are parts of keys. */
     public Inspection withoutPrefixes() {
-        var unnamed = new SpaceStatus(space.forecasts(), List.of());
+        var unnamed = new SpaceStatus(space.forecasts(), List.of(), space.disk());
         return new Inspection(
-                time, joined, fault, lastIndex, members, repairs, unnamed, backup, events, learnersMax, status, report);
+                time,
+                joined,
+                fault,
+                lastIndex,
+                members,
+                repairs,
+                unnamed,
+                backup,
+                events,
+                learnersMax,
+                status,
+                report,
+                build);
     }
 
     /** Returns the response in the wire format of protobuf. */

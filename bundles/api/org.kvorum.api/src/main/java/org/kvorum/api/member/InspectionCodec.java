@@ -61,6 +61,10 @@ final class InspectionCodec {
                     .string(4, event.text())
                     .bool(5, event.warning()));
         }
+        inspection
+                .build()
+                .ifPresent(build ->
+                        out.message(13, body -> body.string(1, build.version()).string(2, build.commit())));
         return out.toBytes();
     }
 
@@ -84,7 +88,8 @@ final class InspectionCodec {
                 .string(10, status.storageVersion())
                 .varint(11, status.dbSizeBytes())
                 .varint(12, status.dbSizeInUseBytes())
-                .varint(13, status.quotaBytes());
+                .varint(13, status.quotaBytes())
+                .varint(14, status.leaderPriority());
     }
 
     private static void write(WireWriter out, RepairStatus repairs) {
@@ -120,7 +125,10 @@ final class InspectionCodec {
         out.varint(17, number(maintenance.defragmentation()))
                 .bool(18, maintenance.hasSpace())
                 .varint(19, maintenance.delayMillis())
-                .bool(20, maintenance.coolingDown());
+                .bool(20, maintenance.coolingDown())
+                .varint(21, report.progress().receivedBytes())
+                .varint(22, report.progress().totalBytes())
+                .string(23, report.progress().error());
     }
 
     private static void write(WireWriter out, Replacement mark) {
@@ -140,6 +148,8 @@ final class InspectionCodec {
                     2,
                     body -> body.bytes(1, size.prefix()).varint(2, size.bytes()).varint(3, size.historyBytes()));
         }
+        var disk = space.disk();
+        out.varint(3, disk.databaseBytes()).varint(4, disk.walBytes()).varint(5, disk.otherBytes());
     }
 
     private static void write(WireWriter out, BackupStatus backup) {
@@ -165,7 +175,8 @@ final class InspectionCodec {
                 all(12, in).map(InspectionCodec::event).toList(),
                 findNumber(9, in),
                 Optional.ofNullable(findMessage(10, in)).map(InspectionCodec::status),
-                Optional.ofNullable(findMessage(11, in)).map(InspectionCodec::report));
+                Optional.ofNullable(findMessage(11, in)).map(InspectionCodec::report),
+                all(13, in).findFirst().map(build -> new KvorumBuild(findText(1, build), findText(2, build))));
     }
 
     private static MemberInfo member(Bytes in) {
@@ -201,7 +212,8 @@ final class InspectionCodec {
                 findNumber(11, in),
                 findNumber(12, in),
                 findNumber(13, in),
-                List.of());
+                List.of(),
+                findNumber(14, in));
     }
 
     private static RepairStatus repairs(Bytes in) {
@@ -250,7 +262,8 @@ final class InspectionCodec {
                         replacements,
                         forcedOut),
                 new MaintenanceStatus(
-                        defragmentation, findNumber(18, in) != 0, findNumber(19, in), findNumber(20, in) != 0));
+                        defragmentation, findNumber(18, in) != 0, findNumber(19, in), findNumber(20, in) != 0),
+                new StepProgress(findNumber(21, in), findNumber(22, in), findText(23, in)));
     }
 
     private static SpaceStatus space(Bytes in) {
@@ -260,7 +273,10 @@ final class InspectionCodec {
                                 new SpaceStatus.Forecast(limit, findNumber(2, forecast), findNumber(3, forecast))));
         var prefixes =
                 all(2, in).map(size -> new PrefixSize(findBytes(1, size), findNumber(2, size), findNumber(3, size)));
-        return new SpaceStatus(forecasts.toList(), prefixes.toList());
+        return new SpaceStatus(
+                forecasts.toList(),
+                prefixes.toList(),
+                new SpaceStatus.DiskUsage(findNumber(3, in), findNumber(4, in), findNumber(5, in)));
     }
 
     private static BackupStatus backup(Bytes in) {

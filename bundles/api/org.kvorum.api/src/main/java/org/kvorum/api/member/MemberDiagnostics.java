@@ -2,6 +2,7 @@
 package org.kvorum.api.member;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -29,9 +30,10 @@ public interface MemberDiagnostics {
     Tracer tracer();
 
     /**
-     * Returns the state of all members that respond within a second, this one included. etcd members do not respond.
+     * Returns the {@linkplain Inspection#forPeers status and build} of all members that respond within a second, by ID,
+     * this one included. For an etcd member, it is {@link Inspection#ETCD}.
      */
-    CompletableFuture<List<MemberStatus>> statuses();
+    CompletableFuture<Map<Long, Inspection>> statuses();
 
     /** Returns the status of this type that an extension reports; empty if none does. Cheap. */
     <T> Optional<T> extensionStatus(Class<T> type);
@@ -56,6 +58,9 @@ public interface MemberDiagnostics {
                 .map(TimelineLister::timelines)
                 .orElseGet(() -> CompletableFuture.completedFuture(List.of()));
     }
+
+    /** Returns whether this member has a working connection to another one. Cheap. */
+    boolean isConnected(long id);
 
     /** Returns the event log. */
     EventLog eventLog();

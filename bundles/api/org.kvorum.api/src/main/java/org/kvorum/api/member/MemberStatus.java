@@ -21,6 +21,7 @@ import org.kvorum.command.AlarmRequest;
  * @param dbSizeInUseBytes bytes in use as etcd counts them
  * @param quotaBytes the current quota, negative if disabled
  * @param alarms the active alarms
+ * @param leaderPriority its {@code --leader-priority}, or {@link #CANNOT_LEAD}
  */
 public record MemberStatus(
         long memberId,
@@ -36,4 +37,12 @@ public record MemberStatus(
         long dbSizeBytes,
         long dbSizeInUseBytes,
         long quotaBytes,
-        List<AlarmRequest> alarms) {}
+        List<AlarmRequest> alarms,
+        long leaderPriority) {
+
+    /** The priority of a member without {@code --leader-priority}, and of an etcd member. */
+    public static final long DEFAULT_PRIORITY = 1;
+
+    /** The priority of a member while it is stopping, stalled or corrupt. */
+    public static final long CANNOT_LEAD = -1;
+}

@@ -17,6 +17,7 @@ import java.util.Set;
  * @param confirmed whether a quorum had its hash at its last comparison
  * @param cluster what it knows about its cluster beyond the member list
  * @param maintenance its part in defragmentations, alarms and leadership transfers
+ * @param progress of the current step of its repair
  */
 public record RepairReport(
         long memberId,
@@ -28,11 +29,27 @@ public record RepairReport(
         boolean leads,
         boolean confirmed,
         Cluster cluster,
-        MaintenanceStatus maintenance) {
+        MaintenanceStatus maintenance,
+        StepProgress progress) {
+    /** Returns the state for operators. A repair whose step keeps failing is {@code BLOCKED} also during a retry. */
+    public State effectiveState() {
+        return state == State.REPAIRING && !progress.error().isEmpty() ? State.BLOCKED : state;
+    }
+
     /** Returns the report of a member that is recovering, and takes no part in Raft. */
     public static RepairReport withoutData(State state, String detail, boolean blank) {
         return new RepairReport(
-                0, state, detail, 0, blank, Data.NONE, false, false, Cluster.NONE, MaintenanceStatus.NONE);
+                0,
+                state,
+                detail,
+                0,
+                blank,
+                Data.NONE,
+                false,
+                false,
+                Cluster.NONE,
+                MaintenanceStatus.NONE,
+                StepProgress.NONE);
     }
 
     /**

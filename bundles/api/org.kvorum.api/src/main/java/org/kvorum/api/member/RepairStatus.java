@@ -8,8 +8,8 @@ import java.util.Map;
  * The repairs in a cluster, as a running member knows them.
  *
  * @param enabled whether it has {@code --auto-repair}; otherwise it knows nothing
- * @param reports the last reports by the id in the member list, its own included. etcd members, members without the
- *     flag and members that do not respond have none
+ * @param reports the last reports by the id in the member list or of the pending replacement, its own included. etcd
+ *     members, members without the flag and members that do not respond have none
  * @param quarantined its directories with quarantined data that may have writes which the cluster lacks
  */
 public record RepairStatus(boolean enabled, Map<Long, RepairReport> reports, List<String> quarantined) {

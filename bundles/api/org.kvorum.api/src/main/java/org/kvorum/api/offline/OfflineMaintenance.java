@@ -4,6 +4,7 @@ package org.kvorum.api.offline;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.function.Consumer;
 import org.kvorum.api.env.DiskLockedException;
 import org.kvorum.api.kv.KvHash;
 import org.kvorum.settings.MemberSettings;
@@ -33,16 +34,20 @@ public interface OfflineMaintenance {
     /** Writes the store of a member to a new database file in etcd's format, without a digest. Does not sync it. */
     void export(MemberSettings member, Path database) throws IOException;
 
-    /** Returns the free space in the store of a member to the file system. Safe against a crash. */
-    void defragment(MemberSettings member) throws IOException;
+    /**
+     * Returns the free space in the store of a member to the file system. Safe against a crash.
+     *
+     * @param sizes called on this thread with the size before the work, and again after it; never for an engine that is
+     *     not durable
+     */
+    void defragment(MemberSettings member, Consumer<StoreSize> sizes) throws IOException;
 
     /**
      * Sets the storage version, which determines for etcd whether it can open the database.
      *
      * @param force whether to set a version that this release does not know
-     * @return whether the version has changed; never for an engine that is not durable
      */
-    boolean migrate(MemberSettings member, int major, int minor, boolean force) throws IOException;
+    Migration migrate(MemberSettings member, int major, int minor, boolean force) throws IOException;
 
     /**
      * Verifies all files of a member, and returns one finding or more for each part. Corruption is returned as a
@@ -62,6 +67,22 @@ public interface OfflineMaintenance {
      * @param storageVersion empty before etcd 3.6
      */
     record Summary(int hash, long revision, long keys, long sizeBytes, String storageVersion) {}
+
+    /** The size of a store, and the part of it that is in use. */
+    record StoreSize(long bytes, long bytesInUse) {}
+
+    /**
+     * The result of a migration. Nothing has changed if it has no steps and is not forced, as always with an engine
+     * that is not durable.
+     *
+     * @param steps the versions that the store has passed, such as {@code 3.6.0}, in order
+     * @param forcedDespite why the migration would have been refused; empty unless it was forced
+     */
+    record Migration(List<String> steps, String forcedDespite) {
+        public Migration {
+            steps = List.copyOf(steps);
+        }
+    }
 
     /**
      * The state of a part of a member's files.

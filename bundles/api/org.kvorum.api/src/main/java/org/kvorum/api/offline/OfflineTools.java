@@ -4,6 +4,7 @@ package org.kvorum.api.offline;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import org.kvorum.api.member.MemberInfo;
 import org.kvorum.settings.MemberSettings;
 import org.osgi.annotation.versioning.ProviderType;
 
@@ -36,7 +37,7 @@ public interface OfflineTools {
      * @param bumpRevision how much to add to the revision; if not 0, all history before is marked as compacted
      * @throws IOException if the member has data already, or a file cannot be written
      */
-    void restore(Path database, MemberSettings member, long bumpRevision) throws IOException;
+    RestoredCluster restore(Path database, MemberSettings member, long bumpRevision) throws IOException;
 
     /**
      * Like {@link #restore}, but with a cluster ID that differs from the one that etcd computes, so that members of the
@@ -48,4 +49,15 @@ public interface OfflineTools {
      */
     List<String> restoreAsNewHistory(
             Path database, MemberSettings member, long bumpRevision, long salt, String timeline) throws IOException;
+
+    /**
+     * The cluster that a restored member belongs to.
+     *
+     * @param revision that of the database before a bump; 0 without a bump
+     */
+    record RestoredCluster(long clusterId, List<MemberInfo> members, long revision) {
+        public RestoredCluster {
+            members = List.copyOf(members);
+        }
+    }
 }

@@ -3,6 +3,7 @@ package org.kvorum.api.transport;
 
 import java.util.function.Consumer;
 import org.kvorum.api.env.Environment;
+import org.kvorum.api.member.StepProgress;
 import org.kvorum.concurrent.EventLoop;
 import org.kvorum.raft.Message;
 import org.osgi.annotation.versioning.ProviderType;
@@ -42,6 +43,11 @@ public interface PeerListener extends AutoCloseable {
      */
     default EventLoop newEventLoop(Environment environment, String name, Consumer<Throwable> failure) {
         return environment.newEventLoop(name, failure);
+    }
+
+    /** Returns the progress of the snapshot that is arriving, and why the last one could not be saved. Cheap. */
+    default StepProgress incomingSnapshot() {
+        return StepProgress.NONE;
     }
 
     /** Stops listening, unless there is a transport; closing that does the same. Blocks. */

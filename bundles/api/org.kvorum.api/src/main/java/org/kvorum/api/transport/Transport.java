@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.net.SocketAddress;
 import java.util.List;
 import java.util.OptionalLong;
+import org.kvorum.api.member.StepProgress;
 import org.kvorum.raft.Message;
 import org.osgi.annotation.versioning.ProviderType;
 
@@ -66,10 +67,15 @@ public interface Transport extends AutoCloseable {
     void sendSnapshot(Message.InstallSnapshot message, DatabaseSource database);
 
     /**
-     * Returns the monotonic time ({@code Ticker#nanos}) since which the member has been reachable without a failure;
-     * empty if it is not reachable.
+     * Returns the monotonic time ({@code Ticker#nanos}) since which the member has been reachable; empty if it is not
+     * reachable. A request that fails while the streams to and from the member are open does not change it.
      */
     OptionalLong activeSinceNanos(long id);
+
+    /** Returns the progress of the snapshot that is arriving, and why the last one could not be saved. Cheap. */
+    default StepProgress incomingSnapshot() {
+        return StepProgress.NONE;
+    }
 
     /** Returns a client that shares this transport's loop; closing it does nothing. */
     PeerClient client();

@@ -28,7 +28,8 @@ final class InspectionTest {
                         List.of("/d/quarantine/1")),
                 new SpaceStatus(
                         List.of(new SpaceStatus.Forecast(SpaceStatus.Limit.DISK, 5, SpaceStatus.Forecast.NEVER)),
-                        List.of(new PrefixSize(Bytes.utf8("/a/"), 7, 3))),
+                        List.of(new PrefixSize(Bytes.utf8("/a/"), 7, 3)),
+                        new SpaceStatus.DiskUsage(21, 22, 23)),
                 new BackupStatus(
                         "s3://bucket",
                         "line",
@@ -40,7 +41,8 @@ final class InspectionTest {
                 List.of(new MemberEvent(Instant.ofEpochMilli(99), MemberEvent.REPAIR, "defragment", "it pays", true)),
                 2,
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                Optional.of(new KvorumBuild("1.2.3", "1a2b3c4d")));
 
         assertThat(Inspection.decode(inspection.encode())).isEqualTo(inspection);
     }

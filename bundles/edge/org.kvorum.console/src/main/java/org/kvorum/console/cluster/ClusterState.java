@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.console.cluster;
 
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -34,12 +35,11 @@ record ClusterState(long leader, long term, long compacted, List<AlarmRequest> a
                 .filter(alarm -> !alarms.contains(alarm))
                 .forEach(alarm ->
                         events.add(Events.of(time, Events.ALARM, name(alarm, known) + " was cleared.", false)));
-        Stream.concat(
-                        members.stream().flatMap(member -> change(before.find(member.id()), member).stream()),
-                        before.members.stream()
-                                .filter(member -> find(member.id()).isEmpty())
-                                .map(member -> "Member " + member.label() + " was removed."))
-                .forEach(text -> events.add(Events.of(time, Events.MEMBER, text, false)));
+        members.forEach(member -> change(before.find(member.id()), member, time).ifPresent(events::add));
+        before.members.stream()
+                .filter(member -> find(member.id()).isEmpty())
+                .forEach(member -> events.add(
+                        membership(time, "remove-old-id", member, "Member " + member.label() + " was removed.")));
         return events;
     }
 
@@ -47,7 +47,7 @@ record ClusterState(long leader, long term, long compacted, List<AlarmRequest> a
     MemberEvent election(long time) {
         return Events.of(
                 time,
-                Events.LEADER,
+                MemberEvent.LEADER,
                 MemberInfo.label(members, leader) + " was elected leader in term " + term + ".",
                 false);
     }
@@ -56,15 +56,24 @@ record ClusterState(long leader, long term, long compacted, List<AlarmRequest> a
         return members.stream().filter(member -> member.id() == id).findFirst();
     }
 
-    private static Optional<String> change(Optional<MemberInfo> before, MemberInfo now) {
+    private static Optional<MemberEvent> change(Optional<MemberInfo> before, MemberInfo now, long time) {
         if (before.isEmpty()) {
             // It has no name until it starts.
-            return Optional.of("A " + (now.learner() ? "learner" : "member") + " was added at "
-                    + String.join(", ", now.peerUrls()) + ".");
+            return Optional.of(membership(
+                    time,
+                    "add-learner",
+                    now,
+                    "A " + (now.learner() ? "learner" : "member") + " was added at " + String.join(", ", now.peerUrls())
+                            + "."));
         }
         return before.get().learner() && !now.learner()
-                ? Optional.of("Member " + now.label() + " was promoted to a voter.")
+                ? Optional.of(membership(time, "promote", now, "Member " + now.label() + " was promoted to a voter."))
                 : Optional.empty();
+    }
+
+    /** A repair records the same change under this action. */
+    private static MemberEvent membership(long time, String action, MemberInfo member, String text) {
+        return new MemberEvent(Instant.ofEpochMilli(time), Events.MEMBER, Events.action(action, member), text, false);
     }
 
     private static String name(AlarmRequest alarm, List<MemberInfo> members) {

@@ -4,10 +4,14 @@ package org.kvorum.console.cluster;
 import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.admin.diagnosis.Observation;
+import org.kvorum.api.member.Inspection;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberStatus;
@@ -43,9 +47,15 @@ public final class ClusterView implements AutoCloseable {
      * @param earlierCommit the highest commit index in the round before. Members do not respond at the same instant, so
      *     only an earlier index shows a lag under any load
      */
-    record Round(long endNanos, List<MemberStatus> statuses, OptionalLong earlierCommit) {
+    record Round(long endNanos, Map<Long, Inspection> responses, OptionalLong earlierCommit) {
+        List<MemberStatus> statuses() {
+            return responses.values().stream()
+                    .flatMap(response -> response.status().stream())
+                    .toList();
+        }
+
         OptionalLong commit() {
-            return statuses.stream().mapToLong(MemberStatus::committedIndex).max();
+            return statuses().stream().mapToLong(MemberStatus::committedIndex).max();
         }
 
         /** Returns how many entries the member has not applied, of those that were committed a second before. */
@@ -101,7 +111,7 @@ public final class ClusterView implements AutoCloseable {
                 .statuses()
                 .whenComplete((statuses, failure) -> loop.execute(() -> {
                     asking = false;
-                    var ended = new Round(ticker.nanos(), failure == null ? statuses : List.of(), earlierCommit);
+                    var ended = new Round(ticker.nanos(), failure == null ? statuses : Map.of(), earlierCommit);
                     round = ended;
                     publish(ended);
                 }));
@@ -145,6 +155,10 @@ public final class ClusterView implements AutoCloseable {
         var response = responses.statuses().stream()
                 .filter(status -> status.memberId() == info.id())
                 .findFirst();
+        shown.put(
+                "build",
+                Optional.ofNullable(responses.responses().get(info.id()))
+                        .map(peer -> Observation.buildOf(peer.build())));
         shown.put("reachable", response.isPresent());
         response.ifPresent(status -> {
             shown.put("behind", responses.behind(status));

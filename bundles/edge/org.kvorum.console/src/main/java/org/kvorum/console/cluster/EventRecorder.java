@@ -10,7 +10,6 @@ import org.kvorum.api.env.Environment;
 import org.kvorum.api.member.EventLog;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MemberEvent;
-import org.kvorum.api.member.MemberInfo;
 import org.kvorum.concurrent.EventLoop;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,6 +36,7 @@ public final class EventRecorder {
 
     private long lastNanos;
     private boolean catchingUp;
+    private final PeerReachability peers = new PeerReachability();
     /** The term in which the member has last had a leader; 0 before the first one. */
     private long ledTerm;
 
@@ -57,6 +57,12 @@ public final class EventRecorder {
 
     private void poll() {
         long time = environment.clock().millis();
+        add(peers.poll(
+                member.cluster().members(),
+                member.diagnostics()::isConnected,
+                member.status().leader(),
+                time,
+                environment.ticker().nanos()));
         var state = state();
         if (state == null) {
             noteLeaderless(time);
@@ -89,8 +95,7 @@ public final class EventRecorder {
     private void noteLeaderless(long time) {
         if (!leaderless && ledTerm != 0 && member.election().isDone()) {
             leaderless = true;
-            var name = MemberInfo.label(member.cluster().members(), member.memberId());
-            add(List.of(Events.of(time, Events.LEADER, name + " lost its leader, and has no new one.", true)));
+            add(List.of(Events.noLeader(time)));
         }
     }
 

@@ -15,9 +15,8 @@ import org.kvorum.admin.diagnosis.DiagnosisFields;
 import org.kvorum.admin.diagnosis.Observation;
 import org.kvorum.api.member.BackupStatus;
 import org.kvorum.api.member.Inspection;
-import org.kvorum.api.member.MemberEvent;
+import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.SpaceStatus;
-import org.kvorum.console.request.ConsoleException;
 import org.kvorum.text.Json;
 
 /**
@@ -27,8 +26,8 @@ import org.kvorum.text.Json;
  */
 record HealthReport(ClusterObservations facts, long ownId) {
 
-    /** The inspection of a member with this name. */
-    private record Reported(long id, String name, Inspection inspection) {}
+    /** The inspection of a member. */
+    private record Reported(MemberInfo info, Inspection inspection) {}
 
     /**
      * Returns the response for a page.
@@ -39,7 +38,7 @@ record HealthReport(ClusterObservations facts, long ownId) {
         var diagnosis = Diagnosis.of(names ? facts : withoutPrefixes());
         var told = diagnosis.members().stream()
                 .flatMap(member -> member.observation().flatMap(Observation::inspection).stream()
-                        .map(inspection -> new Reported(member.id(), member.name(), inspection)))
+                        .map(inspection -> new Reported(member.info(), inspection)))
                 .toList();
         var fields = new DiagnosisFields(diagnosis).json();
         fields.keySet().removeAll(Set.of("actions", "backup"));
@@ -48,8 +47,9 @@ record HealthReport(ClusterObservations facts, long ownId) {
         json.put("backup", backup(told));
         json.put("space", space(told));
         var logs = told.stream()
-                .sorted(Comparator.comparing(member -> member.id() != ownId))
-                .map(HealthReport::events)
+                .sorted(Comparator.comparing(member -> member.info().id() != ownId))
+                .map(member ->
+                        new Events.Source(member.info(), member.inspection().events()))
                 .toList();
         json.put("events", Events.json(Events.merged(logs)));
         return json;
@@ -61,6 +61,7 @@ record HealthReport(ClusterObservations facts, long ownId) {
                         seen.endpoint(),
                         seen.status(),
                         seen.version(),
+                        seen.build(),
                         seen.members(),
                         seen.fault(),
                         seen.refusal(),
@@ -69,20 +70,6 @@ record HealthReport(ClusterObservations facts, long ownId) {
                         seen.inspection().map(Inspection::withoutPrefixes)))
                 .toList();
         return new ClusterObservations(observations, facts.failures(), facts.earlierCommits(), facts.hashes());
-    }
-
-    /** Returns the events of a member, with its name in those about its own repairs. */
-    private static List<MemberEvent> events(Reported member) {
-        return member.inspection().events().stream()
-                .map(event -> event.isRepair()
-                        ? new MemberEvent(
-                                event.time(),
-                                event.kind(),
-                                event.action(),
-                                member.name() + ": " + ConsoleException.sentence(event.text()),
-                                event.warning())
-                        : event)
-                .toList();
     }
 
     private static Optional<Json> backup(List<Reported> told) {
@@ -118,7 +105,7 @@ record HealthReport(ClusterObservations facts, long ownId) {
                 .thenComparingLong(SpaceStatus.Forecast::freeBytes);
         return told.stream()
                 .flatMap(member -> member.inspection().space().forecasts().stream()
-                        .map(forecast -> Map.entry(member.name(), forecast)))
+                        .map(forecast -> Map.entry(member.info().label(), forecast)))
                 .min(Map.Entry.comparingByValue(order))
                 .map(first -> {
                     var forecast = first.getValue();

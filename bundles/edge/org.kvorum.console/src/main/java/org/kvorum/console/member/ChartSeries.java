@@ -29,6 +29,9 @@ record ChartSeries(String label, Reading reading) {
             quantile("WAL fsync p99", Selector.all("etcd_disk_wal_fsync_duration_seconds"), 0.99),
             quantile("backend commit p99", Selector.all("etcd_disk_backend_commit_duration_seconds"), 0.99),
             quantile("apply p99", Selector.all("etcd_server_apply_duration_seconds"), 0.99),
+            delay("CPU starvation", "starvation"),
+            delay("CPU throttling", "throttling"),
+            delay("JVM pauses", "gc", "suspension"),
             gauge("memory", "process_resident_memory_bytes"),
             gauge("heap", "go_memstats_heap_inuse_bytes"),
             gauge("database", "etcd_mvcc_db_total_size_in_bytes"),
@@ -45,6 +48,12 @@ record ChartSeries(String label, Reading reading) {
     private static ChartSeries calls(String label, String... methods) {
         var calls = new Selector("grpc_server_started_total", "grpc_method", Set.of(methods));
         return new ChartSeries(label, (before, now) -> now.rate(before, calls));
+    }
+
+    /** The percentage of the time in which the member could not run. */
+    private static ChartSeries delay(String label, String... causes) {
+        var seconds = new Selector("kvorum_cpu_delay_seconds_total", "cause", Set.of(causes));
+        return new ChartSeries(label, (before, now) -> 100 * now.rate(before, seconds));
     }
 
     private static ChartSeries quantile(String label, Selector times, double quantile) {

@@ -7,6 +7,7 @@ const HEIGHT = 168;
 const UNITS = {
   rate: {format: value => `${measured(value)}/s`},
   millis: {format: value => `${measured(value)} ms`},
+  percent: {format: value => `${measured(value)}%`},
   bytes: {format: size, base: 1024},
   count: {format: measured},
 };

@@ -12,6 +12,9 @@ import {parseAllDocuments} from 'yaml';
 /** The search for a key that is there twice takes time with the square of the number of keys. */
 const UNIQUE_KEYS_LENGTH_MAX = 100_000;
 
+/** The parsers recurse for each level, and some of them run in the background, where nothing catches an overflow. */
+const DEPTH_MAX = 200;
+
 const HOST = new CSSStyleSheet();
 HOST.replaceSync(':host { display: block; min-width: 0 } :host([hidden]) { display: none }');
 
@@ -61,11 +64,26 @@ const ALWAYS = [
 
 const lineAt = (text, position) => text.slice(0, position).split('\n').length;
 
+/** Estimates from above how deep a text is nested: by brackets, or by the indentation and the markers of YAML. */
+function isTooDeep(text) {
+  let depth = 0;
+  for (const [token] of text.matchAll(/[[\]{}]|^[ ?:-]+/gm)) {
+    depth = Math.max(0, depth + ({'[': 1, '{': 1, ']': -1, '}': -1}[token] ?? 0));
+    if (depth > DEPTH_MAX || (token.length > 2 * DEPTH_MAX && token.includes(' '))) {
+      return true;
+    }
+  }
+  return false;
+}
+
 function jsonProblem(text) {
   try {
     JSON.parse(text);
     return '';
   } catch {
+    if (isTooDeep(text)) {
+      return 'The JSON is malformed.';
+    }
     // not every browser tells the place, so the parser of the editor looks for it
     const cursor = jsonLanguage.parser.parse(text).cursor();
     while (!cursor.type.isError && cursor.next());
@@ -74,6 +92,9 @@ function jsonProblem(text) {
 }
 
 function yamlProblem(text) {
+  if (isTooDeep(text)) {
+    return 'The YAML is nested too deeply to be checked.';
+  }
   try {
     const documents = parseAllDocuments(text, {prettyErrors: false, uniqueKeys: text.length < UNIQUE_KEYS_LENGTH_MAX});
     const [error] = documents.flatMap(document => document.errors);
@@ -171,10 +192,10 @@ class Editor extends HTMLElement {
     this.#view?.dispatch({effects: this.#compartment.reconfigure(this.#configuration())});
   }
 
-  #configuration() {
+  #configuration(deep = isTooDeep(this.#value)) {
     const {language, readOnly, label} = this.#options;
     return [
-      LANGUAGES[language]?.support ?? [],
+      (!deep && LANGUAGES[language]?.support) || [],
       EditorState.readOnly.of(readOnly),
       EditorView.contentAttributes.of({'aria-label': label, tabindex: '0', inputmode: readOnly ? 'none' : 'text'}),
     ];
@@ -189,6 +210,12 @@ class Editor extends HTMLElement {
         ALWAYS,
         EditorState.lineSeparator.of(windows ? '\r\n' : '\n'),
         this.#compartment.of(this.#configuration()),
+        // A paste must not reach the parser if it is too deep.
+        EditorState.transactionExtender.of(({docChanged, startState, newDoc}) => {
+          const deep = docChanged && isTooDeep(newDoc.toString());
+          const crosses = docChanged && deep !== isTooDeep(startState.doc.toString());
+          return crosses ? {effects: this.#compartment.reconfigure(this.#configuration(deep))} : null;
+        }),
         EditorView.updateListener.of(update => update.docChanged && this.#changed(update.state)),
       ],
     });

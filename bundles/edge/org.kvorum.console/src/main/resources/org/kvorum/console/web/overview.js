@@ -2,7 +2,7 @@
 import {html, svg} from 'lit';
 import {address} from './address.js';
 import './chart.js';
-import {NOSPACE, condition, conditionOf, lag, role, space} from './roster.js';
+import {NOSPACE, condition, lag, role, space, toneOf} from './roster.js';
 import {RENEWAL, colorAt, readSamples} from './samples.js';
 import {memberName, state} from './state.js';
 import {Part, ago, capital, clock, count, duration, empty, icon, loading, notice, number} from './ui.js';
@@ -13,6 +13,7 @@ const SECONDS = 600;
 const DAY = 86400;
 const YEAR = 365 * DAY;
 const EVENTS_AT_FIRST = 6;
+const AVAILABLE = ['healthy', 'connected', 'leaderless'];
 const SEVERITIES = {critical: 'bad', warning: 'warn', note: 'info'};
 const EVENTS = {
   leader: 'crown',
@@ -20,6 +21,7 @@ const EVENTS = {
   compaction: 'history',
   alarm: 'triangle-alert',
   member: 'server',
+  connection: 'server',
   backup: 'archive',
 };
 
@@ -38,15 +40,16 @@ export default class Overview extends Part {
     this.repeat(renew, RENEWAL);
   }
 
-  /** A ring with one part for each voter, in the colour of its condition. */
+  /** A ring with one part for each voter, also for one that is being replaced, in the colour of its condition. */
   ring() {
-    const voters = state.cluster?.members.filter(one => !one.learner) ?? [];
-    const running = voters.filter(one => one.reachable || conditionOf(one).tone === 'good').length;
+    const {voters: ids = [], members = [], pendingReplacements = []} = state.health ?? {};
+    const voters = ids.map(id => [...members, ...pendingReplacements].find(one => one.id === id));
+    const running = voters.filter(one => one.role !== 'learner' && AVAILABLE.includes(one.state)).length;
     const gap = voters.length > 1 ? 22 : 0;
-    const part = (one, index) => svg`<circle class=${conditionOf(one).tone} r="40" pathLength="360"
+    const part = (one, index) => svg`<circle class=${toneOf(one.state)} r="40" pathLength="360"
       stroke-dasharray="${360 / voters.length - gap} 360"
       transform="rotate(${(360 * index) / voters.length + gap / 2 - 90})"></circle>`;
-    const known = state.health && voters.length;
+    const known = voters.length;
     return html`<svg class="ring" viewBox="-48 -48 96 96" role="img"
       aria-label=${known ? `${running} of ${count(voters.length, 'voter')} running` : 'The voters are unknown'}>
       ${voters.length ? voters.map(part) : svg`<circle r="40"></circle>`}
@@ -56,22 +59,22 @@ export default class Overview extends Part {
   }
 
   verdict() {
-    const {summary, tone} = verdictOf(state);
+    const {summary, tone, writes} = verdictOf(state);
     const [, first, rest] = /^(.*?)(?:(?<=\.) (.*))?$/s.exec(summary);
-    return html`<section class="hero ${tone}">
+    return html`<section class="hero ${tone} ${tone === 'bad' && !writes ? 'outage' : ''}">
       ${this.ring()}
       <div aria-live="polite"><h1 id="verdict">${first}</h1><p>${rest}</p></div>
     </section>`;
   }
 
-  toleranceTile({failuresTolerated}) {
+  toleranceTile({failuresTolerated, voters}) {
     const shown = (text, tone) => tile('shield-check', 'Failures tolerated', failuresTolerated, text, tone);
     if (!verdictOf(state).writes) {
       return shown('Writes are unavailable', 'bad');
     }
     return failuresTolerated
       ? shown(`${failuresTolerated === 1 ? 'voter' : 'voters'} can fail without quorum loss`)
-      : shown('The next failure causes quorum loss', 'warn');
+      : shown('The next failure causes quorum loss', voters.length < 3 ? 'warn' : 'bad');
   }
 
   backupTile({backup, now}) {
@@ -143,7 +146,7 @@ export default class Overview extends Part {
 
   eventLog({events, now}) {
     if (!events.length) {
-      return empty('clock', 'No events yet', 'Leader changes, repairs, compactions and alarms appear here.');
+      return empty('clock', 'No events yet', 'Leader changes, failures, repairs, compactions and alarms appear here.');
     }
     const entry = event => html`<li class=${event.bad ? 'bad' : ''}>
       <span class="mark">${icon(EVENTS[event.kind] ?? 'info')}</span>

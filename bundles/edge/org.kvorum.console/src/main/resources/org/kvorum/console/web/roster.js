@@ -9,10 +9,15 @@ export const NOSPACE = 1;
 const NEARLY_FULL = 0.8;
 const TONES = {healthy: 'good', connected: 'good', waiting: 'warn', repairing: 'warn', leaderless: 'warn'};
 
+/** Returns the tone of a state in doctor's report. */
+export const toneOf = found => TONES[found] ?? 'bad';
+
+const diagnosed = one => state.health?.members.find(other => other.id === one.id);
+
 /** Returns the condition of a member as a word and a tone. Doctor's word counts, but it may be some seconds old. */
 export function conditionOf(one) {
-  const found = state.health?.members.find(other => other.id === one.id)?.state;
-  if (!one.name) {
+  const found = diagnosed(one)?.state;
+  if (!one.name && (!found || found === 'down')) {
     return {word: 'Not started', tone: 'warn'};
   }
   if (!found || (found === 'down' && one.reachable)) {
@@ -21,7 +26,7 @@ export function conditionOf(one) {
   if (found === 'healthy' && state.cluster.alarms.some(({member, alarm}) => member === one.id && alarm === NOSPACE)) {
     return {word: 'No space', tone: 'bad'};
   }
-  return {word: capital(found.replace('-', ' ')), tone: TONES[found] ?? 'bad'};
+  return {word: found === 'failing' ? 'Repair failing' : capital(found), tone: toneOf(found)};
 }
 
 export function condition(one) {
@@ -35,7 +40,13 @@ export const role = one =>
     : one.learner ? 'Learner' : one.reachable ? 'Follower' : 'Voter';
 
 /** Without a leader, no member knows the end of the log. */
-export function lag({behind}) {
+export function lag(one) {
+  const {behind} = one;
+  const progress = diagnosed(one)?.progress;
+  if (progress) {
+    return html`<span title=${progress.text}>${Math.floor((100 * progress.done) / progress.total)}% received</span>
+      ${bar(`Repair progress of ${one.name}`, progress.done / progress.total, 'warn')}`;
+  }
   if (behind === undefined || !state.cluster.leader) {
     return '–';
   }

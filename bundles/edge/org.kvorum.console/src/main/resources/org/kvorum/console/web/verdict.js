@@ -8,6 +8,8 @@ const VERDICTS = {
   unknown: {word: 'Unknown', tone: 'warn'},
 };
 
+const AT_RISK = {word: 'At risk', tone: 'bad'};
+
 /** Returns the verdict of doctor as a word, a tone and a summary; also while there is none, or it is overtaken. */
 export function verdictOf({health, cluster, lost}) {
   if (!health) {
@@ -15,8 +17,9 @@ export function verdictOf({health, cluster, lost}) {
       ? {word: 'Unreachable', tone: 'bad', summary: 'The state of the cluster is unknown.'}
       : {word: 'Checking…', tone: '', summary: 'Checking the cluster…'};
   }
-  const verdict = VERDICTS[health.verdict];
-  return cluster && !cluster.leader && verdict.tone !== 'bad'
+  const atRisk = health.verdict === 'degraded' && health.severity === 'critical';
+  const verdict = atRisk ? AT_RISK : VERDICTS[health.verdict];
+  return cluster && !cluster.leader && (atRisk || verdict.tone !== 'bad')
     ? {word: 'No leader', tone: 'bad', summary: 'This member has no leader. Checking the cluster again…'}
     : {...verdict, summary: health.summary, writes: health.verdict === 'healthy' || health.verdict === 'degraded'};
 }

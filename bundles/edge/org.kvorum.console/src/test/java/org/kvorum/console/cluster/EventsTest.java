@@ -3,10 +3,15 @@ package org.kvorum.console.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.kvorum.api.member.MemberEvent;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.command.AlarmRequest;
@@ -46,11 +51,71 @@ final class EventsTest {
     @Test
     void anEventThatSeveralMembersHaveSeenIsShownOnce() {
         var own = List.of(compaction(3_000, "x"), compaction(1_000, "x"));
-        var other = List.of(compaction(60_000, "x"), compaction(3_400, "x"), compaction(2_000, "y"));
+        var other = List.of(compaction(90_000, "x"), compaction(23_400, "x"), compaction(2_000, "y"));
 
-        assertThat(Events.merged(List.of(own, other)))
+        assertThat(Events.merged(List.of(new Events.Source(A, own), new Events.Source(LEARNER, other))))
                 .extracting(event -> event.time().toEpochMilli())
-                .containsExactly(60_000L, 3_000L, 2_000L, 1_000L);
+                .containsExactly(90_000L, 3_000L, 2_000L, 1_000L);
+    }
+
+    @Test
+    void aMembershipChangeOfARepairIsShownOnce() {
+        var before = new ClusterState(1, 2, 0, List.of(), List.of(A, LEARNER));
+        var seen = new ClusterState(1, 2, 0, List.of(), List.of(A, member(2, "b", false))).since(before, 2_000);
+        var own = new MemberEvent(Instant.ofEpochSecond(1), MemberEvent.REPAIR, "promote", "it was promoted", false);
+
+        assertThat(Events.merged(
+                        List.of(new Events.Source(A, seen), new Events.Source(LEARNER, List.of(own, seen.get(0))))))
+                .extracting(MemberEvent::text)
+                .containsExactly("b: It was promoted.");
+    }
+
+    /**
+     * Returns the events about member c, for which each letter is a poll: Leader, Follower, or a dash for no
+     * connection.
+     */
+    private static List<MemberEvent> polled(String polls) {
+        var peers = new PeerReachability();
+        var events = new ArrayList<MemberEvent>();
+        for (int second = 0; second < polls.length(); second++) {
+            char state = polls.charAt(second);
+            events.addAll(peers.poll(
+                    List.of(member(3, "c", false)),
+                    id -> state != '-',
+                    state == 'L' ? 3 : 1,
+                    second * 1000L,
+                    second * 1_000_000_000L));
+        }
+        return events;
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            FF-----F          | 2 c became unreachable. 7 c is reachable again.
+            LFFF---           | 4 c, the leader, became unreachable.
+            LFFFFFFFFFFFF---  | 13 c became unreachable.
+            F--F--F           | ''
+            -----F            | ''
+            """)
+    void aMemberThatGoesDownAndComesBackIsRecorded(String polls, String expected) {
+        assertThat(polled(polls).stream()
+                        .map(event -> event.time().getEpochSecond() + " " + event.text())
+                        .collect(Collectors.joining(" ")))
+                .isEqualTo(expected);
+    }
+
+    @Test
+    void whatMayBeAPartitionNamesItsObservers() {
+        var ofA = Stream.concat(polled("L---F---").stream(), Stream.of(Events.noLeader(9_000)))
+                .toList();
+
+        assertThat(Events.merged(List.of(new Events.Source(A, ofA), new Events.Source(LEARNER, polled("FF---")))))
+                .extracting(MemberEvent::text)
+                .containsExactly(
+                        "No leader (seen by a).",
+                        "c, the leader, became unreachable (seen by a).",
+                        "c is reachable again (seen by a).",
+                        "c, the leader, became unreachable (seen by a, b).");
     }
 
     @Test

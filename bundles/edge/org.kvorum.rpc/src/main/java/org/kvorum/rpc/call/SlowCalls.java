@@ -53,7 +53,7 @@ public final class SlowCalls implements SlowRequests {
 
     /** Logs a call and keeps it for {@link #latest}, unless very many calls are slow. */
     void warn(String method, RpcContext context, long nanos, Bytes request, int responseBytes) {
-        if (!throttle.allows()) {
+        if (isOwnStatusRequest(method, context) || !throttle.allows()) {
             return;
         }
         var start = clock.instant().minusNanos(nanos);
@@ -84,6 +84,14 @@ public final class SlowCalls implements SlowRequests {
         synchronized (latest) {
             return List.copyOf(latest);
         }
+    }
+
+    /**
+     * The console polls these in the same process. They are slow whenever the member is, and would displace the rest.
+     */
+    private static boolean isOwnStatusRequest(String method, RpcContext context) {
+        return (method.equals(ApiMethod.STATUS.path()) || method.equals(ApiMethod.INSPECT.path()))
+                && context.remoteAddress().isEmpty();
     }
 
     /** Returns a default for malformed requests, because rejected calls are logged, too. */

@@ -8,6 +8,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.kvorum.api.client.rpc.RpcException;
+import org.kvorum.api.member.KvorumBuild;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.telemetry.Exposition;
 import org.kvorum.api.telemetry.Metrics;
@@ -40,6 +41,11 @@ final class Pages {
                 List.of("server_version", KvorumMember.ETCD_VERSION),
                 () -> 1);
         metrics.gauge(
+                "kvorum_build_info",
+                "Always 1. The labels have the version and the commit of Kvorum.",
+                List.of("commit", KvorumBuild.CURRENT.commit(), "version", KvorumBuild.CURRENT.version()),
+                () -> 1);
+        metrics.gauge(
                 "etcd_server_is_learner",
                 "Whether or not this member is a learner. 1 if is, 0 otherwise.",
                 List.of(),
@@ -65,6 +71,8 @@ final class Pages {
                         .put("etcdserver", KvorumMember.ETCD_VERSION)
                         .put("etcdcluster", status.clusterVersion().isEmpty() ? "not_decided" : status.clusterVersion())
                         .put("storage", status.storageVersion().isEmpty() ? "unknown" : status.storageVersion())
+                        .put("kvorum", KvorumBuild.CURRENT.version())
+                        .put("kvorumCommit", KvorumBuild.CURRENT.commit())
                         .toString()));
     }
 

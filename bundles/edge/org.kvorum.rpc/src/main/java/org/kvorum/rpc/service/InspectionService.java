@@ -9,6 +9,7 @@ import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.api.member.BackupRange;
 import org.kvorum.api.member.Inspection;
+import org.kvorum.api.member.KvorumBuild;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.RevisionTimes;
 import org.kvorum.api.rpc.RpcContext;
@@ -72,7 +73,8 @@ public final class InspectionService extends MemberRpcService {
                     member.diagnostics().eventLog().events(),
                     learnersMax,
                     Optional.of(member.status()),
-                    Optional.empty());
+                    Optional.empty(),
+                    Optional.of(KvorumBuild.CURRENT));
             return (root ? inspection : inspection.withoutPrefixes()).encode();
         });
     }

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.auth.Caller;
+import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.api.rpc.SlowRequests.SlowRequest;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.PutRequest;
@@ -56,6 +58,23 @@ final class SlowCallsTest {
         calls.warn(PUT, context, SECOND.toNanos(), Bytes.of((byte) 0x0a, (byte) 0x7f), 0);
 
         assertThat(calls.latest()).extracting(SlowRequest::content).containsExactly("");
+    }
+
+    @Test
+    void leavesOutTheStatusRequestsOfTheConsole() {
+        for (var method : List.of(ApiMethod.STATUS, ApiMethod.INSPECT, ApiMethod.RANGE)) {
+            calls.warn(method.path(), new FakeContext(Caller.process(), ""), SECOND.toNanos(), Bytes.EMPTY, 0);
+        }
+        calls.warn(
+                ApiMethod.STATUS.path(),
+                new FakeContext(Caller.process(), "1.2.3.4:5"),
+                SECOND.toNanos(),
+                Bytes.EMPTY,
+                0);
+
+        assertThat(calls.latest())
+                .extracting(slow -> slow.method() + " " + slow.client())
+                .containsExactly(ApiMethod.STATUS.path() + " 1.2.3.4:5", ApiMethod.RANGE.path() + " ");
     }
 
     private void warn(String key) {

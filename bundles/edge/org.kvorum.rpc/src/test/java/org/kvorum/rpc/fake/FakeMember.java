@@ -206,7 +206,8 @@ public final class FakeMember
                 20480,
                 16384,
                 2147483648L,
-                List.copyOf(alarms));
+                List.copyOf(alarms),
+                MemberStatus.DEFAULT_PRIORITY);
     }
 
     @Override

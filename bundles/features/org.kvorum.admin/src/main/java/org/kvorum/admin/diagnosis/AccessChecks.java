@@ -16,7 +16,7 @@ final class AccessChecks {
     static List<Finding> of(ClusterObservations facts, ClusterMembers roster) {
         var findings = new ArrayList<Finding>();
         // An endpoint that fails is most often a member, which has its own finding.
-        if (roster.members().stream().allMatch(member -> member.observation().isPresent())) {
+        if (roster.withPending().allMatch(member -> member.observation().isPresent())) {
             facts.failures()
                     .forEach((endpoint, failure) -> findings.add(new Finding(
                             roster.members().isEmpty() ? CRITICAL : WARNING,

@@ -8,20 +8,23 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.kvorum.api.member.Inspection;
 import org.kvorum.api.member.MemberInfo;
+import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.member.RepairStatus;
+import org.kvorum.api.member.Replacement;
 import org.kvorum.command.AlarmRequest;
 
 /**
  * The members of the cluster with their states, and what follows for the quorum.
  *
  * @param members in the order of their names; empty if no endpoint has returned the member list
+ * @param pendingReplacements the members that have left to be replaced, and have no replacement yet
  * @param nonMembers the observations of servers that are not members
  */
-record ClusterMembers(List<MemberState> members, List<Observation> nonMembers) {
+record ClusterMembers(List<MemberState> members, List<MemberState> pendingReplacements, List<Observation> nonMembers) {
     static ClusterMembers of(ClusterObservations facts) {
         var statusSource = statusSource(facts.observations());
         if (statusSource.isEmpty()) {
-            return new ClusterMembers(List.of(), List.of());
+            return new ClusterMembers(List.of(), List.of(), List.of());
         }
         var belong = facts.observations().stream()
                 .collect(Collectors.partitioningBy(seen -> belongs(seen, statusSource.get())));
@@ -30,7 +33,17 @@ record ClusterMembers(List<MemberState> members, List<Observation> nonMembers) {
                 .map(conditions::of)
                 .sorted(Comparator.comparing(MemberState::name))
                 .toList();
-        return new ClusterMembers(members, belong.getOrDefault(false, List.of()));
+        // The report may be a little older than the member list.
+        var pending = views(conditions.observations())
+                .flatMap(view -> view.pendingReplacements().stream())
+                .distinct()
+                .filter(left -> members.stream()
+                        .noneMatch(member -> member.id() == left.id()
+                                || (member.info().learner()
+                                        && member.info().peerUrls().equals(left.peerUrls()))))
+                .map(conditions::ofPending)
+                .toList();
+        return new ClusterMembers(members, pending, belong.getOrDefault(false, List.of()));
     }
 
     /** Returns the member whose member list is used: the most up-to-date one of the cluster with the most members. */
@@ -126,15 +139,35 @@ record ClusterMembers(List<MemberState> members, List<Observation> nonMembers) {
                 .toList();
     }
 
-    /** Returns the members that have left to be replaced, and have no replacement yet. */
-    List<MemberInfo> pendingReplacements() {
-        return observations().stream()
+    /** Returns what the members that have a leader, and so are up to date, know beyond the member list. */
+    private static Stream<RepairReport.Cluster> views(List<Observation> observations) {
+        return observations.stream()
                 .filter(Observation::hasLeader)
                 .flatMap(seen ->
                         seen.inspection().map(own -> own.repairs().reports().get(seen.id())).stream())
-                .flatMap(report -> report.cluster().pendingReplacements().stream())
-                .distinct()
+                .map(RepairReport::cluster);
+    }
+
+    /** Returns the members, and then the pending replacements. */
+    Stream<MemberState> withPending() {
+        return Stream.concat(members.stream(), pendingReplacements.stream());
+    }
+
+    /** Returns the voters, and the members that are voters again when their replacement has finished. */
+    List<MemberState> intendedVoters() {
+        return withPending()
+                .filter(member -> !member.info().learner() || replacesVoter(member))
+                .sorted(Comparator.comparing(MemberState::name))
                 .toList();
+    }
+
+    /** etcd members keep no replacement marks. A learner that runs reports a repair only until its promotion. */
+    private boolean replacesVoter(MemberState learner) {
+        return (learner.condition() == MemberState.Condition.REPAIRING
+                        && learner.observation().isPresent())
+                || views(observations())
+                        .flatMap(view -> Stream.ofNullable(view.replacements().get(learner.id())))
+                        .anyMatch(Replacement::voter);
     }
 
     /** Returns the name of a member, or else the id in hexadecimal. */

@@ -10,6 +10,7 @@ import org.kvorum.api.member.MemberFault;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.RepairReport;
 import org.kvorum.command.AlarmRequest;
+import org.kvorum.text.HumanSize;
 
 /**
  * Determines the condition of each member.
@@ -36,11 +37,43 @@ record Conditions(ClusterObservations facts, List<Observation> observations) {
                 switch (reason.condition()) {
                     case HEALTHY, CONNECTED -> true;
                     case LEADERLESS, STALLED, DOWN -> false;
-                    case CORRUPT, WAITING, REPAIRING, BACKOFF, BLOCKED ->
+                    case CORRUPT, WAITING, REPAIRING, BACKOFF, FAILING, BLOCKED ->
                         seen.map(Observation::hasLeader)
                                 .orElseGet(() -> reports(member.id(), seen).anyMatch(report -> report.term() != 0));
                 };
-        return new MemberState(info, reason.condition(), reason.detail(), seen, votes);
+        var progress = reason.condition() == Condition.REPAIRING
+                ? reports(member.id(), seen).findFirst().flatMap(this::progress)
+                : Optional.<MemberState.Progress>empty();
+        return new MemberState(info, reason.condition(), reason.detail(), seen, votes, progress);
+    }
+
+    /** Returns the state of a member that has left to be replaced. Only its peers know it. */
+    MemberState ofPending(MemberInfo left) {
+        var reason = repair(left.id(), Optional.empty())
+                .orElse(new Reason(
+                        Condition.DOWN,
+                        "it was removed from the member list for replacement, and has not rejoined as a learner"));
+        return new MemberState(left, reason.condition(), reason.detail(), Optional.empty(), false, Optional.empty());
+    }
+
+    /** A member that takes part in Raft has an ID, and then catches up with the log. */
+    private Optional<MemberState.Progress> progress(RepairReport report) {
+        var step = report.progress();
+        if (step.totalBytes() > 0) {
+            return Optional.of(new MemberState.Progress(
+                    step.receivedBytes(),
+                    step.totalBytes(),
+                    HumanSize.of(step.receivedBytes()) + " of " + HumanSize.of(step.totalBytes())
+                            + " of the snapshot received"));
+        }
+        long applied = report.data().appliedIndex();
+        long committed = observations.stream()
+                .mapToLong(seen -> seen.status().committedIndex())
+                .reduce(applied, Math::max);
+        return report.memberId() == 0 || committed == 0
+                ? Optional.empty()
+                : Optional.of(new MemberState.Progress(
+                        applied, committed, applied + " of " + committed + " log entries applied"));
     }
 
     private record Reason(Condition condition, String detail) {}
@@ -55,8 +88,10 @@ record Conditions(ClusterObservations facts, List<Observation> observations) {
 
     private Optional<Reason> repair(long id, Optional<Observation> seen) {
         return reports(id, seen)
-                .flatMap(
-                        report -> conditionOf(report).map(condition -> new Reason(condition, report.detail())).stream())
+                .flatMap(report -> report.progress().error().isEmpty()
+                        ? conditionOf(report).map(condition -> new Reason(condition, report.detail())).stream()
+                        : Stream.of(
+                                new Reason(Condition.FAILING, report.progress().error())))
                 .findFirst();
     }
 

@@ -12,9 +12,13 @@ import org.kvorum.command.AlarmRequest;
  * The result of a cluster health check.
  *
  * @param verdict in one word
- * @param summary the verdict in one sentence, and a second one about the failures that the cluster tolerates
+ * @param severity of the whole: {@code CRITICAL} if a finding is, or if the cluster has lost all of its failure
+ *     tolerance
+ * @param summary a headline that names the members that do not work, then sentences about availability and failure
+ *     tolerance
  * @param backup one sentence if the cluster has a backup that works
  * @param failuresTolerated how many more voters may fail without loss of quorum
+ * @param voters the voters, and the members that a repair is replacing, in the order of their names
  * @param members in the order of their names
  * @param findings the most urgent first
  * @param actions the last automatic actions of the members that have responded, oldest first
@@ -22,9 +26,11 @@ import org.kvorum.command.AlarmRequest;
  */
 public record Diagnosis(
         Verdict verdict,
+        Finding.Severity severity,
         String summary,
         Optional<String> backup,
         int failuresTolerated,
+        List<MemberState> voters,
         List<MemberState> members,
         List<Finding> findings,
         List<Action> actions,
@@ -33,6 +39,7 @@ public record Diagnosis(
 
     /** Copies the lists. */
     public Diagnosis {
+        voters = List.copyOf(voters);
         members = List.copyOf(members);
         findings = List.copyOf(findings);
         actions = List.copyOf(actions);
@@ -64,11 +71,17 @@ public record Diagnosis(
                 .toList();
         var verdict = verdict(roster, findings);
         int tolerated = roster.hasQuorum() ? Math.max(0, roster.working() - roster.quorum()) : 0;
+        var summary = new DiagnosisSummary(verdict, roster, tolerated);
+        var severity = summary.isAtRisk()
+                ? Finding.Severity.CRITICAL
+                : findings.stream().findFirst().map(Finding::severity).orElse(Finding.Severity.NOTE);
         return new Diagnosis(
                 verdict,
-                summary(verdict, roster, tolerated),
+                severity,
+                summary.text(),
                 backup.summary(),
                 tolerated,
+                roster.intendedVoters(),
                 roster.members(),
                 findings,
                 actions(roster),
@@ -90,20 +103,6 @@ public record Diagnosis(
         return findings.stream().allMatch(finding -> finding.severity() == Finding.Severity.NOTE)
                 ? Verdict.HEALTHY
                 : Verdict.DEGRADED;
-    }
-
-    private static String summary(Verdict verdict, ClusterMembers roster, int tolerated) {
-        String voters = " of " + FindingFormat.count(roster.voters().size(), "voter") + " available, quorum is "
-                + roster.quorum() + ").";
-        String tolerance = " Failure tolerance: " + tolerated + " ("
-                + Math.max(roster.working(), Math.min(roster.voting(), roster.quorum())) + voters;
-        return switch (verdict) {
-            case HEALTHY -> "The cluster is healthy." + tolerance;
-            case DEGRADED -> "The cluster is available, but needs attention." + tolerance;
-            case UNAVAILABLE -> "The cluster cannot accept writes." + tolerance;
-            case QUORUM_LOST -> "The cluster has lost quorum and cannot accept writes (" + roster.answering() + voters;
-            case UNKNOWN -> "The state of the cluster is unknown: no endpoint returned the member list.";
-        };
     }
 
     private static List<Action> actions(ClusterMembers roster) {

@@ -4,6 +4,7 @@ package org.kvorum.admin.diagnosis;
 import java.util.LinkedHashMap;
 import java.util.Locale;
 import java.util.Map;
+import java.util.TreeMap;
 
 /** The fields of a diagnosis, as {@code kvorumctl doctor} and the console show them. */
 public record DiagnosisFields(Diagnosis diagnosis) {
@@ -34,10 +35,22 @@ public record DiagnosisFields(Diagnosis diagnosis) {
     public Map<String, Object> json() {
         var json = new LinkedHashMap<String, Object>();
         json.put("verdict", word(diagnosis.verdict()));
+        json.put("severity", word(diagnosis.severity()));
         json.put("summary", diagnosis.summary());
         diagnosis.backup().ifPresent(sentence -> json.put("backup", sentence));
         json.put("failuresTolerated", diagnosis.failuresTolerated());
+        json.put(
+                "voters",
+                diagnosis.voters().stream()
+                        .map(voter -> Long.toHexString(voter.id()))
+                        .toList());
         json.put("members", diagnosis.members().stream().map(this::json).toList());
+        json.put(
+                "pendingReplacements",
+                diagnosis.voters().stream()
+                        .filter(voter -> !diagnosis.members().contains(voter))
+                        .map(this::json)
+                        .toList());
         json.put(
                 "findings",
                 diagnosis.findings().stream().map(DiagnosisFields::json).toList());
@@ -54,9 +67,15 @@ public record DiagnosisFields(Diagnosis diagnosis) {
         json.put("id", Long.toHexString(member.id()));
         json.put("role", role(member));
         json.put("state", word(member.condition()));
+        member.progress()
+                .ifPresent(progress -> json.put(
+                        "progress",
+                        new TreeMap<>(
+                                Map.of("done", progress.done(), "total", progress.total(), "text", progress.text()))));
         member.observation().ifPresent(seen -> {
             json.put("endpoint", seen.endpoint());
             json.put("version", seen.version());
+            json.put("build", seen.build());
             json.put("revision", seen.status().revision());
             json.put("dbSize", seen.status().dbSizeBytes());
         });

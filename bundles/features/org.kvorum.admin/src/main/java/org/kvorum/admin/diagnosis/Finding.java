@@ -35,6 +35,8 @@ public record Finding(Severity severity, Topic topic, String where, String probl
         REPAIR,
         /** A member that is behind. */
         LAG,
+        /** A lack of CPU time, and pauses of the JVM. */
+        CPU,
         /** The speed of a disk. */
         DISK,
         /** The connections between members. */

@@ -8,10 +8,14 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeSet;
 import org.kvorum.admin.diagnosis.Finding.Topic;
 
-/** Finds slow disks, bad connections, clock skew, and certificates that expire soon. */
+/** Finds a lack of CPU, slow disks, bad connections, clock skew, and certificates that expire soon. */
 final class HostChecks {
     /** This and the next are the default interval of heartbeats. */
     private static final Duration SYNC_TIME_MAX = Duration.ofMillis(100);
@@ -24,8 +28,13 @@ final class HostChecks {
     private static final Duration CERTIFICATE_WARNING = Duration.ofDays(14);
     private static final Duration CERTIFICATE_CRITICAL = Duration.ofDays(1);
 
+    private static final String SLOW_PROBES = "high round-trip times";
+
     private final ClusterMembers roster;
     private final List<Finding> findings = new ArrayList<>();
+
+    /** The latencies that a lack of CPU explains, by the id of the member that lacks it. */
+    private final Map<Long, Set<String>> symptoms = new HashMap<>();
 
     private HostChecks(ClusterMembers roster) {
         this.roster = roster;
@@ -36,24 +45,49 @@ final class HostChecks {
         for (var seen : roster.observations()) {
             seen.measurements().ifPresent(measured -> {
                 var name = roster.name(seen.id());
-                checks.disk(name, measured);
+                checks.disk(seen, measured);
                 checks.network(seen, measured);
                 measured.certificates().forEach((port, left) -> checks.certificate(name, port, left));
             });
         }
+        roster.observations().forEach(checks::cpu);
         checks.clocks();
         return checks.findings;
     }
 
-    private void disk(String name, Measurements measured) {
+    /** Reports the cause before its effects. */
+    private void cpu(Observation seen) {
+        var shortage = CpuShortage.of(seen);
+        var explained = symptoms.getOrDefault(seen.id(), Set.of());
+        if (shortage.isSevere() || !explained.isEmpty()) {
+            findings.add(0, shortage.finding(roster.name(seen.id()), explained));
+        }
+    }
+
+    /** Returns whether a member's lack of CPU explains a latency, and remembers that for its finding. */
+    private boolean blameCpu(Observation seen, Duration latency, String symptom) {
+        boolean explains = CpuShortage.of(seen).explains(latency);
+        if (explains) {
+            symptoms.computeIfAbsent(seen.id(), id -> new TreeSet<>()).add(symptom);
+        }
+        return explains;
+    }
+
+    private void disk(Observation seen, Measurements measured) {
         measured.syncTime()
-                .filter(time -> time.compareTo(SYNC_TIME_MAX) > 0)
+                .filter(time -> time.compareTo(SYNC_TIME_MAX) > 0 && !blameCpu(seen, time, "high WAL fsync latency"))
                 .ifPresent(time -> findings.add(new Finding(
                         WARNING,
                         Topic.DISK,
-                        name,
-                        "Slow disk: p99 WAL fsync latency is above " + FindingFormat.time(time) + ".",
+                        roster.name(seen.id()),
+                        "Slow disk: WAL fsyncs repeatedly took " + FindingFormat.time(time)
+                                + " or more in the last seconds.",
                         "Use a faster or dedicated disk. WAL fsync latency should be below 10 ms.")));
+    }
+
+    private boolean isCatchingUp(long id) {
+        return roster.members().stream()
+                .anyMatch(member -> member.id() == id && member.condition() == MemberState.Condition.REPAIRING);
     }
 
     /** Checks only connections to members that respond: one that is down has its own finding. */
@@ -64,10 +98,14 @@ final class HostChecks {
             var time = measured.roundTrips().getOrDefault(other.id(), Duration.ZERO);
             if (other.id() != seen.id() && !measured.connected().contains(other.id())) {
                 missing.add(other.id());
-            } else if (time.compareTo(ROUND_TRIP_MAX) > 0) {
+            } else if (time.compareTo(ROUND_TRIP_MAX) > 0
+                    && !(measured.roundTripsCurrent()
+                            && (blameCpu(other, time, SLOW_PROBES) || blameCpu(seen, time, SLOW_PROBES)))) {
                 slow.add(FindingFormat.time(time) + " to " + roster.name(other.id()));
             }
         }
+        // A new learner knows only the leader until it has the member list from its snapshot.
+        missing.removeIf(other -> isCatchingUp(other) || isCatchingUp(seen.id()));
         if (!missing.isEmpty()) {
             findings.add(new Finding(
                     WARNING,
@@ -78,11 +116,15 @@ final class HostChecks {
                             + " shows the error."));
         }
         if (!slow.isEmpty()) {
+            boolean current = measured.roundTripsCurrent();
             findings.add(new Finding(
-                    WARNING,
+                    current ? WARNING : Finding.Severity.NOTE,
                     Topic.NETWORK,
                     roster.name(seen.id()),
-                    "Slow network: median round-trip time is above " + String.join(", ", slow) + ".",
+                    (current
+                                    ? "Slow network: the round-trip time is at least "
+                                    : "Since its start, the median round-trip time was above ")
+                            + String.join(", ", slow) + ".",
                     "Check the network. If this latency is expected, raise --heartbeat-interval and"
                             + " --election-timeout."));
         }

@@ -7,23 +7,29 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import org.kvorum.api.env.CpuDelays;
 
 /**
  * The values from the metrics of a member.
  *
- * @param syncTime the p99 WAL fsync latency; empty if there were too few samples
- * @param roundTrips the median round-trip time to each peer, by id
+ * @param syncTime the current WAL fsync latency; empty if there were too few samples
+ * @param roundTrips the round-trip time to each peer, by id
+ * @param roundTripsCurrent false if they are the medians since the member's start, which is all that etcd reports
+ * @param cpuDelays the share of the last seconds in which it could not run, from 0 to 1; empty for etcd
  * @param connected the members to which it has a connection
  * @param certificates the time until its certificates expire, by port: {@code client} or {@code peer}
  */
 public record Measurements(
         Optional<Duration> syncTime,
         Map<Long, Duration> roundTrips,
+        boolean roundTripsCurrent,
+        Map<CpuDelays.Cause, Double> cpuDelays,
         Set<Long> connected,
         Map<String, Duration> certificates) {
     /** Copies the collections. */
     public Measurements {
         roundTrips = Map.copyOf(roundTrips);
+        cpuDelays = Map.copyOf(cpuDelays);
         connected = Set.copyOf(connected);
         certificates = Collections.unmodifiableMap(new TreeMap<>(certificates));
     }

@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.kvorum.admin.diagnosis.Finding.Topic;
-import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.RepairStatus;
 
 /** Finds the members that do not work, are being repaired, or are behind. */
@@ -17,8 +16,7 @@ final class MemberChecks {
 
     static List<Finding> of(ClusterObservations facts, ClusterMembers roster) {
         return Stream.of(
-                        roster.members().stream().flatMap(member -> condition(facts, roster, member).stream()),
-                        roster.pendingReplacements().stream().map(MemberChecks::pendingReplacement),
+                        roster.withPending().flatMap(member -> condition(facts, roster, member).stream()),
                         roster.members().stream().flatMap(MemberChecks::quarantined))
                 .flatMap(findings -> findings)
                 .toList();
@@ -43,15 +41,6 @@ final class MemberChecks {
 
     private static String keepRunning(ClusterMembers roster, MemberState member) {
         return isNeeded(roster, member) ? "Do not stop or restart it now: the quorum needs its vote. " : "";
-    }
-
-    private static Finding pendingReplacement(MemberInfo left) {
-        return new Finding(
-                WARNING,
-                Topic.REPAIR,
-                left.name(),
-                "It was removed from the member list for replacement, and has not rejoined as a learner yet.",
-                "None if it is running: rejoining takes seconds. Otherwise start it.");
     }
 
     private static Optional<Finding> condition(ClusterObservations facts, ClusterMembers roster, MemberState member) {
@@ -92,7 +81,7 @@ final class MemberChecks {
                         Topic.REPAIR,
                         "It needs a repair, and is waiting until that is safe",
                         roster.hasQuorum() && !isNeeded(roster, member)
-                                ? "None: it repairs itself. If it keeps waiting, its log output gives the reason."
+                                ? "Normally it repairs itself within seconds. If it keeps waiting, fix what it is waiting for."
                                 : keepRunning(roster, member)
                                         + "Bring the other members back: a repair requires a healthy quorum of them.");
             case REPAIRING ->
@@ -100,8 +89,19 @@ final class MemberChecks {
                         member,
                         WARNING,
                         Topic.REPAIR,
-                        "It is being repaired",
-                        "None. Do not stop another member until the repair has finished.");
+                        "It is being repaired"
+                                + member.progress()
+                                        .map(progress -> " (" + progress.text() + ")")
+                                        .orElse(""),
+                        "Wait, and do not stop another member until the repair has finished.");
+            case FAILING ->
+                about(
+                        member,
+                        CRITICAL,
+                        Topic.REPAIR,
+                        "A step of its repair keeps failing",
+                        keepRunning(roster, member)
+                                + "Fix the cause of this error; its log output has the details. The step is retried automatically.");
             case BACKOFF ->
                 about(
                         member,

@@ -12,9 +12,23 @@ import org.kvorum.api.member.MemberInfo;
  * @param detail the reason for the condition; may be empty
  * @param observation its responses; empty if it has not responded
  * @param votes whether it counts for a quorum, or would as a voter. One with a corrupt store and an intact WAL does
+ * @param progress of its repair; empty if there is none, or the step has no measure
  */
 public record MemberState(
-        MemberInfo info, Condition condition, String detail, Optional<Observation> observation, boolean votes) {
+        MemberInfo info,
+        Condition condition,
+        String detail,
+        Optional<Observation> observation,
+        boolean votes,
+        Optional<Progress> progress) {
+    /**
+     * How far the current step of a repair has come.
+     *
+     * @param total positive, and at least {@code done}
+     * @param text both numbers with their unit
+     */
+    public record Progress(long done, long total, String text) {}
+
     /** The condition of a member. */
     public enum Condition {
         /** It responds, has a leader, and knows of no fault. */
@@ -33,6 +47,8 @@ public record MemberState(
         REPAIRING,
         /** It needs a repair, but has had too many. */
         BACKOFF,
+        /** A step of its repair keeps failing, and is retried. */
+        FAILING,
         /** It needs a repair that requires manual intervention. */
         BLOCKED,
         /** It is unreachable. */

@@ -69,7 +69,7 @@ final class MembershipChecks {
     }
 
     private void size() {
-        int voters = votersAfterRepairs();
+        int voters = roster.intendedVoters().size();
         if (voters == 1) {
             findings.add(new Finding(
                     NOTE,
@@ -105,17 +105,11 @@ final class MembershipChecks {
         return unmanagedLearners().stream().noneMatch(learner -> learner.condition() == Condition.DOWN);
     }
 
-    private int votersAfterRepairs() {
-        return roster.members().size()
-                - unmanagedLearners().size()
-                + roster.pendingReplacements().size();
-    }
-
     /** Returns the learners that are not part of a repair. */
     private List<MemberState> unmanagedLearners() {
         return roster.members().stream()
                 .filter(member -> member.info().learner())
-                .filter(member -> member.condition() != Condition.REPAIRING && member.condition() != Condition.WAITING)
+                .filter(member -> !roster.intendedVoters().contains(member))
                 .toList();
     }
 
@@ -178,7 +172,7 @@ final class MembershipChecks {
     }
 
     private void obstacles(long learnersMax) {
-        if (votersAfterRepairs() < VOTERS_FOR_REPAIR) {
+        if (roster.intendedVoters().size() < VOTERS_FOR_REPAIR) {
             if (areVotersKnown()) {
                 findings.add(new Finding(
                         NOTE,

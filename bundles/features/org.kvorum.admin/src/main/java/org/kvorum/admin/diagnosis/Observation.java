@@ -4,6 +4,7 @@ package org.kvorum.admin.diagnosis;
 import java.util.List;
 import java.util.Optional;
 import org.kvorum.api.member.Inspection;
+import org.kvorum.api.member.KvorumBuild;
 import org.kvorum.api.member.MemberFault;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberStatus;
@@ -14,6 +15,7 @@ import org.kvorum.api.member.MemberStatus;
  * @param endpoint the queried endpoint
  * @param status its status. If that comes from its metrics, it has no cluster id, term or alarms
  * @param version the version of etcd that it reports
+ * @param build {@linkplain #buildOf which server it runs}; empty if that is unknown
  * @param members its member list; empty if that is unknown. If it comes from its metrics, it has only ids
  * @param fault why it cannot be relied on
  * @param refusal why the status request failed; empty if it succeeded
@@ -25,6 +27,7 @@ public record Observation(
         String endpoint,
         MemberStatus status,
         String version,
+        String build,
         List<MemberInfo> members,
         Optional<MemberFault> fault,
         String refusal,
@@ -37,6 +40,13 @@ public record Observation(
     /** Copies the list. */
     public Observation {
         members = List.copyOf(members);
+    }
+
+    /**
+     * Returns {@code Kvorum} with the version and the commit, or {@code etcd} for a member that is known to have none.
+     */
+    public static String buildOf(Optional<KvorumBuild> build) {
+        return build.map(known -> "Kvorum " + known.text()).orElse("etcd");
     }
 
     /** Returns the id of the member. */

@@ -17,6 +17,7 @@ import org.kvorum.api.kv.PrefixSize;
 import org.kvorum.api.member.Inspection;
 import org.kvorum.api.member.MemberStatus;
 import org.kvorum.api.member.SpaceStatus;
+import org.kvorum.api.member.SpaceStatus.DiskUsage;
 import org.kvorum.api.member.SpaceStatus.Limit;
 import org.kvorum.command.AlarmRequest;
 import org.kvorum.text.HumanSize;
@@ -29,6 +30,8 @@ final class SpaceChecks {
 
     /** Less unused space is not worth a defragmentation. */
     private static final long UNUSED_BYTES_MIN = 100_000_000;
+
+    private static final long WAL_SEGMENT_BYTES = 64_000_000;
 
     private static final int PREFIXES_MAX = 3;
     private static final String SHRINK = "Delete keys or compact the history, and then run 'defrag'";
@@ -69,8 +72,10 @@ final class SpaceChecks {
                     + " are in use.");
         }
         for (var forecast : space.forecasts()) {
-            // A defragmentation and a received snapshot need space for a second database.
-            boolean cramped = forecast.limit() == Limit.DISK && forecast.freeBytes() < status.dbSizeInUseBytes();
+            // A defragmentation and a received snapshot need space for a second database, and the WAL for its next
+            // segment.
+            boolean cramped = forecast.limit() == Limit.DISK
+                    && forecast.freeBytes() < Math.max(status.dbSizeInUseBytes(), WAL_SEGMENT_BYTES);
             if (cramped || forecast.secondsUntilFull() < FORECAST_WARNING.toSeconds()) {
                 limits.add(forecast.limit());
                 problems.add(sentence(forecast, growing));
@@ -79,16 +84,22 @@ final class SpaceChecks {
         if (limits.isEmpty()) {
             return Optional.empty();
         }
-        if (!space.prefixes().isEmpty()) {
-            problems.add(largest(space.prefixes()));
+        var disk = space.disk();
+        if (limits.contains(Limit.DISK) && !disk.equals(DiskUsage.UNKNOWN)) {
+            problems.add("On that disk, its database uses " + HumanSize.of(disk.databaseBytes()) + ", its WAL "
+                    + HumanSize.of(disk.walBytes()) + ", and other files " + HumanSize.of(disk.otherBytes()) + ".");
         }
-        var more = limits.stream().map(SpaceChecks::enlargement).collect(Collectors.joining(" and "));
-        return Optional.of(new Finding(
-                WARNING,
-                Topic.SPACE,
-                name,
-                problems.toString(),
-                (mostlyUnused(status) ? "Run 'defrag' on it" : SHRINK) + "; or " + more + "."));
+        var more = limits.stream().map(limit -> enlargement(limit, disk)).collect(Collectors.joining(" and "));
+        String advice;
+        if (limits.equals(EnumSet.of(Limit.DISK)) && !disk.isDatabaseLarge()) {
+            advice = "A smaller database would not help: " + more + ".";
+        } else {
+            if (!space.prefixes().isEmpty()) {
+                problems.add(largest(space.prefixes()));
+            }
+            advice = (mostlyUnused(status) ? "Run 'defrag' on it" : SHRINK) + "; or " + more + ".";
+        }
+        return Optional.of(new Finding(WARNING, Topic.SPACE, name, problems.toString(), advice));
     }
 
     private static String sentence(SpaceStatus.Forecast forecast, boolean growing) {
@@ -113,11 +124,11 @@ final class SpaceChecks {
                 .collect(Collectors.joining(", ", "The largest prefixes: ", "."));
     }
 
-    private static String enlargement(Limit limit) {
+    private static String enlargement(Limit limit, DiskUsage disk) {
         return switch (limit) {
             case QUOTA -> "raise --quota-backend-bytes";
             case HEAP -> "give it more memory";
-            case DISK -> "enlarge its disk";
+            case DISK -> String.join(", or ", disk.otherRemedies());
         };
     }
 

@@ -8,6 +8,8 @@ import org.kvorum.admin.BlockingRpc;
 import org.kvorum.admin.diagnosis.ClockOffset;
 import org.kvorum.admin.diagnosis.ClusterObservations;
 import org.kvorum.admin.diagnosis.Observation;
+import org.kvorum.api.client.KvorumException;
+import org.kvorum.api.client.StatusCode;
 import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.api.member.Inspection;
 import org.kvorum.api.member.MemberFault;
@@ -79,6 +81,7 @@ record EndpointProbe(
                 Statuses.of(
                         response, scrape.map(got -> got.status().quotaBytes()).orElse(0L)),
                 response.getVersion(),
+                build(ProbeResult.of(inspected), scrape),
                 inspection
                         .map(Inspection::members)
                         .or(() -> ProbeResult.of(list).value())
@@ -91,6 +94,19 @@ record EndpointProbe(
         return new EndpointProbe(endpoint, Optional.of(observation), scrape, Optional.empty());
     }
 
+    /** A request that fails for another reason than an unknown method does not show that the member is etcd. */
+    private static String build(ProbeResult<Inspected> inspected, Optional<Scrape> scrape) {
+        if (inspected.cause().orElse(null) instanceof KvorumException refusal
+                && refusal.status() == StatusCode.UNIMPLEMENTED) {
+            return Observation.buildOf(Optional.empty());
+        }
+        return inspected
+                .value()
+                .map(own -> Observation.buildOf(own.inspection().build()))
+                .or(() -> scrape.map(Scrape::build))
+                .orElse("");
+    }
+
     /** With authentication, nobody can log in while there is no quorum. The HTTP pages still have most of the data. */
     private static Observation ofMetrics(
             ParallelRequests requests, String endpoint, Scrape scrape, Optional<Scrape> earlier, String refusal) {
@@ -99,6 +115,7 @@ record EndpointProbe(
                 endpoint,
                 scrape.status(),
                 scrape.version(),
+                scrape.build(),
                 scrape.members(),
                 health.value().isPresent() ? Optional.empty() : Optional.of(new MemberFault(false, health.error())),
                 refusal,

@@ -54,6 +54,12 @@ final class MetricsPage {
         return samples.getOrDefault(new Series(name, Map.of()), 0.0).longValue();
     }
 
+    /** Returns a sample in seconds; empty if it is missing. */
+    Optional<Duration> seconds(String name, Map<String, String> labels) {
+        return Optional.ofNullable(samples.get(new Series(name, labels)))
+                .map(seconds -> Duration.ofNanos(Math.round(seconds * NANOS_PER_SECOND)));
+    }
+
     /** Returns the samples of a metric by the value of one label. */
     Map<String, Double> by(String name, String label) {
         var found = new LinkedHashMap<String, Double>();

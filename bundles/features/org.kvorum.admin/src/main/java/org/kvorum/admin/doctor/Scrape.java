@@ -8,9 +8,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.kvorum.admin.diagnosis.ClockOffset;
 import org.kvorum.admin.diagnosis.Measurements;
 import org.kvorum.admin.diagnosis.Observation;
+import org.kvorum.api.env.CpuDelays.Cause;
+import org.kvorum.api.member.KvorumBuild;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberStatus;
 import org.kvorum.client.net.HttpGetResponse;
@@ -22,16 +26,17 @@ import org.kvorum.client.net.HttpGetResponse;
  * @param certificateLeft by the handshake
  */
 record Scrape(MetricsPage metrics, Optional<ClockOffset> clock, Optional<Duration> certificateLeft) {
+    private static final String BUILD = "kvorum_build_info";
     private static final String SYNCS = "etcd_disk_wal_fsync_duration_seconds";
     private static final String ROUND_TRIPS = "etcd_network_peer_round_trip_time_seconds";
     private static final double SLOWEST_SYNCS = 0.01;
     private static final double HALF = 0.5;
 
-    /** A slow disk makes few syncs between two pages. */
-    private static final int RECENT_SYNCS_MIN = 4;
+    /** A slow disk makes few syncs between two pages, but a single slow one is no evidence. */
+    private static final int SYNCS_MIN = 2;
 
-    /** With fewer, a single slow sync at the start would be a hundredth of all. */
-    private static final int SYNCS_MIN = 200;
+    /** With fewer, the slowest hundredth would be a single sync. */
+    private static final int SYNCS_FOR_P99 = 200;
 
     private static final int ROUND_TRIPS_MIN = 5;
 
@@ -53,6 +58,13 @@ record Scrape(MetricsPage metrics, Optional<ClockOffset> clock, Optional<Duratio
                 .orElse("");
     }
 
+    String build() {
+        return Observation.buildOf(metrics.active(BUILD, "version")
+                .findFirst()
+                .map(version -> new KvorumBuild(
+                        version, metrics.active(BUILD, "commit").findFirst().orElse(""))));
+    }
+
     /** Returns the part of the status that the metrics have. */
     MemberStatus status() {
         long leader = metrics.number("etcd_server_has_leader") == 0 ? 0 : Observation.UNNAMED_LEADER;
@@ -70,7 +82,8 @@ record Scrape(MetricsPage metrics, Optional<ClockOffset> clock, Optional<Duratio
                 metrics.number("etcd_mvcc_db_total_size_in_bytes"),
                 metrics.number("etcd_mvcc_db_total_size_in_use_in_bytes"),
                 metrics.number("etcd_server_quota_backend_bytes"),
-                List.of());
+                List.of(),
+                MemberStatus.DEFAULT_PRIORITY);
     }
 
     /** Returns the members, of which the metrics have only the ids. */
@@ -80,21 +93,37 @@ record Scrape(MetricsPage metrics, Optional<ClockOffset> clock, Optional<Duratio
                 .toList();
     }
 
-    /** Measures the WAL fsync latency since an earlier scrape, or else since the member's start. */
+    /** Returns the current values. Kvorum reports them; for etcd, they come from the change since an earlier scrape. */
     Measurements measurements(Optional<Scrape> earlier) {
-        var syncTime = earlier.flatMap(before ->
-                        metrics.since(before.metrics).exceeded(SYNCS, Map.of(), SLOWEST_SYNCS, RECENT_SYNCS_MIN))
-                .or(() -> metrics.exceeded(SYNCS, Map.of(), SLOWEST_SYNCS, SYNCS_MIN));
+        var recentSync = metrics.seconds("kvorum_disk_wal_recent_fsync_seconds", Map.of());
         var roundTrips = new HashMap<Long, Duration>();
         for (long id : metrics.ids(ROUND_TRIPS + "_count", "To")) {
-            metrics.exceeded(ROUND_TRIPS, Map.of("To", Long.toHexString(id)), HALF, ROUND_TRIPS_MIN)
-                    .ifPresent(time -> roundTrips.put(id, time));
+            var peer = Map.of("To", Long.toHexString(id));
+            var time = recentSync.isPresent()
+                    ? metrics.seconds("kvorum_network_peer_recent_round_trip_seconds", peer)
+                    : metrics.exceeded(ROUND_TRIPS, peer, HALF, ROUND_TRIPS_MIN);
+            time.ifPresent(known -> roundTrips.put(id, known));
         }
+        var ratios = metrics.by("kvorum_cpu_recent_delay_ratio", "cause");
+        var cpuDelays = Stream.of(Cause.values())
+                .filter(cause -> ratios.containsKey(cause.label()))
+                .collect(Collectors.toMap(cause -> cause, cause -> ratios.getOrDefault(cause.label(), 0.0)));
         var certificates = new HashMap<String, Duration>();
         metrics.by("kvorum_tls_certificate_expiry_seconds", "endpoint")
                 .forEach((port, seconds) -> certificates.put(port, Duration.ofSeconds(seconds.longValue())));
         certificateLeft.ifPresent(left -> certificates.put("client", left));
         return new Measurements(
-                syncTime, roundTrips, Set.copyOf(metrics.ids("etcd_network_active_peers", "Remote")), certificates);
+                recentSync.or(() -> earlier.flatMap(this::syncTimeSince)),
+                roundTrips,
+                recentSync.isPresent(),
+                cpuDelays,
+                Set.copyOf(metrics.ids("etcd_network_active_peers", "Remote")),
+                certificates);
+    }
+
+    private Optional<Duration> syncTimeSince(Scrape earlier) {
+        var recent = metrics.since(earlier.metrics);
+        return recent.exceeded(SYNCS, Map.of(), SLOWEST_SYNCS, SYNCS_FOR_P99)
+                .or(() -> recent.exceeded(SYNCS, Map.of(), HALF, SYNCS_MIN));
     }
 }

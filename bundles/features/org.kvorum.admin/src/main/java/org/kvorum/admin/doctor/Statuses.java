@@ -43,7 +43,8 @@ final class Statuses {
                 status.getDbSize(),
                 status.getDbSizeInUse(),
                 status.getDbSizeQuota() == 0 ? quotaBytes : status.getDbSizeQuota(),
-                alarms(status));
+                alarms(status),
+                MemberStatus.DEFAULT_PRIORITY);
     }
 
     /** The method for alarms needs a quorum; the status does not. */

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.StringJoiner;
 import java.util.stream.LongStream;
@@ -15,11 +16,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.kvorum.api.env.CpuDelays.Cause;
 import org.kvorum.api.kv.PrefixSize;
 import org.kvorum.api.member.MemberEvent;
 import org.kvorum.api.member.MemberFault;
 import org.kvorum.api.member.RepairReport.State;
 import org.kvorum.api.member.SpaceStatus;
+import org.kvorum.api.member.SpaceStatus.DiskUsage;
 import org.kvorum.api.member.SpaceStatus.Forecast;
 import org.kvorum.api.member.SpaceStatus.Limit;
 import org.kvorum.bytes.Bytes;
@@ -45,7 +48,13 @@ final class DiagnosisTest {
     private static SpaceStatus forecast(Limit limit, long freeBytes, long seconds) {
         return new SpaceStatus(
                 List.of(new Forecast(limit, freeBytes, seconds)),
-                List.of(new PrefixSize(Bytes.utf8("/events/"), 900_000, 800_000)));
+                List.of(new PrefixSize(Bytes.utf8("/events/"), 900_000, 800_000)),
+                DiskUsage.UNKNOWN);
+    }
+
+    private static Scene fullDisk(DiskUsage usage) {
+        return three().with(
+                        2, m -> m.space = new SpaceStatus(List.of(new Forecast(Limit.DISK, 0, 0)), List.of(), usage));
     }
 
     static Stream<Arguments> members() {
@@ -202,7 +211,7 @@ final class DiagnosisTest {
                 row(
                         "between two ids",
                         three().vacated(3),
-                        "DEGRADED 0; WARNING REPAIR m3",
+                        "DEGRADED 0; WARNING MEMBER m3",
                         "removed from the member list"),
                 row("a lost disk with the flag", three().down(3), "DEGRADED 0; WARNING MEMBER m3", "it repairs itself"),
                 row("etcd has no flag", three().all(m -> m.kvorum = false), "HEALTHY 1", ""),
@@ -219,7 +228,7 @@ final class DiagnosisTest {
                         "Start it"),
                 row(
                         "the learner of a repair",
-                        three().with(3, m -> m.learner = true).reported(3, State.REPAIRING),
+                        three().replacing(3).reported(3, State.REPAIRING),
                         "DEGRADED 0; WARNING REPAIR m3",
                         "being repaired"));
     }
@@ -265,6 +274,34 @@ final class DiagnosisTest {
                         "DEGRADED 1; WARNING NETWORK m2",
                         "204 ms to m1"),
                 row(
+                        "a network that was slow for etcd",
+                        three().with(2, m -> m.roundTrip = Duration.ofMillis(204))
+                                .with(2, m -> m.roundTripsCurrent = false),
+                        "HEALTHY 1; NOTE NETWORK m2",
+                        "Since its start"),
+                row(
+                        "a short wait for the CPU",
+                        three().with(2, m -> m.cpu = Map.of(Cause.STARVATION, 0.2)),
+                        "HEALTHY 1",
+                        ""),
+                row(
+                        "starvation that looks like a slow disk and network",
+                        three().with(2, m -> m.cpu = Map.of(Cause.STARVATION, 0.2))
+                                .with(2, m -> m.sync = m.roundTrip = Duration.ofMillis(204)),
+                        "DEGRADED 1; WARNING CPU m2",
+                        "This can explain its high WAL fsync latency and high round-trip times."),
+                row(
+                        "a disk that is slower than the CPU explains",
+                        three().with(2, m -> m.cpu = Map.of(Cause.STARVATION, 0.3))
+                                .with(2, m -> m.sync = Duration.ofMillis(900)),
+                        "DEGRADED 1; WARNING CPU m2; WARNING DISK m2",
+                        "900 ms"),
+                row(
+                        "throttling also makes threads wait",
+                        three().with(2, m -> m.cpu = Map.of(Cause.STARVATION, 0.8, Cause.THROTTLING, 0.6)),
+                        "DEGRADED 1; WARNING CPU m2",
+                        "Raise or remove its CPU limit"),
+                row(
                         "a broken link",
                         three().with(2, m -> m.unreached.add(3L)),
                         "DEGRADED 1; WARNING NETWORK m2",
@@ -308,7 +345,7 @@ final class DiagnosisTest {
                         "only 1.0 MB are in use"),
                 row(
                         "full in a week",
-                        three().with(2, m -> m.space = forecast(Limit.DISK, 9_000_000, 604_800)),
+                        three().with(2, m -> m.space = forecast(Limit.DISK, 900_000_000, 604_800)),
                         "HEALTHY 1",
                         ""),
                 row(
@@ -326,6 +363,21 @@ final class DiagnosisTest {
                         three().alarm(2, 1).with(2, m -> m.space = forecast(Limit.QUOTA, 9_000, 1)),
                         "UNAVAILABLE 1; CRITICAL SPACE; WARNING SPACE m2",
                         "kB left. The largest"),
+                row(
+                        "other files fill the disk",
+                        fullDisk(new DiskUsage(70_000, 128_000_000, 9_000_000_000L)),
+                        "DEGRADED 1; WARNING SPACE m2",
+                        "other files 9.0 GB. A smaller database would not help: remove other files"),
+                row(
+                        "the WAL fills the disk",
+                        fullDisk(new DiskUsage(70_000, 448_000_000, 1_000_000)),
+                        "DEGRADED 1; WARNING SPACE m2",
+                        "would not help: lower --max-wals"),
+                row(
+                        "the database fills the disk",
+                        fullDisk(new DiskUsage(2_000_000_000, 128_000_000, 0)),
+                        "DEGRADED 1; WARNING SPACE m2",
+                        "and then run 'defrag'; or enlarge its disk."),
                 row(
                         "no room for a copy",
                         three().with(2, m -> m.space = forecast(Limit.DISK, 5_000, Forecast.NEVER)),

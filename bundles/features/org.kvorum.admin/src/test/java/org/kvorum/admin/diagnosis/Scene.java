@@ -14,9 +14,11 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.LongStream;
+import org.kvorum.api.env.CpuDelays.Cause;
 import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.member.BackupStatus;
 import org.kvorum.api.member.Inspection;
+import org.kvorum.api.member.KvorumBuild;
 import org.kvorum.api.member.MaintenanceStatus;
 import org.kvorum.api.member.MemberEvent;
 import org.kvorum.api.member.MemberFault;
@@ -24,7 +26,9 @@ import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberStatus;
 import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.member.RepairStatus;
+import org.kvorum.api.member.Replacement;
 import org.kvorum.api.member.SpaceStatus;
+import org.kvorum.api.member.StepProgress;
 import org.kvorum.command.AlarmRequest;
 
 /** The facts about a healthy cluster with {@code --auto-repair}, which a test then spoils. Member mN has the id N. */
@@ -34,6 +38,7 @@ final class Scene {
     private final Map<Long, KvHash.Value> hashes = new HashMap<>();
     private final Map<Long, RepairReport> reports = new HashMap<>();
     private final List<MemberInfo> pendingReplacements = new ArrayList<>();
+    private final Map<Long, Replacement> replacements = new HashMap<>();
     private final List<AlarmRequest> alarms = new ArrayList<>();
 
     /** One member. */
@@ -57,6 +62,8 @@ final class Scene {
         Duration clock = Duration.ZERO;
         Duration sync = Duration.ofMillis(8);
         Duration roundTrip = Duration.ofMillis(1);
+        boolean roundTripsCurrent = true;
+        Map<Cause, Double> cpu = Map.of();
         Duration certificate = Duration.ofDays(90);
         SpaceStatus space = SpaceStatus.UNKNOWN;
         List<MemberEvent> history = List.of();
@@ -125,9 +132,26 @@ final class Scene {
         return hidden(id);
     }
 
-    private static RepairReport report(RepairReport.State state, long term, List<MemberInfo> pending) {
+    /** Lets a member report a step of its repair. With an ID, it has joined, and catches up. */
+    Scene step(long id, RepairReport.State state, boolean joined, StepProgress progress) {
+        reports.put(id, report(joined ? id : 0, state, 0, List.of(), progress));
+        return actors.containsKey(id) ? down(id) : this;
+    }
+
+    /** Makes a member the learner that replaces a voter. */
+    Scene replacing(long id) {
+        replacements.put(id, new Replacement(true, 1, Instant.EPOCH));
+        return with(id, member -> member.learner = true);
+    }
+
+    private RepairReport report(RepairReport.State state, long term, List<MemberInfo> pending) {
+        return report(0, state, term, pending, StepProgress.NONE);
+    }
+
+    private RepairReport report(
+            long id, RepairReport.State state, long term, List<MemberInfo> pending, StepProgress progress) {
         return new RepairReport(
-                0,
+                id,
                 state,
                 "its detail",
                 term,
@@ -135,8 +159,9 @@ final class Scene {
                 RepairReport.Data.NONE,
                 false,
                 false,
-                new RepairReport.Cluster(0, 0, pending, Map.of(), Set.of()),
-                MaintenanceStatus.NONE);
+                new RepairReport.Cluster(0, 0, pending, replacements, Set.of()),
+                MaintenanceStatus.NONE,
+                progress);
     }
 
     Scene vacated(long id) {
@@ -183,6 +208,8 @@ final class Scene {
         var measurements = new Measurements(
                 Optional.of(actor.sync),
                 connected.stream().collect(Collectors.toMap(other -> other, other -> actor.roundTrip)),
+                actor.roundTripsCurrent,
+                actor.cpu,
                 connected,
                 Map.of("peer", actor.certificate));
         var known = new HashMap<>(reports);
@@ -206,7 +233,8 @@ final class Scene {
                 actor.history,
                 1,
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                Optional.of(KvorumBuild.CURRENT));
         return new Observation(
                 url(id),
                 new MemberStatus(
@@ -223,8 +251,10 @@ final class Scene {
                         actor.size,
                         actor.inUse,
                         2_000_000_000,
-                        alarms),
+                        alarms,
+                        MemberStatus.DEFAULT_PRIORITY),
                 actor.version,
+                Observation.buildOf(inspection.build().filter(unused -> actor.kvorum)),
                 members,
                 actor.fault,
                 actor.refusal,

@@ -13,6 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.kvorum.admin.diagnosis.ClockOffset;
 import org.kvorum.admin.diagnosis.Measurements;
+import org.kvorum.api.env.CpuDelays.Cause;
 import org.kvorum.client.net.HttpGetResponse;
 
 final class ScrapeTest {
@@ -36,12 +37,15 @@ final class ScrapeTest {
     @CsvSource({
         // fast and slow syncs at the first scrape, and at the second; the result in ms
         "     9,   1,      9,   1,  -1", // too few
-        "  1000,   9,   1000,   9,   1",
-        "  1000,  11,   1000,  11, 128",
+        "  1000,   9,   1000,   9,  -1",
+        "  1000, 500,   1000, 500,  -1", // slow only earlier, and idle now
+        "  1000,   0,   1050,   1,   1", // an outlier
+        "  1000,   0,   1300,   4, 128",
+        "100000,   0, 100000,   2, 128", // so slow that there are few
         "100000,   0, 100000,   5, 128", // slow only lately
         "  1000, 500,   1050, 500,   1", // slow only earlier
     })
-    void recentSyncsCountMoreThanOldOnes(int fastBefore, int slowBefore, int fast, int slow, long millis) {
+    void onlyRecentSyncsCount(int fastBefore, int slowBefore, int fast, int slow, long millis) {
         var measured = syncs(fast, slow).measurements(Optional.of(syncs(fastBefore, slowBefore)));
 
         assertThat(measured.syncTime().map(Duration::toMillis).orElse(-1L)).isEqualTo(millis);
@@ -66,8 +70,27 @@ final class ScrapeTest {
                 .isEqualTo(new Measurements(
                         Optional.empty(),
                         Map.of(3L, Duration.ofNanos(102_400_000)),
+                        false,
+                        Map.of(),
                         Set.of(0xfa00000000000002L),
                         Map.of("peer", Duration.ofDays(1))));
+    }
+
+    @Test
+    void prefersTheCurrentValuesOfKvorumToTheHistograms() {
+        var measured = of("""
+                etcd_network_peer_round_trip_time_seconds_bucket{To="3",le="0.2048"} 0
+                etcd_network_peer_round_trip_time_seconds_count{To="3"} 10
+                etcd_network_peer_round_trip_time_seconds_count{To="4"} 10
+                kvorum_network_peer_recent_round_trip_seconds{To="3"} 0.002
+                kvorum_network_peer_recent_round_trip_seconds{To="4"} NaN
+                kvorum_disk_wal_recent_fsync_seconds 0.004
+                kvorum_cpu_recent_delay_ratio{cause="gc"} 0.5
+                """).measurements(Optional.empty());
+
+        assertThat(measured.syncTime()).contains(Duration.ofMillis(4));
+        assertThat(measured.roundTrips()).isEqualTo(Map.of(3L, Duration.ofMillis(2)));
+        assertThat(measured.cpuDelays()).isEqualTo(Map.of(Cause.GC, 0.5));
     }
 
     @Test

@@ -119,6 +119,13 @@ final class SystemDisk implements Disk {
     }
 
     @Override
+    public OptionalLong usedBytes(Path directory) {
+        var file = directory.toFile();
+        long total = file.getTotalSpace();
+        return total == 0 ? OptionalLong.empty() : OptionalLong.of(total - file.getFreeSpace());
+    }
+
+    @Override
     public void syncDirectory(Path directory) throws IOException {
         // Other systems cannot open a directory, and do not need this sync.
         if (isPosix(directory)) {

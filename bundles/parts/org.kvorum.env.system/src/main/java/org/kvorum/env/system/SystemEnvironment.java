@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.env.system;
 
+import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.time.InstantSource;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.env.CpuDelays;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.FailPoints;
@@ -82,6 +85,11 @@ public final class SystemEnvironment implements Environment {
     @Override
     public FailPoints failPoints() {
         return failPoints;
+    }
+
+    @Override
+    public Optional<CpuDelays> cpuDelays() {
+        return Optional.of(new SystemCpuDelays(Path.of("/")));
     }
 
     @Override

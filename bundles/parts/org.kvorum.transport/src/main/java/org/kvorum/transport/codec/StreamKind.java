@@ -4,9 +4,9 @@ package org.kvorum.transport.codec;
 /** The two streams that run from each member to each other. */
 public enum StreamKind {
     /** Append messages in a compact format. */
-    APPEND("/raft/stream/msgapp/", "msgAppV2"),
+    APPEND("/raft/stream/msgapp/", "stream MsgApp v2"),
     /** All other messages. */
-    MESSAGE("/raft/stream/message/", "message");
+    MESSAGE("/raft/stream/message/", "stream Message");
 
     private final String path;
     private final String label;

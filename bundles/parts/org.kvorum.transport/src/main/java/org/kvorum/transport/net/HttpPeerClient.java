@@ -178,7 +178,7 @@ public final class HttpPeerClient implements PeerClient {
         };
         return ask(urls, timeout, request, reply -> {
             if (reply.status() == 404) {
-                return Inspection.forPeers(Optional.empty(), Optional.empty());
+                return Inspection.ETCD;
             }
             expectOk(reply);
             return Inspection.decode(reply.body());
@@ -272,7 +272,7 @@ public final class HttpPeerClient implements PeerClient {
         }
         var unused = requests.send(url, request.get(), timeout)
                 .whenComplete(UnexpectedErrors.logged((reply, failure) -> {
-                    var reason = String.valueOf(failure);
+                    var reason = failure == null ? "" : PeerErrors.text(url, failure);
                     if (failure == null) {
                         try {
                             response.complete(read.apply(reply));

@@ -7,8 +7,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks whether a peer is active: from the first success after a failure until the next failure. Changed on the loop,
- * read on any thread.
+ * Tracks whether a peer is active. It is while streams are open in both directions: a stream that receives nothing for
+ * the read timeout is closed, so they are current evidence. Otherwise the last success or failure decides, and each
+ * attempt to reconnect renews that. Changed on the loop, read on any thread.
  */
 public final class Activity {
     private static final Logger LOG = LoggerFactory.getLogger(Activity.class);
@@ -17,6 +18,8 @@ public final class Activity {
     private final Ticker ticker;
     private final Traffic traffic;
     private volatile OptionalLong sinceNanos = OptionalLong.empty();
+    private int readers;
+    private int writers;
 
     Activity(long id, Ticker ticker, Traffic traffic) {
         this.id = id;
@@ -29,6 +32,36 @@ public final class Activity {
         return sinceNanos;
     }
 
+    void readerOpened() {
+        readers++;
+        succeeded();
+    }
+
+    void readerLost(String what) {
+        readers--;
+        failed(what);
+    }
+
+    void writerOpened() {
+        writers++;
+        succeeded();
+    }
+
+    void writerLost(String what) {
+        writers--;
+        // Requests replace the stream, and show whether the peer still receives messages.
+        if (readers == 0) {
+            failed(what);
+        }
+    }
+
+    /** Sets the metric again, because its registry may have been replaced. */
+    void publish() {
+        if (sinceNanos.isPresent()) {
+            traffic.activated(id);
+        }
+    }
+
     void succeeded() {
         if (sinceNanos.isEmpty()) {
             sinceNanos = OptionalLong.of(ticker.nanos());
@@ -38,7 +71,8 @@ public final class Activity {
     }
 
     void failed(String what) {
-        if (sinceNanos.isPresent()) {
+        // A request may have been sent before the streams were opened, and fail long after that.
+        if (sinceNanos.isPresent() && (readers == 0 || writers == 0)) {
             closed();
             LOG.atWarn()
                     .addKeyValue("peer-id", Long.toHexString(id))

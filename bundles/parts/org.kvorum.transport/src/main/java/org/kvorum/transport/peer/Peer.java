@@ -75,6 +75,7 @@ public final class Peer {
                         () -> {
                             appends.heartbeat();
                             messages.heartbeat();
+                            activity.publish();
                         },
                         beat,
                         beat,

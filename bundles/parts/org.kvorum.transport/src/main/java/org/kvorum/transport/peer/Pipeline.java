@@ -14,6 +14,7 @@ import org.kvorum.raft.RaftCodec;
 import org.kvorum.sockets.UnexpectedErrors;
 import org.kvorum.text.MemberUrl;
 import org.kvorum.transport.net.HttpReply;
+import org.kvorum.transport.net.PeerErrors;
 import org.kvorum.transport.net.PeerHeaders;
 import org.kvorum.transport.net.PeerUrls;
 import org.slf4j.Logger;
@@ -32,6 +33,7 @@ final class Pipeline {
     private final Activity activity;
     private final Deque<Message> queue = new ArrayDeque<>();
     private int inFlight;
+    private String loggedClusterId = "";
     private boolean closed;
 
     Pipeline(long peerId, TransportContext local, PeerUrls urls, Activity activity) {
@@ -77,7 +79,7 @@ final class Pipeline {
                     if (failure == null) {
                         answered(url, bytes.length(), reply);
                     } else {
-                        failed(url, SendFailure.NOT_REACHED, String.valueOf(failure));
+                        failed(url, SendFailure.NOT_REACHED, PeerErrors.text(url, failure));
                     }
                     next();
                 }));
@@ -98,6 +100,15 @@ final class Pipeline {
                     .log("peer reports that this member was removed from the cluster");
             local.handler().removed();
         }
+        var theirs = reply.headers().get(PeerHeaders.CLUSTER_ID, "");
+        if (reply.text().equals(PeerHeaders.CLUSTER_ID_MISMATCH) && !theirs.equals(loggedClusterId)) {
+            loggedClusterId = theirs;
+            LOG.atError()
+                    .addKeyValue("remote-peer-id", Long.toHexString(peerId))
+                    .addKeyValue("remote-peer-cluster-id", theirs)
+                    .addKeyValue("local-member-cluster-id", local.headers().clusterId())
+                    .log("request sent was ignored due to cluster ID mismatch");
+        }
         failed(url, SendFailure.REFUSED, reply.status() + " " + reply.text());
     }
 
@@ -106,7 +117,7 @@ final class Pipeline {
             return;
         }
         urls.failed(url);
-        activity.failed(what);
+        activity.failed("failed to write " + Long.toHexString(peerId) + " on pipeline (" + what + ")");
         local.traffic().sendFailed(peerId);
         local.handler().reportUnreachable(peerId, cause);
     }

@@ -8,9 +8,9 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
 import java.util.regex.Pattern;
-import org.kvorum.concurrent.Futures;
 import org.kvorum.sockets.UnexpectedErrors;
 import org.kvorum.transport.net.HttpReply;
+import org.kvorum.transport.net.PeerErrors;
 import org.kvorum.transport.net.PeerUrls;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -24,6 +24,10 @@ final class Prober {
     private final long peerId;
     private final TransportContext local;
     private final PeerUrls urls;
+
+    /** The latest round-trip times in seconds; NaN for a probe that has failed or was not sent yet. */
+    private final double[] recent = {Double.NaN, Double.NaN, Double.NaN};
+
     private boolean asked;
     private boolean asking;
     private boolean closed;
@@ -55,19 +59,23 @@ final class Prober {
         long begun = local.environment().ticker().nanos();
         var request = new DefaultFullHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, "/raft/probing");
         local.headers().stamp(request.headers());
+        var url = urls.pick();
         var unused = local.requests()
-                .send(urls.pick(), request, local.options().readTimeout())
+                .send(url, request, local.options().readTimeout())
                 .whenComplete(UnexpectedErrors.logged((reply, failure) -> {
                     asking = false;
                     if (failure == null && reply.status() == 200) {
                         answered(reply, local.environment().ticker().nanos() - begun);
                     } else if (!closed) {
+                        publish(Double.NaN);
                         // Streams and requests notice this, too, but operators look for this log message.
                         LOG.atWarn()
                                 .addKeyValue("round-tripper-name", "ROUND_TRIPPER_RAFT_MESSAGE")
                                 .addKeyValue("remote-peer-id", Long.toHexString(peerId))
                                 .addKeyValue("rtt", roundTrip)
-                                .addKeyValue("error", failure == null ? "status " + reply.status() : text(failure))
+                                .addKeyValue(
+                                        "error",
+                                        failure == null ? "status " + reply.status() : PeerErrors.text(url, failure))
                                 .log("prober detected unhealthy status");
                     }
                 }));
@@ -75,16 +83,22 @@ final class Prober {
 
     void close() {
         closed = true;
+        if (asked) {
+            publish(Double.NaN);
+        }
     }
 
-    private static String text(Throwable failure) {
-        var cause = Futures.unwrap(failure);
-        return cause.getMessage() == null ? cause.toString() : cause.getMessage();
+    /** A busy thread delays some probes, but a slow network delays all. So the shortest time is that of the network. */
+    private void publish(double seconds) {
+        System.arraycopy(recent, 0, recent, 1, recent.length - 1);
+        recent[0] = seconds;
+        local.traffic().recentRoundTrip(peerId, Math.min(recent[0], Math.min(recent[1], recent[2])));
     }
 
     private void answered(HttpReply reply, long nanos) {
         roundTrip = Duration.ofNanos(nanos);
         local.traffic().roundTrip(peerId, nanos);
+        publish(nanos / 1e9);
         var now = NOW.matcher(reply.text());
         if (!now.find()) {
             return;

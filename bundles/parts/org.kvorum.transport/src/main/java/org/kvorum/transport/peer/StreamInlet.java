@@ -32,6 +32,7 @@ import org.kvorum.sockets.UnexpectedErrors;
 import org.kvorum.text.MemberUrl;
 import org.kvorum.transport.codec.StreamDecoder;
 import org.kvorum.transport.codec.StreamKind;
+import org.kvorum.transport.net.PeerErrors;
 import org.kvorum.transport.net.PeerHeaders;
 import org.kvorum.transport.net.PeerUrls;
 import org.slf4j.Logger;
@@ -118,7 +119,7 @@ final class StreamInlet {
                 connected.closeFuture().addListener(ended -> lost(connected));
             } else {
                 urls.failed(url);
-                activity.failed(String.valueOf(done.cause()));
+                activity.failed(failure("dial", PeerErrors.text(url, done.cause())));
                 goneAgain();
                 retryLater();
             }
@@ -179,6 +180,11 @@ final class StreamInlet {
                 local.loop().executor().schedule(this::dial, nanos + jitter, TimeUnit.NANOSECONDS));
     }
 
+    /** Returns a failure of this stream in the words of etcd. */
+    private String failure(String action, String reason) {
+        return "failed to " + action + " " + Long.toHexString(peerId) + " on " + kind.label() + " (" + reason + ")";
+    }
+
     private String describe() {
         return kind.label() + " peer-id=" + Long.toHexString(peerId);
     }
@@ -199,6 +205,7 @@ final class StreamInlet {
         private @Nullable StreamDecoder decoder;
         private int status;
         private String clusterId = "";
+        private String error = "unexpected EOF";
 
         Reader(MemberUrl url) {
             this.url = url;
@@ -250,15 +257,26 @@ final class StreamInlet {
                 up = true;
                 wasUp = false;
                 loggedRejection = "";
-                activity.succeeded();
+                activity.readerOpened();
                 logged(LOG.atInfo(), "established TCP streaming connection with remote peer");
             }
         }
 
         private void end(ChannelHandlerContext context) {
-            if (decoder == null) {
+            if (decoder != null) {
+                error = "EOF";
+            } else {
                 urls.failed(url);
-                activity.failed("peer refused stream " + kind.label() + ": " + status + " " + refusal);
+                var reason =
+                        switch (status) {
+                            case 404 ->
+                                "peer " + Long.toHexString(peerId) + " failed to find local node "
+                                        + local.headers().localId();
+                            case 410 -> "the member has been permanently removed from the cluster";
+                            case 412 -> refusal.toString().strip();
+                            default -> "unhandled http status " + status;
+                        };
+                activity.failed(failure("dial", reason));
                 if (status == 410) {
                     LOG.atWarn()
                             .addKeyValue("stream", describe())
@@ -266,11 +284,16 @@ final class StreamInlet {
                     local.handler().removed();
                 } else if (status == 412 && !refusal.toString().equals(loggedRejection)) {
                     loggedRejection = refusal.toString();
-                    var event = LOG.atWarn()
+                    var cause =
+                            reason.equals(PeerHeaders.INCOMPATIBLE_VERSION) ? "server version incompatibility" : reason;
+                    LOG.atWarn()
+                            .addKeyValue("remote-peer-id", Long.toHexString(peerId))
                             .addKeyValue("remote-peer-cluster-id", clusterId)
+                            .addKeyValue("local-member-id", local.headers().localId())
                             .addKeyValue(
-                                    "local-member-cluster-id", local.headers().clusterId());
-                    logged(event, "request sent was ignored by remote peer due to " + loggedRejection.strip());
+                                    "local-member-cluster-id", local.headers().clusterId())
+                            .addKeyValue("error", reason)
+                            .log("request sent was ignored by remote peer due to " + cause);
                 } else {
                     LOG.atDebug()
                             .addKeyValue("stream", describe())
@@ -285,11 +308,11 @@ final class StreamInlet {
         @Override
         public void channelInactive(ChannelHandlerContext context) {
             if (decoder != null) {
-                logged(LOG.atWarn(), "lost TCP streaming connection with remote peer");
-                activity.failed("stream " + kind.label() + " ended");
+                logged(LOG.atWarn().addKeyValue("error", error), "lost TCP streaming connection with remote peer");
+                activity.readerLost(failure("read", error));
             } else if (status == 0) {
                 urls.failed(url);
-                activity.failed("no response for stream " + kind.label());
+                activity.failed(failure("dial", error));
             }
         }
 
@@ -298,6 +321,7 @@ final class StreamInlet {
             if (ConnectionFailures.include(cause)
                     || cause instanceof WireFormatException
                     || cause instanceof ReadTimeoutException) {
+                error = PeerErrors.text(url, cause);
                 LOG.atDebug()
                         .addKeyValue("stream", describe())
                         .addKeyValue("error", cause.toString())

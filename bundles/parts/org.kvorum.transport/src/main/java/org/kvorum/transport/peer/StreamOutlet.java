@@ -85,7 +85,9 @@ public final class StreamOutlet {
             }
         });
         channel.closeFuture().addListener(done -> lost(attached));
-        activity.succeeded();
+        if (before == null) {
+            activity.writerOpened();
+        }
         logged(LOG.atInfo(), "established TCP streaming connection with remote peer");
         // Show the reader immediately that the stream works.
         heartbeat();
@@ -158,7 +160,8 @@ public final class StreamOutlet {
         queue.clear();
         queuedBytes = 0;
         logged(LOG.atWarn(), "lost TCP streaming connection with remote peer");
-        activity.failed("lost stream " + kind.label());
+        activity.writerLost(
+                "failed to write " + Long.toHexString(peerId) + " on " + kind.label() + " (connection closed)");
         // Messages in the buffers of both sides may be lost, too, not only the queued ones.
         local.handler().reportUnreachable(peerId, SendFailure.CONNECTION_LOST);
     }

@@ -17,6 +17,7 @@ public final class Traffic {
     private final Metrics.Counter sentFailures;
     private final Metrics.Counter receivedFailures;
     private final Metrics.Histogram roundTrip;
+    private final Metrics.Gauge recentRoundTrip;
     private final SnapshotTraffic sent;
     private final SnapshotTraffic received;
 
@@ -43,6 +44,10 @@ public final class Traffic {
                 0.0001,
                 2,
                 16,
+                "To");
+        recentRoundTrip = metrics.gauge(
+                "kvorum_network_peer_recent_round_trip_seconds",
+                "The shortest round-trip time of the last three probes of a peer; NaN unless all have succeeded.",
                 "To");
         sent = new SnapshotTraffic(
                 metrics.gauge(
@@ -123,11 +128,11 @@ public final class Traffic {
     }
 
     void activated(long peer) {
-        active.add(1, local, Long.toHexString(peer));
+        active.set(1, local, Long.toHexString(peer));
     }
 
     void deactivated(long peer) {
-        active.add(-1, local, Long.toHexString(peer));
+        active.set(0, local, Long.toHexString(peer));
         disconnected.add(1, local, Long.toHexString(peer));
     }
 
@@ -158,6 +163,10 @@ public final class Traffic {
     /** Counts a message from a peer that was dropped. */
     public void receiveFailed(long peer) {
         receivedFailures.add(1, Long.toHexString(peer));
+    }
+
+    void recentRoundTrip(long peer, double seconds) {
+        recentRoundTrip.set(seconds, Long.toHexString(peer));
     }
 
     void roundTrip(long peer, long nanos) {

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.member.StepProgress;
 import org.kvorum.raft.Message;
 import org.kvorum.sockets.UnexpectedErrors;
 import org.kvorum.transport.net.ResumeMessage;
@@ -33,6 +34,7 @@ final class IncomingTransfers {
     private @Nullable Transfer waiting;
     private @Nullable ScheduledFuture<?> expiry;
     private boolean closed;
+    private volatile StepProgress progress = StepProgress.NONE;
 
     /** A database that arrives in one or more requests. */
     static final class Transfer {
@@ -112,6 +114,7 @@ final class IncomingTransfers {
 
     /** Keeps the part of a transfer whose connection has ended, if it can be resumed. */
     void suspend(Transfer transfer) {
+        progress = StepProgress.NONE.orError(progress.error());
         finished(transfer);
         if (closed || transfer.id.isEmpty()) {
             local.files().execute(transfer.file::discard);
@@ -122,6 +125,23 @@ final class IncomingTransfers {
         long nanos = KEPT_TIMEOUTS * local.options().readTimeout().toNanos();
         expiry = UnexpectedErrors.watched(
                 local.loop().executor().schedule(this::dropWaiting, nanos, TimeUnit.NANOSECONDS));
+    }
+
+    /** Returns the progress of the latest transfer. Any thread. */
+    StepProgress progress() {
+        return progress;
+    }
+
+    /** Counts bytes that were passed to the file of a transfer. */
+    void received(Transfer transfer, int bytes) {
+        transfer.receivedBytes += bytes;
+        progress = new StepProgress(
+                transfer.receivedBytes, transfer.file.sizeBytes().orElse(0), progress.error());
+    }
+
+    /** Records why a complete transfer was not saved; {@code null} if it was. */
+    void saved(@Nullable String failure) {
+        progress = new StepProgress(0, 0, failure == null ? "" : "failed to save the received snapshot: " + failure);
     }
 
     /** Forgets a transfer; the caller commits or discards its file. */

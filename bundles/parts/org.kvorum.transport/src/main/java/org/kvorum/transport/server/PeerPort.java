@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.MemoryBudget.Share;
 import org.kvorum.api.env.Origin;
+import org.kvorum.api.member.StepProgress;
 import org.kvorum.api.transport.PeerService;
 import org.kvorum.api.transport.RecoveringPeerHandler;
 import org.kvorum.http.web.HttpBody;
@@ -117,6 +118,12 @@ public final class PeerPort implements AutoCloseable {
 
     static HttpBody refuse(HttpExchange exchange) {
         return HttpResponses.afterBody(() -> HttpResponses.text(exchange, 503, "the member is starting; try again"));
+    }
+
+    /** Returns the progress of the snapshot that is arriving. */
+    public StepProgress incomingSnapshot() {
+        var endpoints = raft;
+        return endpoints == null ? StepProgress.NONE : endpoints.incomingSnapshot();
     }
 
     /** Returns the addresses of the port. */

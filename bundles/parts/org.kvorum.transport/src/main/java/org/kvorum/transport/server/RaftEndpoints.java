@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.member.StepProgress;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireFormatException;
 import org.kvorum.http.web.HttpBody;
@@ -32,6 +33,11 @@ final class RaftEndpoints {
         this.local = local;
         this.directory = directory;
         this.transfers = new IncomingTransfers(local);
+    }
+
+    /** Any thread. */
+    StepProgress incomingSnapshot() {
+        return transfers.progress();
     }
 
     /** Returns the receiver of the request body; {@code null} if the path belongs to other endpoints. */

@@ -175,7 +175,7 @@ final class SnapshotReceiver implements HttpBody {
         if (checksum != null) {
             checksum.put(content.nioBuffer());
         }
-        target.receivedBytes += bytes;
+        transfers.received(target, bytes);
         waitingBytes += bytes;
         if (WAITING_BYTES_MAX <= waitingBytes) {
             exchange.connection().config().setAutoRead(false);
@@ -232,6 +232,7 @@ final class SnapshotReceiver implements HttpBody {
     private void finish(Message.InstallSnapshot snapshot, @Nullable String failure) {
         long nanos = local.environment().ticker().nanos() - begunNanos;
         long from = snapshot.from();
+        transfers.saved(failure);
         if (failure != null) {
             LOG.atWarn()
                     .addKeyValue("remote-snapshot-sender-id", Long.toHexString(from))

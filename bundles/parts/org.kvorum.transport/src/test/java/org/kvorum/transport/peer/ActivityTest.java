@@ -23,6 +23,23 @@ final class ActivityTest {
     }
 
     @Test
+    void aFailureCountsOnlyWhileADirectionHasNoStream() {
+        activity.readerOpened();
+        activity.failed("it cannot be sent anything");
+        assertShown(0, 1);
+
+        activity.writerOpened();
+        activity.failed("an old request has timed out");
+        assertShown(1, 1);
+
+        activity.writerLost("it cannot connect to this member");
+        assertShown(1, 1);
+
+        activity.readerLost("it has sent nothing");
+        assertShown(0, 2);
+    }
+
+    @Test
     void doesNotCountARemovedPeer() {
         activity.succeeded();
 

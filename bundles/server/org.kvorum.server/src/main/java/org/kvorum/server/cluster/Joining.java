@@ -32,6 +32,7 @@ public final class Joining {
     /** How often a starting member checks whether the cluster has a version. */
     private static final Duration VERSION_INTERVAL = Duration.ofMillis(10);
 
+    private final long id;
     private final ServerSettings options;
     private final Membership membership;
     private final LongSupplier leader;
@@ -51,6 +52,7 @@ public final class Joining {
      * @param publication proposes this member's name and client URLs
      */
     public Joining(
+            long id,
             ServerSettings options,
             Membership membership,
             LongSupplier leader,
@@ -59,6 +61,7 @@ public final class Joining {
             Supplier<? extends CompletableFuture<?>> publication,
             EventLoop loop,
             Ticker ticker) {
+        this.id = id;
         this.options = options;
         this.membership = membership;
         this.leader = leader;
@@ -119,6 +122,12 @@ public final class Joining {
             var cause = Futures.unwrap(error);
             if (!stopped && !(cause instanceof RequestException refusal && refusal.error() == ErrorCode.STOPPED)) {
                 LOG.atWarn()
+                        .addKeyValue("local-member-id", Long.toHexString(id))
+                        .addKeyValue(
+                                "local-member-attributes",
+                                "{Name:" + options.name() + " ClientURLs:["
+                                        + String.join(" ", options.get(Setting.ADVERTISE_CLIENT_URLS)) + "]}")
+                        .addKeyValue("publish-timeout", options.requestTimeout())
                         .addKeyValue("error", cause.getMessage())
                         .log("failed to publish local member to cluster through raft");
                 loop.schedule(PUBLISH_RETRY, this::tryToPublish);

@@ -10,12 +10,14 @@ import java.util.stream.Stream;
 import org.kvorum.api.cluster.Membership;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.StartException;
+import org.kvorum.api.member.StepProgress;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.transport.PeerClient;
 import org.kvorum.api.transport.Transport;
 import org.kvorum.raft.ConfChange;
 import org.kvorum.raft.ConfChangeType;
 import org.kvorum.raft.Message;
+import org.kvorum.support.LoggedNames;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -72,6 +74,7 @@ public final class Peers {
         } catch (IOException e) {
             throw new StartException("cannot serve peer requests: " + e.getMessage(), e);
         }
+        LoggedNames.register(remotes);
         membership.members().forEach(this::add);
         remotes.stream()
                 .filter(member -> member.id() != memberId)
@@ -199,6 +202,11 @@ public final class Peers {
                 .skip(needed - 1)
                 .findFirst()
                 .orElse(Long.MAX_VALUE);
+    }
+
+    /** See {@link Transport#incomingSnapshot}. */
+    public StepProgress incomingSnapshot() {
+        return transport.incomingSnapshot();
     }
 
     /** Returns the number of other voters that are connected. */

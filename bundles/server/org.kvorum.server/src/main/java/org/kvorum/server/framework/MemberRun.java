@@ -277,7 +277,9 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
     }
 
     private void failed(Throwable reason) {
-        LOG.atError().addMarker(FATAL).addKeyValue("error", reason.getMessage()).log("failed to start member");
+        // the two lines of etcd for any failed start, also without discovery
+        LOG.atError().addKeyValue("error", reason.getMessage()).log("bootstrap failed");
+        LOG.atError().addMarker(FATAL).addKeyValue("error", reason.getMessage()).log("discovery failed");
         exit.accept(FAILED);
     }
 

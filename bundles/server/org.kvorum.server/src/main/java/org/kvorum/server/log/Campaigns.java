@@ -14,10 +14,10 @@ final class Campaigns {
     private final Runnable campaign;
 
     /** Whether this member is about to stop. */
-    private boolean leaving;
+    private volatile boolean leaving;
 
     /** Whether this member cannot do the work of a leader now. */
-    private boolean ineligible;
+    private volatile boolean ineligible;
 
     /** Creates the object; {@code campaign} starts a campaign and passes on the output of Raft. */
     Campaigns(long memberId, Raft raft, EventLoop loop, Duration tickInterval, Runnable campaign) {
@@ -46,7 +46,12 @@ final class Campaigns {
 
     void setIneligible(boolean isIneligible) {
         ineligible = isIneligible;
-        raft.declineLeadership(ineligible || leaving);
+        raft.declineLeadership(declines());
+    }
+
+    /** Any thread. */
+    boolean declines() {
+        return leaving || ineligible;
     }
 
     /** Forgets the member if it is the leader, and then campaigns in turn. */
@@ -72,7 +77,7 @@ final class Campaigns {
         int turn = voters.indexOf(memberId);
         if (0 <= turn) {
             loop.schedule(Duration.ofNanos(turn * tickInterval.toNanos()), () -> {
-                if (!leaving && !ineligible && raft.softState().leader() == 0) {
+                if (!declines() && raft.softState().leader() == 0) {
                     campaign.run();
                 }
             });

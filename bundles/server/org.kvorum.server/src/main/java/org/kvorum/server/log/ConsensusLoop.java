@@ -97,6 +97,11 @@ public final class ConsensusLoop {
         execute(() -> campaigns.setIneligible(isIneligible));
     }
 
+    /** Returns whether this member declines the leadership now. Any thread. */
+    public boolean declinesLeadership() {
+        return campaigns.declines();
+    }
+
     /** Stops the ticks and the campaigns. Any thread. */
     public void stop() {
         loop.execute(() -> stopped = true);

@@ -95,7 +95,9 @@ public final class LogWriter {
         slowDisk.writes().begin(ticker.nanos());
         failPoints.reach(FailPoint.RAFT_BEFORE_SAVE);
         try {
+            long start = ticker.nanos();
             wal.sync();
+            slowDisk.probed(ticker.nanos() - start);
             slowDisk.writes().end();
         } catch (IOException e) {
             failure.accept(e);

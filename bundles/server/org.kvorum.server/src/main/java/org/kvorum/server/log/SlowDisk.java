@@ -11,11 +11,16 @@ import org.kvorum.api.telemetry.Metrics.Histogram.HistogramSeries;
 import org.kvorum.concurrent.Ticker;
 import org.kvorum.raft.Message;
 import org.kvorum.server.runtime.LatencyMeter;
+import org.kvorum.server.runtime.RecentPeaks;
 import org.slf4j.Logger;
 
 /** Logs warnings about slow WAL fsyncs and late heartbeats, which are signs of a slow disk or an overloaded machine. */
 public final class SlowDisk {
     private static final Duration SYNC_MAX = Duration.ofSeconds(1);
+    private static final int WINDOW_SECONDS = 10;
+
+    /** By then, the CPU delays of the same time are known. */
+    private static final long REPORT_DELAY_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final Logger log;
     private final Ticker ticker;
@@ -23,6 +28,7 @@ public final class SlowDisk {
     private final HistogramSeries syncSeconds;
     private final CounterSeries lateHeartbeats;
     private final LatencyMeter writes;
+    private final RecentPeaks recentSyncs = new RecentPeaks(WINDOW_SECONDS);
 
     /** When each member was last sent a heartbeat; raft loop only. */
     private final Map<Long, Long> heartbeatNanos = new HashMap<>();
@@ -43,6 +49,11 @@ public final class SlowDisk {
                         "etcd_server_heartbeat_send_failures_total",
                         "The total number of leader heartbeat send failures.")
                 .with();
+        metrics.gauge(
+                "kvorum_disk_wal_recent_fsync_seconds",
+                "The WAL fsync latency that was reached in 3 of the last 10 seconds.",
+                List.of(),
+                () -> recentSyncs.level(ticker.nanos() - REPORT_DELAY_NANOS));
     }
 
     /** Returns the meter for the writes to the log that end with a sync. */
@@ -52,6 +63,7 @@ public final class SlowDisk {
 
     /** Called after each WAL fsync, on its loop. */
     void synced(long nanos) {
+        probed(nanos);
         syncSeconds.observe(nanos / 1e9);
         if (SYNC_MAX.toNanos() < nanos) {
             log.atWarn()
@@ -59,6 +71,12 @@ public final class SlowDisk {
                     .addKeyValue("expected-duration", SYNC_MAX)
                     .log("slow fdatasync");
         }
+    }
+
+    /** Called after an fsync that only tests the disk, and so is not in etcd's histogram. */
+    void probed(long nanos) {
+        long now = ticker.nanos();
+        recentSyncs.add(nanos / 1e9, now - nanos, now);
     }
 
     /** Called before messages are sent; raft loop. */

@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.offline.OfflineMaintenance;
@@ -137,21 +138,20 @@ public record Maintenance(MemberParts parts) implements OfflineMaintenance {
         }
     }
 
-    private interface Change {
-        /** Returns whether it has changed something. */
-        boolean on(Backend backend, InlineLoop commits) throws IOException;
+    private interface Change<T> {
+        T on(Backend backend, InlineLoop commits) throws IOException;
     }
 
     /** Changes the store of a member, if its engine is durable. The lock on the log keeps an etcd from starting. */
-    private boolean change(MemberSettings member, Change change) throws IOException {
+    private <T> Optional<T> change(MemberSettings member, Change<T> change) throws IOException {
         try (var stopped = new StoppedMember(parts, member)) {
             stopped.log();
             if (!stopped.files().engine().durable()) {
-                return false;
+                return Optional.empty();
             }
             var commits = new InlineLoop();
             try (var backend = LogReplay.openBackend(parts, stopped.openStore(), commits)) {
-                return change.on(backend, commits);
+                return Optional.of(change.on(backend, commits));
             }
         } catch (StartException | StorageException e) {
             throw new IOException(e.getMessage(), e);
@@ -159,26 +159,29 @@ public record Maintenance(MemberParts parts) implements OfflineMaintenance {
     }
 
     @Override
-    public void defragment(MemberSettings member) throws IOException {
-        change(member, (backend, commits) -> {
+    public void defragment(MemberSettings member, Consumer<StoreSize> sizes) throws IOException {
+        var after = change(member, (backend, commits) -> {
+            sizes.accept(new StoreSize(backend.sizeBytes(), backend.sizeInUseBytes()));
             var done = backend.defragment().handle((none, failure) -> Optional.ofNullable(failure));
             commits.drain();
             var failure = done.join().map(Futures::unwrap);
             if (failure.isPresent()) {
                 throw new IOException(failure.get().getMessage(), failure.get());
             }
-            return true;
+            return new StoreSize(backend.sizeBytes(), backend.sizeInUseBytes());
         });
+        after.ifPresent(sizes);
     }
 
     @Override
-    public boolean migrate(MemberSettings member, int major, int minor, boolean force) throws IOException {
+    public Migration migrate(MemberSettings member, int major, int minor, boolean force) throws IOException {
         var target = new ReleaseVersion(major, minor);
-        return change(member, (backend, commits) -> {
+        var none = new Migration(List.of(), "");
+        var done = change(member, (backend, commits) -> {
             var current =
                     StorageVersions.detect(backend.get(Bucket.META, StorageVersions.KEY), backend.consistentTerm());
             if (current.equals(target)) {
-                return false;
+                return none;
             }
             var refusal = StorageVersions.refusal(current, target);
             if (refusal.isPresent() && !force) {
@@ -190,8 +193,11 @@ public record Maintenance(MemberParts parts) implements OfflineMaintenance {
                 backend.put(Bucket.META, StorageVersions.KEY, Bytes.utf8(target.toString()));
             }
             backend.applied(backend.consistentIndex(), backend.consistentTerm());
-            return true;
+            return refusal.isPresent()
+                    ? new Migration(List.of(), refusal.get())
+                    : new Migration(StorageVersions.steps(current, target), "");
         });
+        return done.orElse(none);
     }
 
     @Override

@@ -42,6 +42,7 @@ final class NewMember {
     private final ServerSettings options;
     private final InitialCluster cluster;
     private final Path making;
+    private long revisionBeforeBump;
 
     /**
      * Checks the settings and the directory, and changes nothing.
@@ -75,6 +76,11 @@ final class NewMember {
 
     InitialCluster cluster() {
         return cluster;
+    }
+
+    /** Returns the revision that {@link #restore} has bumped; 0 if it has not. */
+    long revisionBeforeBump() {
+        return revisionBeforeBump;
     }
 
     /**
@@ -152,7 +158,7 @@ final class NewMember {
             membership.apply(parts.memberships().pendingReplacement(awaited.id()));
         }
         if (bumpRevision != 0) {
-            parts.stores().bumpRevision(backend, bumpRevision);
+            revisionBeforeBump = parts.stores().bumpRevision(backend, bumpRevision);
         }
         backend.applied(start.commit(), start.term());
         return new Snapshot(start.commit(), start.term(), membership.confState(), legacyStore);

@@ -39,8 +39,11 @@ public record Offline(MemberParts parts, @Nullable InitialCluster initialMembers
     }
 
     @Override
-    public void restore(Path database, MemberSettings member, long bumpRevision) throws IOException {
-        new NewMember(parts, member).restore(database, bumpRevision, null);
+    public RestoredCluster restore(Path database, MemberSettings member, long bumpRevision) throws IOException {
+        var restored = new NewMember(parts, member);
+        restored.restore(database, bumpRevision, null);
+        var cluster = restored.cluster();
+        return new RestoredCluster(cluster.clusterId(), cluster.members(), restored.revisionBeforeBump());
     }
 
     @Override

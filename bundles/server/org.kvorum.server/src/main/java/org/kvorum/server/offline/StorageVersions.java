@@ -2,7 +2,9 @@
 package org.kvorum.server.offline;
 
 import java.io.IOException;
+import java.util.List;
 import java.util.Optional;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.server.settings.ReleaseVersion;
@@ -30,6 +32,14 @@ final class StorageVersions {
             throw new IOException("missing term information");
         }
         return recorded.orElse(UNRECORDED);
+    }
+
+    /** Returns the versions after {@code from}, up or down to {@code to}. Both have the same major version. */
+    static List<String> steps(ReleaseVersion from, ReleaseVersion to) {
+        int direction = Integer.signum(to.minor() - from.minor());
+        return IntStream.rangeClosed(1, Math.abs(to.minor() - from.minor()))
+                .mapToObj(step -> new ReleaseVersion(from.major(), from.minor() + step * direction).toString())
+                .toList();
     }
 
     /** Returns why a database cannot be migrated, with etcdutl's message; empty if it can. */

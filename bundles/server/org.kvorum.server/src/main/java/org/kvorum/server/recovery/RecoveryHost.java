@@ -26,6 +26,7 @@ import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.member.Replacement;
 import org.kvorum.api.member.StartException;
+import org.kvorum.api.member.StepProgress;
 import org.kvorum.api.offline.OfflineTools;
 import org.kvorum.api.transport.PeerCall;
 import org.kvorum.api.transport.PeerClient;
@@ -99,7 +100,7 @@ public final class RecoveryHost implements RecoveringMember, RecoveringPeerHandl
     private List<String> inventory;
 
     /** One of these has the peer port, from {@link #recover} on. */
-    private @Nullable PeerListener listener;
+    private volatile @Nullable PeerListener listener;
 
     private volatile @Nullable Voter voter;
 
@@ -427,6 +428,12 @@ public final class RecoveryHost implements RecoveringMember, RecoveringPeerHandl
                             ? new IOException("the snapshot transfer failed; see the log output of both members")
                             : Futures.unwrap(error));
         });
+    }
+
+    @Override
+    public StepProgress incomingSnapshot() {
+        var port = listener;
+        return port == null ? StepProgress.NONE : port.incomingSnapshot();
     }
 
     @Override

@@ -258,7 +258,8 @@ final class Voter implements ConsensusOutput, PeerService, AutoCloseable {
                 0,
                 0,
                 0,
-                List.of());
+                List.of(),
+                MemberStatus.CANNOT_LEAD);
     }
 
     @Override

@@ -3,17 +3,18 @@ package org.kvorum.server.request;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.Stream;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.api.cluster.Membership;
 import org.kvorum.api.member.AdmissionRequest;
 import org.kvorum.api.member.EventLog;
+import org.kvorum.api.member.Inspection;
 import org.kvorum.api.member.MemberDiagnostics;
-import org.kvorum.api.member.MemberStatus;
 import org.kvorum.api.member.SpaceStatus;
 import org.kvorum.api.member.Usage;
 import org.kvorum.api.policy.RequestPolicy;
@@ -44,6 +45,11 @@ public record DiagnosticRequests(
     private static final Duration STATUS_TIMEOUT = Duration.ofSeconds(1);
 
     @Override
+    public boolean isConnected(long id) {
+        return peers.activeSinceNanos(id).isPresent();
+    }
+
+    @Override
     public Metrics metrics() {
         return runtime.metrics();
     }
@@ -54,20 +60,20 @@ public record DiagnosticRequests(
     }
 
     @Override
-    public CompletableFuture<List<MemberStatus>> statuses() {
-        var answers = membership.members().stream()
+    public CompletableFuture<Map<Long, Inspection>> statuses() {
+        var statuses = new ConcurrentHashMap<Long, Inspection>();
+        var responses = membership.members().stream()
                 .filter(member -> member.id() != reporter.memberId())
                 .map(member -> peers.client()
                         .inspect(member.peerUrls(), STATUS_TIMEOUT)
-                        .<Optional<MemberStatus>>handle(
-                                (peer, failure) -> failure == null ? peer.status() : Optional.empty())
+                        // a member that fails to respond is left out
+                        .handle((peer, failure) -> failure == null ? statuses.put(member.id(), peer) : null)
                         .toCompletableFuture())
-                .toList();
-        return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
-                .thenApply(all -> Stream.concat(
-                                Stream.of(reporter.status()),
-                                answers.stream().flatMap(response -> response.join().stream()))
-                        .toList());
+                .toArray(CompletableFuture<?>[]::new);
+        return CompletableFuture.allOf(responses).thenApply(all -> {
+            statuses.put(reporter.memberId(), Inspection.forPeers(Optional.of(reporter.status()), Optional.empty()));
+            return Map.copyOf(statuses);
+        });
     }
 
     @Override

@@ -9,6 +9,7 @@ import org.kvorum.server.log.ConsensusLoop;
 import org.kvorum.server.settings.ServerSettings;
 import org.kvorum.server.state.StateMachine;
 import org.kvorum.server.state.StorageVersion;
+import org.kvorum.settings.Setting;
 
 /** Reports the state of this member. Thread-safe. */
 public record StatusReporter(
@@ -38,6 +39,7 @@ public record StatusReporter(
                 state.backend().sizeBytes(),
                 sizeInUse,
                 options.quotaBytes(),
-                state.alarms().list(AlarmRequest.NONE));
+                state.alarms().list(AlarmRequest.NONE),
+                consensus.declinesLeadership() ? MemberStatus.CANNOT_LEAD : options.get(Setting.LEADER_PRIORITY));
     }
 }

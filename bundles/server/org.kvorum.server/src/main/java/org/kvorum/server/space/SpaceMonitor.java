@@ -1,17 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server.space;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
-import java.util.OptionalLong;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.kv.PrefixSize;
 import org.kvorum.api.member.SpaceStatus;
+import org.kvorum.api.member.SpaceStatus.DiskUsage;
 import org.kvorum.api.member.SpaceStatus.Forecast;
 import org.kvorum.api.member.SpaceStatus.Limit;
 import org.kvorum.api.storage.StorageException;
@@ -41,6 +41,7 @@ public final class SpaceMonitor implements AutoCloseable {
     private final Quota quota;
     private final KvStore store;
     private final SpaceMetrics metrics;
+    private final DiskUsageMeter disk;
     private final long startNanos;
     private volatile SpaceStatus status = SpaceStatus.UNKNOWN;
     private volatile boolean closed;
@@ -49,6 +50,8 @@ public final class SpaceMonitor implements AutoCloseable {
     private final Map<Limit, GrowthForecast> growths = new EnumMap<>(Limit.class);
     private Estimate estimate = new Estimate(-ESTIMATE_SECONDS_MAX, 0, 0, List.of());
     private @Nullable SpaceWarning lastWarning;
+    private double usageSeconds = -ESTIMATE_SECONDS_MIN;
+    private long usageFreeBytes;
 
     /** The largest prefixes, with the time, the revision and the size of the data when they were estimated. */
     private record Estimate(double seconds, long revision, long bytes, List<PrefixSize> prefixes) {}
@@ -57,6 +60,10 @@ public final class SpaceMonitor implements AutoCloseable {
         this.runtime = runtime;
         this.quota = quota;
         this.store = store;
+        this.disk = new DiskUsageMeter(
+                runtime.environment().disk(),
+                runtime.options().memberDirectory(),
+                runtime.options().wal().walDirectory());
         this.startNanos = runtime.ticker().nanos();
         this.metrics =
                 new SpaceMetrics(runtime.metrics(), runtime.options().get(Setting.METRICS_WITH_NAMES), () -> status);
@@ -94,8 +101,10 @@ public final class SpaceMonitor implements AutoCloseable {
 
     private void measure(double seconds) {
         var forecasts = forecasts(seconds);
-        var warning = new SpaceStatus(forecasts, List.of())
-                .soonest()
+        var measured = new SpaceStatus(forecasts, List.of(), DiskUsage.UNKNOWN);
+        var usage = diskUsage(
+                seconds, measured.of(Limit.DISK).map(Forecast::freeBytes).orElse(0L));
+        var warning = measured.soonest()
                 .map(forecast -> new SpaceWarning(seconds, forecast))
                 .filter(next -> next.isDueAfter(lastWarning));
         long inUse = quota.backend().sizeInUseBytes();
@@ -103,10 +112,10 @@ public final class SpaceMonitor implements AutoCloseable {
             estimate = new Estimate(seconds, store.revision(), inUse, store.largestPrefixes(PREFIXES));
             metrics.show(estimate.prefixes());
         }
-        status = new SpaceStatus(forecasts, estimate.prefixes());
+        status = new SpaceStatus(forecasts, estimate.prefixes(), usage);
         if (warning.isPresent()) {
             lastWarning = warning.get();
-            warning.get().log(runtime.environment().clock().instant(), estimate.prefixes());
+            warning.get().log(runtime.environment().clock().instant(), status);
         }
     }
 
@@ -129,7 +138,7 @@ public final class SpaceMonitor implements AutoCloseable {
         long heapBytes = quota.heap().limit();
         forecasts.add(forecast(Limit.HEAP, heap, heapBytes, heapBytes - heap.bytes()));
         // Other processes may use the disk, too. Its free bytes are a negative size that grows towards 0.
-        freeDiskBytes().ifPresent(free -> forecasts.add(forecast(Limit.DISK, new Point(seconds, -free), 0, free)));
+        disk.freeBytes().ifPresent(free -> forecasts.add(forecast(Limit.DISK, new Point(seconds, -free), 0, free)));
         return forecasts;
     }
 
@@ -142,10 +151,19 @@ public final class SpaceMonitor implements AutoCloseable {
                 : new Forecast(limit, freeBytes, growth.secondsUntil(limitBytes));
     }
 
-    private OptionalLong freeDiskBytes() {
-        var options = runtime.options();
-        return Stream.of(options.memberDirectory(), options.wal().walDirectory())
-                .flatMapToLong(directory -> runtime.environment().disk().freeBytes(directory).stream())
-                .min();
+    /** Reads the size of each file, so only every ten seconds, and when a hundredth of the free space has changed. */
+    private DiskUsage diskUsage(double seconds, long free) {
+        if (seconds - usageSeconds < ESTIMATE_SECONDS_MIN && Math.abs(free - usageFreeBytes) <= free / 100) {
+            return status.disk();
+        }
+        usageSeconds = seconds;
+        usageFreeBytes = free;
+        try {
+            return disk.usage();
+        } catch (IOException e) {
+            // The watchdog reports a disk that fails.
+            LOG.atDebug().setCause(e).log("failed to measure disk usage");
+            return DiskUsage.UNKNOWN;
+        }
     }
 }

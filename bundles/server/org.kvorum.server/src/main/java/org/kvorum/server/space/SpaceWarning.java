@@ -4,10 +4,10 @@ package org.kvorum.server.space;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.List;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.kv.PrefixSize;
+import org.kvorum.api.member.SpaceStatus;
 import org.kvorum.api.member.SpaceStatus.Forecast;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -40,7 +40,7 @@ record SpaceWarning(double seconds, Forecast forecast) {
                         && INTERVAL_SECONDS <= seconds - last.seconds);
     }
 
-    void log(Instant now, List<PrefixSize> prefixes) {
+    void log(Instant now, SpaceStatus status) {
         LOG.atWarn()
                 .addKeyValue("limit", forecast.limit().label())
                 .addKeyValue("free-bytes", forecast.freeBytes())
@@ -52,21 +52,25 @@ record SpaceWarning(double seconds, Forecast forecast) {
                                 .toString())
                 .addKeyValue(
                         "largest-prefixes",
-                        prefixes.stream().map(SpaceWarning::describe).collect(Collectors.joining("; ")))
-                .addKeyValue("hint", hint())
-                .log("running out of space; the limit will be reached if the data keeps growing");
+                        status.prefixes().stream().map(SpaceWarning::describe).collect(Collectors.joining("; ")))
+                .addKeyValue("hint", hint(status.disk()))
+                .log("running out of space; the limit will be reached if its usage keeps growing");
     }
 
     private static String describe(PrefixSize size) {
         return size.prefix().toStringUtf8() + " " + size.bytes() + " bytes, " + size.historyBytes() + " in history";
     }
 
-    private String hint() {
+    String hint(SpaceStatus.DiskUsage disk) {
+        var others = String.join(", or ", disk.otherRemedies());
+        if (forecast.limit() == SpaceStatus.Limit.DISK && !disk.isDatabaseLarge()) {
+            return "the database uses little of the disk; " + others;
+        }
         return "delete keys, compact the history (see --auto-compaction-retention), or "
                 + switch (forecast.limit()) {
                     case QUOTA -> "raise --quota-backend-bytes";
                     case HEAP -> "restart the member with a larger heap";
-                    case DISK -> "free some disk space";
+                    case DISK -> others;
                 };
     }
 }

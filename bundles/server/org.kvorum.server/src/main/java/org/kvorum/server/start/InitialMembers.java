@@ -88,7 +88,7 @@ public final class InitialMembers {
             return;
         }
         try (var client = parts.transports().securedBy(options.config()).openClient(parts.environment())) {
-            var existing = new RemoteCluster(client, cluster, own).ask(RemoteCluster.INITIAL_MEMBER_TIMEOUT);
+            var existing = new RemoteCluster(client, cluster, own).askAsInitialMember();
             boolean bootstrapped = existing.stream()
                     .flatMap(list -> list.members().stream())
                     .anyMatch(member ->
@@ -112,10 +112,11 @@ public final class InitialMembers {
                                 + " this member; to join an existing cluster it must also list that cluster's members, as"
                                 + " printed by 'member add'");
             }
-            var existing = remote.ask(RemoteCluster.JOINER_TIMEOUT)
+            var existing = remote.askAsJoiner()
                     .orElseThrow(() -> new StartException(
-                            "cannot fetch cluster info from peer urls: none of the members in --initial-cluster is"
-                                    + " reachable at " + String.join(", ", remote.urls())));
+                            "cannot fetch cluster info from peer urls: could not retrieve cluster information from the given"
+                                    + " URLs: none of the members in --initial-cluster is reachable at "
+                                    + String.join(", ", remote.urls())));
             remote.checkVersions();
             return new Result(remote.ownId(existing), existing.clusterId(), BootstrapEntries.NONE, existing.members());
         }

@@ -16,6 +16,7 @@ import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.transport.PeerClient;
+import org.kvorum.concurrent.Futures;
 import org.kvorum.server.settings.ReleaseVersion;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -30,10 +31,10 @@ record RemoteCluster(PeerClient client, InitialCluster configured, MemberInfo ow
     private static final Logger LOG = LoggerFactory.getLogger(RemoteCluster.class);
 
     /** An initial member waits only briefly, because the others may not be there yet. */
-    static final Duration INITIAL_MEMBER_TIMEOUT = Duration.ofSeconds(1);
+    private static final Duration INITIAL_MEMBER_TIMEOUT = Duration.ofSeconds(1);
 
     /** A member that joins cannot start without a response. */
-    static final Duration JOINER_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration JOINER_TIMEOUT = Duration.ofSeconds(5);
 
     /** Returns the peer URLs of the other members. */
     List<String> urls() {
@@ -47,8 +48,27 @@ record RemoteCluster(PeerClient client, InitialCluster configured, MemberInfo ow
      * Requests the member list from all other members in parallel. Returns one of the responses, or empty if there is
      * none.
      */
-    Optional<PeerClient.MemberList> ask(Duration timeout) {
-        return answers(url -> client.members(List.of(url), timeout)).values().stream()
+    Optional<PeerClient.MemberList> askAsInitialMember() {
+        return ask(url -> client.members(List.of(url), INITIAL_MEMBER_TIMEOUT));
+    }
+
+    /** Like {@link #askAsInitialMember}, but warns of each member that does not respond. */
+    Optional<PeerClient.MemberList> askAsJoiner() {
+        return ask(url -> client.members(List.of(url), JOINER_TIMEOUT).whenComplete((list, failure) -> {
+            if (failure != null) {
+                var address = url + "/members";
+                var reason = String.valueOf(Futures.unwrap(failure).getMessage())
+                        .replace("no response from " + url + ": ", "");
+                LOG.atWarn()
+                        .addKeyValue("address", address)
+                        .addKeyValue("error", "Get \"" + address + "\": " + reason)
+                        .log("failed to get cluster response");
+            }
+        }));
+    }
+
+    private Optional<PeerClient.MemberList> ask(Function<String, CompletionStage<PeerClient.MemberList>> query) {
+        return answers(query).values().stream()
                 .filter(list -> !list.members().isEmpty())
                 .findFirst();
     }

@@ -6,10 +6,12 @@ import java.nio.file.Path;
 import java.time.InstantSource;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.BiFunction;
 import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
+import org.kvorum.api.env.CpuDelays;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.DiskFile;
 import org.kvorum.api.env.Environment;
@@ -122,6 +124,11 @@ public final class TrackingEnvironment implements Environment {
     }
 
     @Override
+    public Optional<CpuDelays> cpuDelays() {
+        return environment.cpuDelays();
+    }
+
+    @Override
     public int processors() {
         return environment.processors();
     }
@@ -200,6 +207,11 @@ public final class TrackingEnvironment implements Environment {
         @Override
         public OptionalLong freeBytes(Path directory) {
             return disk.freeBytes(directory);
+        }
+
+        @Override
+        public OptionalLong usedBytes(Path directory) {
+            return disk.usedBytes(directory);
         }
 
         @Override

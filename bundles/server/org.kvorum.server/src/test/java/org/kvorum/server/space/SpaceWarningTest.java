@@ -3,13 +3,27 @@ package org.kvorum.server.space;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.kvorum.api.member.SpaceStatus.DiskUsage;
 import org.kvorum.api.member.SpaceStatus.Forecast;
 import org.kvorum.api.member.SpaceStatus.Limit;
 
 final class SpaceWarningTest {
     private static final SpaceWarning LAST = new SpaceWarning(0, new Forecast(Limit.QUOTA, 1000, 10_000));
+
+    @Test
+    void theHintFollowsFromWhatFillsTheDisk() {
+        var warning = new SpaceWarning(0, new Forecast(Limit.DISK, 1000, 10));
+
+        assertThat(warning.hint(new DiskUsage(1, 10, 1000)))
+                .contains("remove other files")
+                .doesNotContain("keys");
+        assertThat(warning.hint(new DiskUsage(1000, 10, 1)))
+                .contains("delete keys")
+                .doesNotContain("other files");
+    }
 
     @ParameterizedTest
     @CsvSource({

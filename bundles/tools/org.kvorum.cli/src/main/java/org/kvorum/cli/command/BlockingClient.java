@@ -182,6 +182,10 @@ public final class BlockingClient implements AutoCloseable {
         try {
             int attempt = 0;
             for (var failed = attempts.take(); failed.isPresent(); failed = attempts.take()) {
+                if (log.isTerminal()) {
+                    // the error of the command says the same
+                    continue;
+                }
                 warn(
                         "retrying of unary invoker failed",
                         "target",

@@ -58,7 +58,7 @@ public final class Invocation implements AutoCloseable {
         this.inherited = List.copyOf(inherited);
         this.output = new BufferedOutput(execution.streams().output());
         this.errors = new BufferedOutput(execution.streams().errors());
-        this.log = new ClientLog(errors, execution.host()::now);
+        this.log = new ClientLog(errors, execution.host()::now, execution.host().isErrorTerminal());
     }
 
     /** The connections, and the flags after environment variables were applied. */

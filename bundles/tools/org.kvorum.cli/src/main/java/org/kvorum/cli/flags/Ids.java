@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.cli.flags;
 
+import java.util.OptionalLong;
 import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.text.GoQuote;
 
@@ -12,23 +13,16 @@ public final class Ids {
         try {
             return Long.parseLong(text, 16);
         } catch (IllegalArgumentException wrong) {
-            throw invalid("lease", text);
+            throw CommandFailure.badArguments("a lease ID must be a hexadecimal number, not " + GoQuote.quote(text));
         }
     }
 
-    public static long member(String text) {
+    /** Returns the member ID; empty if the text is not one. */
+    public static OptionalLong member(String text) {
         try {
-            if (text.startsWith("+")) {
-                throw invalid("member", text);
-            }
-            return Long.parseUnsignedLong(text, 16);
+            return text.startsWith("+") ? OptionalLong.empty() : OptionalLong.of(Long.parseUnsignedLong(text, 16));
         } catch (IllegalArgumentException wrong) {
-            throw invalid("member", text);
+            return OptionalLong.empty();
         }
-    }
-
-    private static CommandFailure invalid(String owner, String text) {
-        return CommandFailure.badArguments(
-                "a " + owner + " ID must be a hexadecimal number, not " + GoQuote.quote(text));
     }
 }

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import org.kvorum.cli.Values;
-import org.kvorum.cli.text.Suggestions;
+import org.kvorum.text.Suggestions;
 
 /** Parses flags and arguments by the rules of pflag, the library of etcdctl. */
 public final class WordReader {

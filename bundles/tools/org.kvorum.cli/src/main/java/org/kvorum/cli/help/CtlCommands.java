@@ -85,7 +85,7 @@ public final class CtlCommands {
             case "txn" -> TxnCommand.command();
             case "undo" -> UndoCommand.command();
             case "user" -> UserCommand.command();
-            case "version" -> VersionCommand.command();
+            case "version" -> VersionCommand.command("ctl");
             case "watch" -> WatchCommand.command();
             default -> throw new IllegalArgumentException(name);
         };

@@ -14,7 +14,7 @@ import org.kvorum.cli.flags.Flag;
 import org.kvorum.cli.flags.FlagTable;
 import org.kvorum.cli.text.Columns;
 import org.kvorum.cli.text.GoQuote;
-import org.kvorum.cli.text.Suggestions;
+import org.kvorum.text.Suggestions;
 
 /** The help of an executable and of its commands: a summary, the usage, details, examples and a table of the flags. */
 public final class Help {

@@ -17,7 +17,7 @@ public record DiagnosisReply(Diagnosis diagnosis) implements Reply {
 
     @Override
     public void simple(SimplePrinter simple) {
-        simple.line(diagnosis.summary());
+        paragraph(simple, "", diagnosis.summary());
         diagnosis.backup().ifPresent(simple::line);
         if (!diagnosis.members().isEmpty()) {
             simple.line("").output().text(table().framed());
@@ -47,7 +47,7 @@ public record DiagnosisReply(Diagnosis diagnosis) implements Reply {
     @Override
     public Table table() {
         return new Table(
-                List.of("member", "id", "role", "state", "version", "revision", "db size"),
+                List.of("member", "id", "role", "state", "version", "build", "revision", "db size"),
                 diagnosis.members().stream().map(this::row).toList());
     }
 
@@ -59,6 +59,7 @@ public record DiagnosisReply(Diagnosis diagnosis) implements Reply {
                 new DiagnosisFields(diagnosis).role(member),
                 DiagnosisFields.word(member.condition()),
                 seen.map(Observation::version).orElse(UNKNOWN),
+                seen.map(Observation::build).filter(build -> !build.isEmpty()).orElse(UNKNOWN),
                 seen.map(own -> Long.toString(own.status().revision())).orElse(UNKNOWN),
                 seen.map(own -> HumanSize.of(own.status().dbSizeBytes())).orElse(UNKNOWN));
     }

@@ -25,7 +25,7 @@ class FlagVariablesTest {
     }
 
     private String warnings(Map<String, String> variables) {
-        var log = new ClientLog(new BufferedOutput(errors), () -> Instant.EPOCH);
+        var log = new ClientLog(new BufferedOutput(errors), () -> Instant.EPOCH, false);
         new FlagVariables(List.of(), Set.of(), log).apply(new Values(Map.of(), Set.of()), variables);
         return errors.toString(StandardCharsets.UTF_8);
     }

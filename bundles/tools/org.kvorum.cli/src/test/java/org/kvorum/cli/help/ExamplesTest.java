@@ -41,6 +41,7 @@ final class ExamplesTest {
     private static final String LEASE = "694d9b1f4c2a0d17";
 
     private static final String MEMBER = "8e9e05c52164694d";
+    private static final String MEMBER_NAME = "m2";
 
     /** Commands that need authentication, a second member or a running downgrade: the server may refuse them. */
     private static final List<String> REFUSABLE =
@@ -116,6 +117,7 @@ final class ExamplesTest {
     private void run(Line line, TestMember member, String example, boolean refusable) {
         List<String> words = line.words().stream()
                 .map(word -> word.equals(MEMBER) ? member.id() : word)
+                .map(word -> word.equals(MEMBER_NAME) ? "default" : word)
                 .map(word -> word.endsWith(".db") ? directory.resolve(word).toString() : word)
                 .toList();
         var output = new ByteArrayOutputStream();

@@ -22,9 +22,17 @@ import java.util.stream.Stream;
 public record Distribution(Path home, List<Path> bundles, List<Path> platform) {
     /** Reads a directory with the subdirectories {@code backup, bin, bundle, conf, lib, platform}. */
     public static Distribution in(Path home) throws IOException {
-        var platform = home.resolve("platform");
-        return new Distribution(
-                home, jars(home.resolve("bundle")), Files.isDirectory(platform) ? jars(platform) : List.of());
+        return in(home, System.getProperty("os.arch"));
+    }
+
+    /** On ARM64, the fragments in {@code lib/aarch64} replace those with native code for x86-64. */
+    static Distribution in(Path home, String architecture) throws IOException {
+        var bundles = new ArrayList<>(jars(home.resolve("bundle")));
+        if (architecture.equals("aarch64")) {
+            bundles.removeIf(jar -> jar.toString().endsWith("-linux-x86_64.jar"));
+            bundles.addAll(jarsIfPresent(home.resolve("lib/aarch64")));
+        }
+        return new Distribution(home, List.copyOf(bundles), jarsIfPresent(home.resolve("platform")));
     }
 
     /**
@@ -32,7 +40,10 @@ public record Distribution(Path home, List<Path> bundles, List<Path> platform) {
      * starts do not open them.
      */
     List<Path> backup() throws IOException {
-        var directory = home.resolve("backup");
+        return jarsIfPresent(home.resolve("backup"));
+    }
+
+    private static List<Path> jarsIfPresent(Path directory) throws IOException {
         return Files.isDirectory(directory) ? jars(directory) : List.of();
     }
 

@@ -61,7 +61,7 @@ public final class OsgiContainer {
     /** Starts the platform: operators need it most when a member cannot join its cluster. */
     private Runnable whileNotReady = () -> {};
 
-    /** Whether a component has requested the exit, and not a signal. */
+    /** Whether a component has requested the exit. */
     private final AtomicBoolean exiting = new AtomicBoolean();
 
     /** Whether the process is exiting, for any reason. */
@@ -90,8 +90,12 @@ public final class OsgiContainer {
         this.listener = listener;
     }
 
-    /** Runs until the framework is stopped by a signal, by a component or from inside. */
-    public void run() throws BundleException, IOException, InterruptedException {
+    /**
+     * Runs until the framework has stopped.
+     *
+     * @return whether the process is exiting; {@code false} if a bundle has only stopped the framework
+     */
+    public boolean run() throws BundleException, IOException, InterruptedException {
         try {
             var framework = start();
             while (!ready.get() && isRunning(framework, POLL_MILLIS)) {
@@ -105,6 +109,7 @@ public final class OsgiContainer {
                 throw e;
             }
         }
+        return stopping.get();
     }
 
     private static boolean isRunning(Framework framework, long waitMillis) throws InterruptedException {
@@ -331,9 +336,9 @@ public final class OsgiContainer {
     private void stop(Framework framework, CacheSlot slot) {
         stopping.set(true);
         platform.stop();
-        if (!exiting.get()) {
-            LOG.info("received signal; shutting down");
-        }
+        StopSignal.received()
+                .ifPresent(signal ->
+                        LOG.atInfo().addKeyValue("signal", signal.description()).log("received signal; shutting down"));
         listener.stopping();
         try {
             if (GracefulShutdown.run(framework, GracefulShutdown.timeoutMillis(config.get(Setting.ELECTION_TIMEOUT)))) {

@@ -38,4 +38,15 @@ class DistributionTest {
         new JarOutputStream(Files.newOutputStream(path), manifest).close();
         return path;
     }
+
+    @Test
+    void eachArchitectureGetsItsOwnNativeCode(@TempDir Path root) throws Exception {
+        var common =
+                Files.createFile(Files.createDirectories(root.resolve("bundle")).resolve("a.jar"));
+        var x86 = Files.createFile(root.resolve("bundle/b-linux-x86_64.jar"));
+        var arm = Files.createFile(
+                Files.createDirectories(root.resolve("lib/aarch64")).resolve("b-linux-aarch_64.jar"));
+        assertThat(Distribution.in(root, "amd64").bundles()).containsExactly(common, x86);
+        assertThat(Distribution.in(root, "aarch64").bundles()).containsExactly(common, arm);
+    }
 }

@@ -3,7 +3,6 @@ package org.kvorum.proxy.grpc;
 
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 import org.kvorum.cli.Values;
 import org.kvorum.cli.flags.Flag;
 import org.kvorum.cli.flags.Kind;
@@ -36,8 +35,9 @@ record ListenOptions(Values flags) {
                     .taking("YEARS"),
             Flag.text("data-dir", "default.proxy", "directory of that certificate")
                     .taking("DIRECTORY"),
-            Flag.text(
+            Flag.of(
                             "listen-cipher-suites",
+                            Kind.LIST,
                             "",
                             "allowed cipher suites, separated by commas; by default those of the JDK")
                     .taking("NAMES"),
@@ -73,7 +73,7 @@ record ListenOptions(Values flags) {
                                 + flags.text("trusted-ca-file")
                                 + flags.text("client-crl-file"))
                         .isEmpty();
-        var suites = Stream.of(flags.text("listen-cipher-suites").split(",", -1))
+        var suites = flags.list("listen-cipher-suites").stream()
                 .map(String::strip)
                 .filter(name -> !name.isEmpty())
                 .toList();

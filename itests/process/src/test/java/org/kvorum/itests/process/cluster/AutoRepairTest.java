@@ -86,6 +86,13 @@ class AutoRepairTest {
         long writes = writer.get();
         assertThat(Asked.count(lost, "load/")).isPositive().isEqualTo(writes);
         assertWhole();
+        var ended = "\"the repair of a member has ended\",\"member-name\":\"" + lost.name() + "\"";
+        var leader = await(
+                "the end of the repair in the leader's log",
+                () -> others.stream().filter(other -> other.hasLogged(ended)).findAny());
+        assertThat(leader.hasLogged("a member is being repaired")).isTrue();
+        assertThat(leader.hasLogged("\"remote-peer-name\":\"" + lost.name() + "\""))
+                .isTrue();
     }
 
     @Test

@@ -294,7 +294,7 @@ final class ConsoleClusterTest {
         cluster.member(2).kill();
         await("the lost majority", () -> Optional.of(page.data("health"))
                 .filter(health -> health.get("verdict").getAsString().equals("quorum-lost")));
-        awaitEvent(page, "m1 lost its leader", before);
+        awaitEvent(page, "No leader (seen by m1)", before);
     }
 
     /** Waits until the console and {@code kvorumctl doctor} agree, and returns the response of the console. */

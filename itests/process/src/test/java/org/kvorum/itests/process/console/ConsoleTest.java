@@ -126,7 +126,9 @@ final class ConsoleTest {
 
         leader.kill();
         browser.find(part(leader), "Down");
-        browser.find("#verdict", "The cluster is available, but needs attention.");
+        browser.find(".hero.bad #verdict", leader.name() + " (the former leader) is down.");
+        browser.find(".ring", "2/3");
+        browser.find(".event-log", leader.name() + ", the leader, became unreachable");
         browser.find("[data-tile='Failures tolerated'] .large", "0");
         browser.find(".notice", leader.name());
         var next = cluster.awaitLeader();

@@ -49,7 +49,7 @@ final class ChartLife {
     private void withoutTls() throws IOException, InterruptedException {
         var release = new Release(plane, "kvorum", "monitoring.dashboard=true", List.of());
         plane.growTo(2);
-        release.apply("storage.whenDeleted=Delete");
+        release.apply("persistentVolumeClaimRetentionPolicy.whenDeleted=Delete");
         await("two initial members wait for the third, which has no node", () -> assertThat(
                         List.of("kvorum-0", "kvorum-1", "kvorum-2"))
                 .filteredOn(name -> kubelet.log(name).contains("they have no data; waiting for kvorum-"))
@@ -89,15 +89,17 @@ final class ChartLife {
                         "--key",
                         client.keyFile().toString()));
         defineCertificates();
-        release.apply("replicas=1");
+        release.apply("replicaCount=1");
         issueCertificates();
         awaitHealthy("one member", release, 1);
         scale(release, 3);
         scale(release, 5);
         scale(release, 3);
-        assertThat(release.tryToApply("replicas=1").output()).contains("set replicas to at least 2");
+        assertThat(release.tryToApply("replicaCount=1").output()).contains("set replicaCount to at least 2");
         assertThat(release.tryToApply("clusterDomain=other").output())
                 .contains("the URLs of the members cannot change");
+        assertThat(release.tryToApply("fullnameOverride=other").output())
+                .contains("the name of the cluster cannot change");
         restart(release);
         evict(release);
         deleteVolume(release);
@@ -109,7 +111,7 @@ final class ChartLife {
 
     private void scale(Release release, int replicas) throws IOException, InterruptedException {
         var before = release.pods();
-        release.apply("replicas=" + replicas);
+        release.apply("replicaCount=" + replicas);
         awaitHealthy("from " + before.size() + " to " + replicas + " members", release, replicas);
         var after = release.pods();
         before.keySet().retainAll(after.keySet());
@@ -119,7 +121,8 @@ final class ChartLife {
     private void restart(Release release) throws IOException, InterruptedException {
         var voters = release.voters();
         var pods = release.pods();
-        release.apply("podAnnotations.restart=once");
+        // Kubernetes would reject the change if the label were in a selector or in a volume claim.
+        release.apply("commonLabels.restart=once");
         awaitNew(release, pods);
         awaitHealthy("a rolling restart", release, 3);
         assertThat(release.voters()).isEqualTo(voters);

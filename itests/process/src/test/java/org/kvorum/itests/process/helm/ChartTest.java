@@ -4,14 +4,20 @@ package org.kvorum.itests.process.helm;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -62,14 +68,16 @@ final class ChartTest {
         var version = Pattern.compile("(?m)^  <version>(.*)</version>$")
                 .matcher(Files.readString(Programs.ROOT.resolve("pom.xml")));
         assertThat(version.find()).isTrue();
-        assertThat(render("replicas=3")).contains("image: \"kvorum:" + version.group(1) + "\"");
+        assertThat(render("replicaCount=3")).contains("image: \"kvorum:" + version.group(1) + "\"");
     }
 
     @ParameterizedTest
     @ValueSource(
             strings = {
-                "replicas=0",
-                "replicaCount=3",
+                "replicaCount=0",
+                "replicas=3",
+                "image.digest=latest",
+                "pdb.minAvailable=most",
                 "antiAffinity=hard",
                 "tls.peer.issuerRef.nme=ca",
                 "backup.retention.age=30d",
@@ -85,12 +93,94 @@ final class ChartTest {
     @CsvSource({
         "backup.restoreIfEmpty=true, need backup.target",
         "'backup.target=s3://b,backup.recipients={age1a},backup.restoreIfEmpty=true', need backup.identitySecretName",
-        "serviceAccount.annotations.role=arn, needs serviceAccount.create"
+        "serviceAccount.annotations.role=arn, needs serviceAccount.create",
+        "'persistence.enabled=false,replicaCount=2', lose their quorum permanently",
+        "pdb.maxUnavailable=2, eviction of 2 of 3 members",
+        "pdb.maxUnavailable=34%, eviction of 2 of 3 members",
+        "'pdb.minAvailable=2,replicaCount=5', eviction of 3 of 5 members",
+        "'pdb.minAvailable=2,pdb.maxUnavailable=1', set only one"
     })
     void valuesThatCannotWorkAreRefused(String values, String reason) throws Exception {
         var result = Programs.call(List.of("helm", "template", Programs.CHART, "--set", values));
         assertThat(result.status()).isNotZero();
         assertThat(result.output()).contains(reason);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            image.registry=r.example,image.tag=v1 | image: "r.example/kvorum:v1"
+            image.registry=r.example,global.imageRegistry=g.example,image.tag=v1 | image: "g.example/kvorum:v1"
+            image.tag=v1,image.digest=sha256:0a | image: "kvorum@sha256:0a"
+            global.imagePullSecrets={g},image.pullSecrets[0].name=i | imagePullSecrets: - name: "g" - name: "i"
+            nameOverride=db | serviceName: a-db-members
+            nameOverride=db | matchLabels: app.kubernetes.io/name: "db"
+            fullnameOverride=db,replicaCount=1 | members: "db-0=http://db-0.db-members.default.svc.cluster.local:2380"
+            fullnameOverride=db,monitoring.podMonitor=true | replacement: "kvorum/default/db"
+            persistence.size=1Gi | storage: 1Gi
+            persistence.storageClass=ssd,global.defaultStorageClass=g | storageClassName: "ssd"
+            persistence.storageClass=- | storageClassName: ""
+            global.defaultStorageClass=g | storageClassName: "g"
+            persistence.labels.a=b,persistence.annotations.c=d | name: data labels: a: b annotations: c: d
+            persistence.enabled=false | - name: data emptyDir: {}
+            affinity.nodeAffinity.a=b | affinity: nodeAffinity: a: b podAntiAffinity: preferred
+            affinity.podAntiAffinity.a=b | affinity: podAntiAffinity: a: b containers:
+            securityContext.runAsUser=7 | readOnlyRootFilesystem: true runAsUser: 7
+            pdb.create=true | maxUnavailable: 1
+            pdb.maxUnavailable=0 | maxUnavailable: 0
+            pdb.minAvailable=51% | minAvailable: 51%
+            pdb.maxUnavailable=2,replicaCount=5 | maxUnavailable: 2
+            networkPolicy.enabled=true | - ports: [{port: 2379}, {port: 2380}] from: - podSelector: {"matchLabels"
+            networkPolicy.allowExternal=false | [{port: 2379}] from: - podSelector: {matchLabels: {"a-kvorum-client"
+            """)
+    void customaryValuesHaveTheirEffect(String values, String expected) throws Exception {
+        assertThat(render(values)).containsIgnoringWhitespaces(expected);
+    }
+
+    @Test
+    void optionalObjectsCanBeLeftOut() throws Exception {
+        assertThat(render("pdb.create=false,networkPolicy.enabled=false,persistence.enabled=false"))
+                .doesNotContain("PodDisruptionBudget", "NetworkPolicy", "volumeClaimTemplates");
+    }
+
+    @Test
+    void commonMetadataIsOnEveryObjectAndPodAndNowhereElse() throws Exception {
+        var all = render("commonLabels.team=red,commonAnnotations.owner=blue,tls.peer.issuerRef.name=ca,"
+                + "monitoring.podMonitor=true,monitoring.alerts=true,monitoring.dashboard=true," + BACKUP);
+        for (var object : all.substring(all.indexOf("# Source")).split("\n---\n", -1)) {
+            var indents = object.contains("kind: StatefulSet") ? List.of(4, 8) : List.of(4);
+            for (var entry : List.of("team: red", "owner: blue")) {
+                assertThat(object.lines().filter(line -> line.contains(entry)).map(line -> line.indexOf(entry)))
+                        .as(object)
+                        .containsExactlyElementsOf(indents);
+            }
+        }
+    }
+
+    @Test
+    void theReadmeListsEveryValueWithItsDefault(@TempDir Path chart) throws Exception {
+        // Helm is the YAML parser.
+        for (var file : List.of("Chart.yaml", "values.yaml")) {
+            Files.copy(Path.of(Programs.CHART, file), chart.resolve(file));
+        }
+        Files.writeString(Files.createDirectory(chart.resolve("templates")).resolve("a.yaml"), "{{ toJson .Values }}");
+        var output = Programs.run("helm", "template", chart.toString());
+        var defaults = new TreeMap<String, String>();
+        flatten("", JsonParser.parseString(output.substring(output.indexOf('{'))), defaults);
+        // Helm may drop a null.
+        defaults.putIfAbsent("backup.retention.count", "null");
+        var listed = Pattern.compile("(?m)^\\| `(\\S+)` \\| `(\\S+)` \\| \\S")
+                .matcher(Files.readString(Path.of(Programs.CHART, "README.md")))
+                .results()
+                .collect(Collectors.toMap(row -> row.group(1), row -> row.group(2)));
+        assertThat(listed).containsExactlyInAnyOrderEntriesOf(defaults);
+    }
+
+    private static void flatten(String path, JsonElement value, Map<String, String> leaves) {
+        if (value instanceof JsonObject object && !object.isEmpty()) {
+            object.asMap().forEach((name, field) -> flatten(path + "." + name, field, leaves));
+        } else {
+            leaves.put(path.substring(1), value.toString());
+        }
     }
 
     @Test
@@ -110,7 +200,7 @@ final class ChartTest {
                         "secretRef: {name: \"s3\"}",
                         "serviceAccountName: \"a-kvorum\"",
                         "role: arn");
-        assertThat(render("replicas=3")).doesNotContain("backup", "restore", "serviceAccountName", "envFrom");
+        assertThat(render("replicaCount=3")).doesNotContain("backup", "restore", "serviceAccountName", "envFrom");
     }
 
     @Test

@@ -37,7 +37,7 @@ public final class DoctorCommand {
                 Manual.of("doctor", "", "Diagnose the cluster and recommend actions")
                         .details("""
                                 Queries every member, even without a quorum, and changes nothing. Checks members,
-                                repairs, disks, network, clocks, certificates, versions and space.
+                                repairs, CPU, disks, network, clocks, certificates, versions and space.
 
                                 Exit codes: 0 healthy, 10 works but needs attention, 11 cannot accept writes,
                                 12 quorum is lost, 2 no endpoint returned the member list.

@@ -11,7 +11,6 @@ import org.kvorum.cli.command.Invocation;
 import org.kvorum.cli.command.Manual;
 import org.kvorum.cli.command.Subcommand;
 import org.kvorum.cli.flags.Consistency;
-import org.kvorum.cli.flags.Ids;
 import org.kvorum.cli.reply.MemberListReply;
 import org.kvorum.cli.reply.MembersReply;
 import org.kvorum.cli.text.Hex;
@@ -56,17 +55,20 @@ public final class MemberCommand {
                         text("peer-urls", "", "peer URLs of the member").taking("URL,..."),
                         flag("learner", "add it as a non-voting learner")),
                 Subcommand.of(
-                        Manual.of("promote", "ID", "Promote a learner to a voting member")
-                                .examples("kvorumctl member promote 8e9e05c52164694d"),
+                        Manual.of("promote", MemberArgument.NAME, "Promote a learner to a voting member")
+                                .examples("kvorumctl member promote m2"),
                         MemberCommand::promote),
                 Subcommand.of(
-                        Manual.of("update", "ID", "Change the peer URLs of a member")
-                                .examples("kvorumctl member update 8e9e05c52164694d --peer-urls http://10.0.0.9:2380"),
+                        Manual.of("update", MemberArgument.NAME, "Change the peer URLs of a member")
+                                .examples("kvorumctl member update m2 --peer-urls http://10.0.0.9:2380"),
                         MemberCommand::update,
                         text("peer-urls", "", "peer URLs of the member").taking("URL,...")),
                 Subcommand.of(
-                        Manual.of("remove", "ID", "Remove a member")
-                                .examples("kvorumctl member remove 8e9e05c52164694d"),
+                        Manual.of("remove", MemberArgument.NAME, "Remove a member")
+                                .examples("""
+                                        kvorumctl member remove m2
+                                        kvorumctl member remove 8e9e05c52164694d
+                                        """),
                         MemberCommand::remove));
     }
 
@@ -79,7 +81,7 @@ public final class MemberCommand {
     }
 
     private static int remove(Invocation call) {
-        long id = id(call);
+        long id = MemberArgument.id(call);
         var request = MemberRemoveRequest.newBuilder().setID(id).build();
         var response = call.ask(ApiMethod.MEMBER_REMOVE, MemberRemoveResponse.parser(), request);
         call.show(MembersReply.of(
@@ -91,7 +93,7 @@ public final class MemberCommand {
     }
 
     private static int promote(Invocation call) {
-        long id = id(call);
+        long id = MemberArgument.id(call);
         var request = MemberPromoteRequest.newBuilder().setID(id).build();
         var response = call.ask(ApiMethod.MEMBER_PROMOTE, MemberPromoteResponse.parser(), request);
         call.show(MembersReply.of(
@@ -103,11 +105,10 @@ public final class MemberCommand {
     }
 
     private static int update(Invocation call) {
-        long id = id(call);
-        var request = MemberUpdateRequest.newBuilder()
-                .setID(id)
-                .addAllPeerURLs(peerUrls(call))
-                .build();
+        var urls = peerUrls(call);
+        long id = MemberArgument.id(call);
+        var request =
+                MemberUpdateRequest.newBuilder().setID(id).addAllPeerURLs(urls).build();
         var response = call.ask(ApiMethod.MEMBER_UPDATE, MemberUpdateResponse.parser(), request);
         call.show(MembersReply.of(
                 response,
@@ -115,10 +116,6 @@ public final class MemberCommand {
                 response.getMembersList(),
                 told(id, "updated in", response.getHeader())));
         return 0;
-    }
-
-    private static long id(Invocation call) {
-        return Ids.member(call.only("ID"));
     }
 
     static List<String> peerUrls(Invocation call) {

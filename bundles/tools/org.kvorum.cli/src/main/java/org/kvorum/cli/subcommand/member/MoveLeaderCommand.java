@@ -7,7 +7,6 @@ import org.kvorum.cli.command.CommandHandler;
 import org.kvorum.cli.command.Invocation;
 import org.kvorum.cli.command.Manual;
 import org.kvorum.cli.command.Subcommand;
-import org.kvorum.cli.flags.Ids;
 import org.kvorum.cli.reply.ConfirmationReply;
 import org.kvorum.cli.text.Hex;
 import org.kvorum.proto.etcdserverpb.MoveLeaderRequest;
@@ -20,10 +19,10 @@ public final class MoveLeaderCommand implements CommandHandler {
     /** Returns the command. */
     public static Subcommand command() {
         return Subcommand.of(
-                Manual.of("move-leader", "ID", "Transfer leadership to another member")
+                Manual.of("move-leader", MemberArgument.NAME, "Transfer leadership to another member")
                         .details("One of the --endpoints has to be the current leader.")
                         .examples("""
-                                kvorumctl move-leader 8e9e05c52164694d
+                                kvorumctl move-leader m2
                                 kvorumctl --endpoints n1:2379,n2:2379,n3:2379 move-leader 8e9e05c52164694d
                                 """),
                 new MoveLeaderCommand());
@@ -31,7 +30,7 @@ public final class MoveLeaderCommand implements CommandHandler {
 
     @Override
     public int run(Invocation call) {
-        long target = Ids.member(call.only("ID"));
+        long target = MemberArgument.id(call);
         for (String endpoint : call.client().endpoints()) {
             StatusResponse status = call.client()
                     .askOne(endpoint, ApiMethod.STATUS, StatusResponse.parser(), StatusRequest.getDefaultInstance());

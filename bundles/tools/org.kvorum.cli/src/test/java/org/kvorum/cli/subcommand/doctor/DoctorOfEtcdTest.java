@@ -80,7 +80,9 @@ final class DoctorOfEtcdTest {
         var ctl = new Ctl(start(program));
         ctl.runUntil("OK", "put", "kept", "yes");
         ctl.runUntil("Failure tolerance: 1 (", "doctor", "--hashes");
-        assertThat(ctl.output()).doesNotContain("CRITICAL", "auto-repair", "(access", "(clock");
+        assertThat(ctl.output())
+                .contains(" etcd │")
+                .doesNotContain("Kvorum 0", "CRITICAL", "auto-repair", "(access", "(clock");
 
         ctl.runUntil("database space exceeded", "put", "large", "x".repeat(200_000));
         assertThat(ctl.runUntil("The NOSPACE alarm is active for e0", "doctor")).isEqualTo(11);

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.auth.Caller;
+import org.kvorum.api.member.KvorumBuild;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.cli.CommandFailure;
 import org.kvorum.command.PutRequest;
@@ -56,10 +57,12 @@ final class DoctorTest {
         var survivor = servers.get(0).config().clientUrls(url(0));
         assertThat(ctl.runUntil("OK", "put", "kept", "yes")).isZero();
         ctl.runUntil("\"failuresTolerated\":1", "doctor", "--hashes", "-w", "json");
-        assertThat(ctl.output()).contains("--auto-repair is off on m1, m2, m3").doesNotContain("critical");
+        assertThat(ctl.output())
+                .contains("--auto-repair is off on m1, m2, m3", "\"build\":\"Kvorum " + KvorumBuild.CURRENT.text())
+                .doesNotContain("critical");
 
         servers.get(2).kill();
-        assertThat(ctl.runUntil("but needs attention. Failure tolerance: 0 (", "doctor"))
+        assertThat(ctl.runUntil("causes quorum loss. Failure tolerance: 0 (", "doctor"))
                 .isEqualTo(10);
         assertThat(ctl.output()).contains("WARNING (member, m3) Unreachable");
         assertThat(ctl.run("yes\n", "doctor", "--recover")).isOne();

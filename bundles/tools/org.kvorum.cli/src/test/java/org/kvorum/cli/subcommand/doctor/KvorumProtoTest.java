@@ -23,6 +23,7 @@ import org.kvorum.api.kv.PrefixSize;
 import org.kvorum.api.member.BackupRange;
 import org.kvorum.api.member.BackupStatus;
 import org.kvorum.api.member.Inspection;
+import org.kvorum.api.member.KvorumBuild;
 import org.kvorum.api.member.MaintenanceStatus;
 import org.kvorum.api.member.MemberEvent;
 import org.kvorum.api.member.MemberFault;
@@ -33,6 +34,7 @@ import org.kvorum.api.member.RepairStatus;
 import org.kvorum.api.member.Replacement;
 import org.kvorum.api.member.RevisionTimes;
 import org.kvorum.api.member.SpaceStatus;
+import org.kvorum.api.member.StepProgress;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.KeyRange;
 import org.kvorum.embed.KvorumConfig;
@@ -55,6 +57,7 @@ final class KvorumProtoTest {
     private static final String REPORT_TEXT = """
             member_id: 18446744073709551615 state: BACKOFF detail: 'd' term: 2 applied_index: 3 revision: 4
             db_size_in_use_bytes: 5 cluster_id: 6 forced_out: 10 defragmentation: WAITING write_latency_ms: 11
+            snapshot_received_bytes: 13 snapshot_size_bytes: 14 step_error: 'e'
             replacements {key: 8 value {voter: true repairs: 12 time_seconds: 9}} pending_replacements
             """ + MEMBER_TEXT;
     private static final List<String> FLAGS =
@@ -77,6 +80,11 @@ final class KvorumProtoTest {
 
                 var inspected = stub.inspect(InspectRequest.getDefaultInstance());
                 assertThat(inspected.getJoined()).isTrue();
+                assertThat(Inspection.decode(Bytes.wrap(inspected.toByteArray()))
+                                .build()
+                                .orElseThrow()
+                                .version())
+                        .matches("\\d+\\.\\d+\\.\\d+.*");
                 assertThat(inspected.getMembers(0).getID()).isEqualTo(header.getMemberId());
                 assertThat(inspected.getStatus().getRevision()).isEqualTo(header.getRevision());
                 assertThat(inspected.getBackup().getTarget()).startsWith("file:");
@@ -112,7 +120,8 @@ final class KvorumProtoTest {
                 new RepairStatus(true, Map.of(3L, report("blank", 0)), List.of("q")),
                 new SpaceStatus(
                         List.of(new SpaceStatus.Forecast(SpaceStatus.Limit.DISK, 5, 6)),
-                        List.of(new PrefixSize(Bytes.utf8("/a/"), 7, 3))),
+                        List.of(new PrefixSize(Bytes.utf8("/a/"), 7, 3)),
+                        new SpaceStatus.DiskUsage(21, 22, 23)),
                 new BackupStatus(
                         "t",
                         "l",
@@ -124,14 +133,16 @@ final class KvorumProtoTest {
                 List.of(new MemberEvent(Instant.ofEpochMilli(99), "k", "a", "t", true)),
                 4,
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                Optional.of(new KvorumBuild("v", "c")));
 
         assertSame(inspection, """
                 time_ms: 1 joined: true fault {corrupt: true reason: 'r'} last_index: 17 members %s max_learners: 4
                 repairs {enabled: true reports {key: 3 value {%s blank: true}} quarantined: 'q'}
-                events {time_ms: 99 kind: 'k' action: 'a' text: 't' warning: true}
+                events {time_ms: 99 kind: 'k' action: 'a' text: 't' warning: true} build {version: 'v' commit: 'c'}
                 space {forecasts {limit: DISK free_bytes: 5 seconds_until_full: 6}
-                       prefixes {prefix: '/a/' size_bytes: 7 history_bytes: 3}}
+                       prefixes {prefix: '/a/' size_bytes: 7 history_bytes: 3}
+                       disk_database_bytes: 21 disk_wal_bytes: 22 disk_other_bytes: 23}
                 backup {target: 't' timeline: 'l' writing: true lag_ms: 15 last_snapshot_ms: 16
                         last_verification_ms: 18 problems: 'p'}
                 """.formatted(MEMBER_TEXT, REPORT_TEXT));
@@ -139,15 +150,16 @@ final class KvorumProtoTest {
 
     @Test
     void everyFieldForPeersHasItsNumber() throws Exception {
-        var status = new MemberStatus(1, 2, 3, 4, true, 5, 6, 7, "3.7.0", "3.6.0", 8, 9, -1, List.of());
+        var status = new MemberStatus(1, 2, 3, 4, true, 5, 6, 7, "3.7.0", "3.6.0", 8, 9, -1, List.of(), 10);
         for (var flag : FLAGS) {
             assertSame(Inspection.forPeers(Optional.of(status), Optional.of(report(flag, 7))), """
                     status {member_id: 1 cluster_id: 2 term: 3 leader: 4 learner: true committed_index: 5
                             applied_index: 6 revision: 7 cluster_version: '3.7.0' storage_version: '3.6.0'
-                            db_size_bytes: 8 db_size_in_use_bytes: 9 quota_bytes: -1}
+                            db_size_bytes: 8 db_size_in_use_bytes: 9 quota_bytes: -1 leader_priority: 10}
                     report {%s token_checksum: 7 %s: true} repairs {} space {} backup {}
+                    build {version: '%s' commit: '%s'}
                     """.formatted(
-                            REPORT_TEXT, flag));
+                            REPORT_TEXT, flag, KvorumBuild.CURRENT.version(), KvorumBuild.CURRENT.commit()));
         }
     }
 
@@ -165,6 +177,7 @@ final class KvorumProtoTest {
                 BackupStatus.OFF,
                 List.of(),
                 0,
+                Optional.empty(),
                 Optional.empty(),
                 Optional.empty());
 
@@ -223,7 +236,8 @@ final class KvorumProtoTest {
                         MaintenanceStatus.Defragmentation.WAITING,
                         flag.equals("has_free_space"),
                         11,
-                        flag.equals("declines_leadership")));
+                        flag.equals("declines_leadership")),
+                new StepProgress(13, 14, "e"));
     }
 
     private static void assertSame(Inspection inspection, String text) throws Exception {

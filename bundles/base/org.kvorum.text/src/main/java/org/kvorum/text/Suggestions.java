@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.cli.text;
+package org.kvorum.text;
 
 import java.util.Collection;
 import java.util.Comparator;
@@ -19,22 +19,32 @@ public final class Suggestions {
      * @param dashes stand before each name
      */
     public static String of(String word, Collection<String> names, String dashes) {
-        String typed = word.toLowerCase(Locale.ROOT);
-        List<String> longer =
-                names.stream().filter(name -> name.startsWith(typed)).sorted().toList();
-        List<String> near = longer.isEmpty() ? nearest(typed, names) : longer;
-        return near.isEmpty() ? "" : ", did you mean " + dashes + String.join(" or " + dashes, near) + "?";
+        String question = question(word, names, dashes);
+        return question.isEmpty() ? "" : ", " + question;
     }
 
-    private static List<String> nearest(String typed, Collection<String> names) {
+    /** Like {@link #of}, without the comma and the space. */
+    public static String question(String word, Collection<String> names, String dashes) {
+        String typed = word.toLowerCase(Locale.ROOT);
+        List<String> longer = names.stream()
+                .filter(name -> name.toLowerCase(Locale.ROOT).startsWith(typed))
+                .sorted()
+                .toList();
+        List<String> near = longer.isEmpty() ? nearest(typed, names) : longer;
+        return near.isEmpty() ? "" : "did you mean " + dashes + String.join(" or " + dashes, near) + "?";
+    }
+
+    /** Returns the names that differ least from a word, in at most two letters; ignores case. Sorted. */
+    public static List<String> nearest(String word, Collection<String> names) {
+        String typed = word.toLowerCase(Locale.ROOT);
         int least = names.stream()
-                .map(name -> distance(typed, name))
+                .map(name -> distance(typed, name.toLowerCase(Locale.ROOT)))
                 .min(Comparator.naturalOrder())
                 .orElse(Integer.MAX_VALUE);
         return least > Math.min(DISTANCE_MAX, typed.length() - 1)
                 ? List.of()
                 : names.stream()
-                        .filter(name -> distance(typed, name) == least)
+                        .filter(name -> distance(typed, name.toLowerCase(Locale.ROOT)) == least)
                         .sorted()
                         .toList();
     }

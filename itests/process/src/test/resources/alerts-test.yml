@@ -1,0 +1,73 @@
+# SPDX-License-Identifier: Apache-2.0
+# For "promtool test rules". Each case lists all alerts that fire after 20 minutes.
+rule_files: [../../../../../distro/monitoring/prometheus-alerts.yml]
+tests:
+  - name: other targets cause no alert, even in the job of the members
+    interval: 1m
+    input_series:
+      - {series: 'up{job="kvorum", instance="a"}', values: 1+0x30}
+      - {series: 'etcd_server_has_leader{job="kvorum", instance="a"}', values: 1+0x30}
+      - {series: 'process_open_fds{job="kvorum", instance="a"}', values: 1+0x30}
+      - {series: 'process_max_fds{job="kvorum", instance="a"}', values: 100+0x30}
+      - {series: 'process_open_fds{job="kvorum", instance="sidecar"}', values: 99+0x30}
+      - {series: 'process_max_fds{job="kvorum", instance="sidecar"}', values: 100+0x30}
+      - {series: 'process_open_fds{job="node", instance="a"}', values: 99+0x30}
+      - {series: 'process_max_fds{job="node", instance="a"}', values: 100+0x30}
+      - {series: 'up{job="node", instance="b"}', values: 0+0x30}
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: []
+  - name: a member is down, and another has no leader and few file descriptors
+    interval: 1m
+    input_series:
+      - {series: 'up{job="kube-etcd", instance="a"}', values: 1+0x30}
+      - {series: 'etcd_server_has_leader{job="kube-etcd", instance="a"}', values: 0+0x30}
+      - {series: 'process_open_fds{job="kube-etcd", instance="a"}', values: 99+0x30}
+      - {series: 'process_max_fds{job="kube-etcd", instance="a"}', values: 100+0x30}
+      - {series: 'up{job="kube-etcd", instance="b"}', values: 0+0x30}
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="KvorumMemberDown", job="kube-etcd"}', value: 1}
+          - {labels: '{alertname="KvorumNoLeader", job="kube-etcd"}', value: 1}
+          - {labels: '{alertname="KvorumFewFileDescriptors", job="kube-etcd"}', value: 1}
+  - name: a job with another name is reported
+    interval: 1m
+    input_series:
+      - {series: 'up{job="store", instance="a"}', values: 1+0x30}
+      - {series: 'etcd_server_has_leader{job="store", instance="a"}', values: 1+0x30}
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="KvorumIsNotMonitored"}', value: 1}
+  - name: the backup writer counts for its own cluster only, whatever labels its target has
+    interval: 1m
+    input_series:
+      - {series: 'up{job="kvorum/x/one", instance="a"}', values: 1+0x30}
+      - {series: 'etcd_server_has_leader{job="kvorum/x/one", instance="a"}', values: 1+0x30}
+      - {series: 'kvorum_backup_writing{job="kvorum/x/one", instance="a", node="a"}', values: 1+0x30}
+      - {series: 'kvorum_backup_lag_seconds{job="kvorum/x/one", instance="a", node="a"}', values: 20+0x30}
+      - {series: 'kvorum_backup_writing{job="kvorum/x/one", instance="b", node="b"}', values: 0+0x30}
+      - {series: 'kvorum_backup_lag_seconds{job="kvorum/x/one", instance="b", node="b"}', values: 20+0x30}
+      - {series: 'kvorum_backup_writing{job="kvorum/x/two", instance="c", node="c"}', values: 0+0x30}
+      - {series: 'kvorum_backup_lag_seconds{job="kvorum/x/two", instance="c", node="c"}', values: 20+0x30}
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="KvorumBackupIsNotWritten", job="kvorum/x/two"}', value: 1}
+  - name: a repair that all members report causes one alert
+    interval: 1m
+    input_series:
+      - {series: 'up{job="kvorum", instance="a"}', values: 1+0x30}
+      - {series: 'etcd_server_has_leader{job="kvorum", instance="a"}', values: 1+0x30}
+      - {series: 'kvorum_repair_member_state{job="kvorum", instance="a", node="a", member="c", state="blocked"}', values: 1+0x30}
+      - {series: 'kvorum_repair_member_state{job="kvorum", instance="b", node="b", member="c", state="blocked"}', values: 1+0x30}
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="KvorumRepairBlocked", job="kvorum"}', value: 1}
