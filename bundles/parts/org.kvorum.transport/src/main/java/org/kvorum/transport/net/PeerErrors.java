@@ -8,8 +8,8 @@ import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
 import java.util.Locale;
 import javax.net.ssl.SSLException;
-import org.kvorum.text.MemberUrl;
 import org.kvorum.concurrent.Futures;
+import org.kvorum.text.MemberUrl;
 import org.kvorum.tls.SocketTls;
 
 /** Describes failed connections to a peer with Go's error messages, which operators search for in the log. */
