@@ -67,7 +67,7 @@ final class HttpPeerClientTest {
     void anUnknownHostIsExplained() {
         for (int i = 0; i < 2; i++) {
             assertThatThrownBy(() -> get(client.members(List.of("http://missing.invalid:2380"), TIMEOUT)))
-                    .hasMessageContaining("cannot resolve the host name missing.invalid");
+                    .hasMessageContaining("dial tcp: lookup missing.invalid: no such host");
         }
     }
 

@@ -208,7 +208,7 @@ public final class LeaderPriority {
         var now = runtime.environment().clock().instant();
         long recent = member.diagnostics().eventLog().events().stream()
                 .filter(event -> event.kind().equals(EVENT)
-                        && Duration.between(event.time(), now).abs().compareTo(RECENT) < 0)
+                        && Math.abs(now.toEpochMilli() - event.time().toEpochMilli()) < RECENT.toMillis())
                 .count();
         return (priority == 0 ? BEFORE_TRANSFER : BEFORE_REQUEST).delay((int) recent);
     }

@@ -9,6 +9,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.client.rpc.RpcException;
@@ -29,11 +30,8 @@ final class LargeResponsesWaitTest {
 
     @Test
     void aMessageThatWaitsTooLongForAThreadIsRefused() throws Exception {
-        var first = send("a");
-        var last = first;
-        for (int i = 0; i < 100; i++) {
-            last = send("a");
-        }
+        var first = sendUntil(call -> call.started.isDone());
+        var last = sendUntil(call -> call.refused.isDone());
         assertThat(last.refused.get()).hasMessageContaining("too many large responses");
         last.released.await();
 
@@ -50,8 +48,19 @@ final class LargeResponsesWaitTest {
         }
         var other = send("b");
 
-        other.started.await();
+        other.started.get();
         assertThat(other.refused).isNotDone();
+    }
+
+    /** Sends one message after the other. On a busy machine, any of them can wait too long. */
+    private Call sendUntil(Predicate<Call> outcome) {
+        while (true) {
+            var call = send("a");
+            CompletableFuture.anyOf(call.started, call.refused).join();
+            if (outcome.test(call)) {
+                return call;
+            }
+        }
     }
 
     private Call send(String owner) {
@@ -63,7 +72,7 @@ final class LargeResponsesWaitTest {
     /** A call whose client reads nothing at first. */
     private final class Call implements LargeMessage, LargeMessageSender.Sink {
         private final String owner;
-        private final CountDownLatch started = new CountDownLatch(1);
+        private final CompletableFuture<Call> started = new CompletableFuture<>();
         private final CountDownLatch released = new CountDownLatch(1);
         private final CompletableFuture<RpcException> refused = new CompletableFuture<>();
 
@@ -83,7 +92,7 @@ final class LargeResponsesWaitTest {
 
         @Override
         public void stream(LargeMessage message) {
-            started.countDown();
+            started.complete(this);
             try {
                 answers.output(piece -> {}, () -> reads, new FakeCall().context())
                         .write(new byte[64 * 1024]);

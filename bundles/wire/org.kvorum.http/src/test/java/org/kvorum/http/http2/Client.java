@@ -117,7 +117,7 @@ final class Client {
             int type = received.readByte();
             int flags = received.readByte();
             int stream = received.readInt();
-            var content = received.readBytes(length);
+            var content = received.readSlice(length);
             var text = text(type, stream, content);
             if (!text.isEmpty()) {
                 frames.add(text + (type < 2 && (flags & Frames.END_STREAM) != 0 ? " end" : ""));
