@@ -44,7 +44,7 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
-          <!-- The only source of the version and the commit, for KvorumBuild and for the scripts of the distribution. -->
+          <!-- The only source of the version and the commit, for KvorumBuild and the distribution's scripts. -->
           <execution>
             <id>build-properties</id>
             <phase>generate-resources</phase>

@@ -13,6 +13,7 @@ import org.kvorum.api.auth.Caller;
 /** Clusters of three with {@code --leader-priority}, under a steady load of writes. */
 final class LeaderPrioritySimTest {
 
+    @SuppressWarnings("NullAway.Init")
     private ScriptedCluster cluster;
 
     private void start(boolean autoRepair, String priorities) {
