@@ -12,6 +12,7 @@ final class CertificateRejectedException extends CertificateException {
     private static final long serialVersionUID = 1;
 
     private final Alert alert;
+    private transient @Nullable AlternativeNames names;
 
     /** Alerts by their names in the JDK. */
     enum Alert {
@@ -44,6 +45,26 @@ final class CertificateRejectedException extends CertificateException {
     /** Like {@link #unverified(Alert, String)}, with the alert for all other reasons. */
     static CertificateRejectedException unverified(String reason) {
         return unverified(Alert.BAD_CERTIFICATE, reason);
+    }
+
+    /** Returns the names of the certificate; {@code null} unless its chain is valid. */
+    @Nullable
+    AlternativeNames names() {
+        return names;
+    }
+
+    void setNames(@Nullable AlternativeNames verified) {
+        names = verified;
+    }
+
+    /** Returns the rejection among the causes of a failure; {@code null} if there is none. */
+    static @Nullable CertificateRejectedException in(Throwable failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof CertificateRejectedException rejection) {
+                return rejection;
+            }
+        }
+        return null;
     }
 
     Alert alert() {

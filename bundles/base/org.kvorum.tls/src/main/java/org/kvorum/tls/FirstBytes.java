@@ -80,6 +80,7 @@ final class FirstBytes extends ByteToMessageDecoder {
         var remote = ctx.channel().remoteAddress() instanceof InetSocketAddress inet && inet.getAddress() != null
                 ? inet.getAddress().getHostAddress()
                 : "";
+        end.setServerName(ClientHello.serverName(internalBuffer()));
         var second = loaded.second();
         var attempts = tls.secondAttempts();
         var context = second != null && attempts.contains(remote) ? second : loaded.context();

@@ -7,6 +7,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -17,6 +18,7 @@ final class HandshakeEnd extends ChannelInboundHandlerAdapter {
 
     private final String endpoint;
     private final Predicate<Throwable> isDefect;
+    private String serverName = "";
     private boolean over;
 
     HandshakeEnd(String endpoint, Predicate<Throwable> isDefect) {
@@ -39,6 +41,11 @@ final class HandshakeEnd extends ChannelInboundHandlerAdapter {
         channel.closeFuture().addListener(closed -> limit.cancel(false));
     }
 
+    /** Sets the name that the client has requested (SNI), for the log. */
+    void setServerName(String name) {
+        serverName = name;
+    }
+
     /** Cancels the timeout: the client does not use TLS. */
     void over() {
         over = true;
@@ -46,7 +53,7 @@ final class HandshakeEnd extends ChannelInboundHandlerAdapter {
 
     /** Reports a failure. A bug of the code gets its stack trace, and ends the connection. */
     void failed(Channel channel, Throwable failure) {
-        failed(channel, HandshakeErrors.text(failure));
+        report(channel, failure);
         if (isDefect.test(failure)) {
             LOG.error("TLS handshake failed with an internal server error", failure);
             var unused = channel.close();
@@ -54,15 +61,27 @@ final class HandshakeEnd extends ChannelInboundHandlerAdapter {
     }
 
     void failed(Channel channel, String error) {
-        if (!over) {
-            over = true;
-            // As in etcd, a probe that only opens a connection causes no warning. The server name (SNI) is never read.
-            (error.equals("EOF") ? LOG.atDebug() : LOG.atWarn())
-                    .addKeyValue("remote-addr", HandshakeErrors.address(channel.remoteAddress()))
-                    .addKeyValue("server-name", "")
-                    .addKeyValue("error", error)
-                    .log("rejected connection on " + endpoint + " endpoint");
+        report(channel, error, null);
+    }
+
+    private void report(Channel channel, Throwable failure) {
+        var rejection = CertificateRejectedException.in(failure);
+        report(channel, HandshakeErrors.text(failure), rejection == null ? null : rejection.names());
+    }
+
+    private void report(Channel channel, String error, @Nullable AlternativeNames names) {
+        if (over) {
+            return;
         }
+        over = true;
+        // As in etcd, a probe that only opens a connection causes no warning.
+        var line = (error.equals("EOF") ? LOG.atDebug() : LOG.atWarn())
+                .addKeyValue("remote-addr", HandshakeErrors.address(channel.remoteAddress()))
+                .addKeyValue("server-name", serverName);
+        if (names != null) {
+            line = line.addKeyValue("ip-addresses", names.addressStrings()).addKeyValue("dns-names", names.hosts());
+        }
+        line.addKeyValue("error", error).log("rejected connection on " + endpoint + " endpoint");
     }
 
     @Override
@@ -73,7 +92,7 @@ final class HandshakeEnd extends ChannelInboundHandlerAdapter {
                 ctx.fireUserEventTriggered(event);
                 ctx.pipeline().remove(this);
             } else {
-                failed(ctx.channel(), HandshakeErrors.text(handshake.cause()));
+                report(ctx.channel(), handshake.cause());
             }
         } else {
             ctx.fireUserEventTriggered(event);

@@ -27,11 +27,12 @@ final class HandshakeErrors {
     private HandshakeErrors() {}
 
     static String text(Throwable failure) {
+        var rejection = CertificateRejectedException.in(failure);
+        if (rejection != null) {
+            return String.valueOf(rejection.getMessage());
+        }
         Throwable last = failure;
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof CertificateRejectedException) {
-                return String.valueOf(cause.getMessage());
-            }
             last = cause;
         }
         var message = String.valueOf(last.getMessage());
@@ -58,8 +59,10 @@ final class HandshakeErrors {
     }
 
     static String address(SocketAddress address) {
-        return address instanceof InetSocketAddress inet && inet.getAddress() != null
-                ? inet.getAddress().getHostAddress() + ":" + inet.getPort()
-                : String.valueOf(address);
+        if (address instanceof InetSocketAddress inet && inet.getAddress() != null) {
+            var host = IpAddresses.text(inet.getAddress().getAddress());
+            return (host.contains(":") ? "[" + host + "]" : host) + ":" + inet.getPort();
+        }
+        return String.valueOf(address);
     }
 }

@@ -70,11 +70,13 @@ sealed class PeerVerifier extends X509ExtendedTrustManager {
      */
     private void verify(X509Certificate[] chain, String purpose, String host) throws CertificateRejectedException {
         boolean server = purpose.equals(ChainSearch.SERVER);
+        AlternativeNames verified = null;
         try {
             var sent = parse(chain);
             ChainSearch.verify(sent, trusted(), purpose, clock.instant());
+            verified = sent.get(0).names();
             if (server) {
-                checkName(sent.get(0).names(), host);
+                checkName(verified, host);
             }
             if (!KeyConverter.suitsTls(sent.get(0).key())) {
                 throw new CertificateException("tls: the certificate has " + CertificateAndKey.UNSUITABLE_KEY);
@@ -83,11 +85,13 @@ sealed class PeerVerifier extends X509ExtendedTrustManager {
             check.check(sent.get(0).forRuntime(), host);
         } catch (CertificateException e) {
             // Go gives the detailed reason only to clients.
-            throw e instanceof CertificateRejectedException refusal
+            var rejection = e instanceof CertificateRejectedException refusal
                             && (!server || refusal.alert() == CertificateRejectedException.Alert.DECODE_ERROR)
                     ? refusal
                     : new CertificateRejectedException(
                             CertificateRejectedException.Alert.BAD_CERTIFICATE, e.getMessage());
+            rejection.setNames(verified);
+            throw rejection;
         }
     }
 

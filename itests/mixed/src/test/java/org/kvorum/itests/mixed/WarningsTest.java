@@ -145,12 +145,34 @@ class WarningsTest {
     }
 
     @Test
+    void certificateWithTheWrongNamesOnThePeerPort() throws Exception {
+        var etcd = member(Kind.ETCD, "https");
+        var kvorum = member(Kind.KVORUM, "https");
+        var trusted = TestCertificates.authority(directory, "trusted");
+        var own = trusted.issue("member", "127.0.0.1", "localhost");
+        var flags = new ArrayList<>(tls("--peer-", own, trusted));
+        flags.add("--peer-cert-allowed-cn=other");
+        var message = "rejected connection on peer endpoint";
+        for (var member : members) {
+            member.spawn(cluster(Stream.of(member)), "new", flags);
+            member.awaitReady();
+            connectUntilRejected(member, member.peerUrl(), trusted, own, message, "dns-names");
+        }
+
+        assertSameFields(etcd, kvorum, message, "dns-names");
+        for (var field : List.of("server-name", "ip-addresses", "dns-names")) {
+            assertThat(line(kvorum, message, "dns-names").get(field))
+                    .isEqualTo(line(etcd, message, "dns-names").get(field));
+        }
+    }
+
+    @Test
     void wrongCertificateOnTheClientPort() throws Exception {
         var etcd = member(Kind.ETCD, "http");
         var kvorum = member(Kind.KVORUM, "http");
         var trusted = TestCertificates.authority(directory, "trusted");
         var foreign = TestCertificates.authority(directory, "foreign").issue("client", "127.0.0.1");
-        var own = trusted.issue("member", "127.0.0.1");
+        var own = trusted.issue("member", "127.0.0.1", "localhost");
         for (var member : members) {
             var url = member.clientUrl().replace("http:", "https:");
             var flags = new ArrayList<>(tls("--", own, trusted));
@@ -161,26 +183,42 @@ class WarningsTest {
                 plain.getOutputStream().write("GET / HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.UTF_8));
                 line(member, "rejected connection on client endpoint", "first record");
             }
-            var client = new ProcessBuilder(
-                            Kind.ETCD.tool("etcdctl").toString(),
-                            "--endpoints=" + url,
-                            "--dial-timeout=2m",
-                            "--command-timeout=2m",
-                            "--cacert=" + trusted.file(),
-                            "--cert=" + foreign.certificateFile(),
-                            "--key=" + foreign.keyFile(),
-                            "get",
-                            "key")
-                    .start();
-            try {
-                line(member, "rejected connection on client endpoint", "x509");
-            } finally {
-                client.destroyForcibly();
-            }
+            connectUntilRejected(member, url, trusted, foreign, "rejected connection on client endpoint", "x509");
         }
 
         assertSame(etcd, kvorum, "rejected connection on client endpoint", "first record");
         assertSame(etcd, kvorum, "rejected connection on client endpoint", "x509");
+        assertThat(line(kvorum, "rejected connection on client endpoint", "x509")
+                        .toString())
+                .contains("\"server-name\":\"localhost\"")
+                .doesNotContain("dns-names");
+    }
+
+    /** Connects by a host name, so that the handshake has a server name. */
+    private static void connectUntilRejected(
+            MixedMember member,
+            String url,
+            TestCertificates trusted,
+            TestCertificates.Issued own,
+            String message,
+            String text)
+            throws Exception {
+        var client = new ProcessBuilder(
+                        Kind.ETCD.tool("etcdctl").toString(),
+                        "--endpoints=" + url.replace("127.0.0.1", "localhost"),
+                        "--dial-timeout=2m",
+                        "--command-timeout=2m",
+                        "--cacert=" + trusted.file(),
+                        "--cert=" + own.certificateFile(),
+                        "--key=" + own.keyFile(),
+                        "get",
+                        "key")
+                .start();
+        try {
+            line(member, message, text);
+        } finally {
+            client.destroyForcibly();
+        }
     }
 
     private static List<String> tls(String prefix, TestCertificates.Issued own, TestCertificates trusted) {
