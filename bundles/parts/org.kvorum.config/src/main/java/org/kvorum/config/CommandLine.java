@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.config;
 
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,6 +54,22 @@ record CommandLine(Map<String, String> given, List<String> rest, boolean help) {
             given.put(name, earlier == null ? normalized : repeated(setting, earlier, value));
         }
         return new CommandLine(given, List.copyOf(args.subList(next, args.size())), false);
+    }
+
+    /** Returns all values of a flag, including those that {@link #parse} replaces or does not take for one. */
+    static List<String> everyValue(List<String> args, Setting<?> setting) {
+        var values = new ArrayList<String>();
+        for (int i = 0; i < args.size(); i++) {
+            var parts = args.get(i).split("=", 2);
+            if (parts[0].equals("-" + setting.flag()) || parts[0].equals("--" + setting.flag())) {
+                if (parts.length == 2) {
+                    values.add(parts[1]);
+                } else if (i + 1 < args.size()) {
+                    values.add(args.get(i + 1));
+                }
+            }
+        }
+        return values;
     }
 
     /** Returns etcd's line, and a second one with the nearest flags. etcd 3.7 has dropped the prefix of many flags. */

@@ -45,10 +45,10 @@ public final class SettingsReader {
         var notices = new ArrayList<Notice>();
         try {
             // before a notice repeats the arguments and the variables
-            BackupUrl.refuseSecrets(line.given().getOrDefault(Setting.BACKUP_TO.flag(), ""));
+            CommandLine.everyValue(args, Setting.BACKUP_TO).forEach(BackupUrl::refuseSecrets);
+            CommandLine.everyValue(args, Setting.BACKUP_RECIPIENTS).forEach(BackupUrl::refusePrivateKeys);
             BackupUrl.refuseSecrets(environment.getOrDefault("ETCD_BACKUP_TO", ""));
-            BackupUrl.refusePrivateKeys(line.given().getOrDefault(Setting.BACKUP_RECIPIENTS.flag(), "")
-                    + environment.getOrDefault("ETCD_BACKUP_RECIPIENTS", ""));
+            BackupUrl.refusePrivateKeys(environment.getOrDefault("ETCD_BACKUP_RECIPIENTS", ""));
             notices.add(Notice.info("Running: ", Map.of("args", args)));
             if (!line.rest().isEmpty()) {
                 throw new IllegalArgumentException("\"" + line.rest().get(0) + "\" is not a valid flag");

@@ -35,6 +35,23 @@ final class BackupUrlTest {
                 .doesNotContain("HUNTER2");
     }
 
+    /** The log repeats all arguments, also those that have no effect. */
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "--backup-to=s3://id:hunter2@b --backup-to=s3://b",
+                "-backup-to s3://id:hunter2@b --backup-to=",
+                "--backup-recipients AGE-SECRET-KEY-1HUNTER2 --backup-recipients age1a",
+                "--auto-repair true --backup-to s3://id:hunter2@b",
+                "--name --backup-recipients=AGE-SECRET-KEY-1HUNTER2"
+            })
+    void refusesASecretInAnArgumentThatIsNotUsed(String words) {
+        assertThat(reader.read(List.of(words.split(" ", -1)), Map.of()))
+                .isInstanceOf(CommandLineAction.Refusal.class)
+                .asString()
+                .doesNotContainIgnoringCase("hunter2");
+    }
+
     @ParameterizedTest
     @ValueSource(
             strings = {
