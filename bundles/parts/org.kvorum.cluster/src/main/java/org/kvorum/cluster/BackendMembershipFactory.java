@@ -6,6 +6,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeSet;
 import org.kvorum.api.cluster.InitialCluster;
 import org.kvorum.api.cluster.Membership;
@@ -47,12 +48,10 @@ public final class BackendMembershipFactory implements MembershipFactory {
         urlsByName.forEach((name, urls) -> members.add(new MemberInfo(
                 MemberIds.member(urls, token, OptionalLong.empty()), name, List.copyOf(urls), List.of(), false)));
         members.sort(Comparator.comparing(MemberInfo::id, Long::compareUnsigned));
-        for (int i = 1; i < members.size(); i++) {
-            if (members.get(i).id() == members.get(i - 1).id()) {
-                throw new IllegalArgumentException("--initial-cluster: members \""
-                        + members.get(i - 1).name() + "\" and \""
-                        + members.get(i).name() + "\" have the same peer URLs");
-            }
+        var all = members.stream().flatMap(member -> member.peerUrls().stream()).toList();
+        if (Set.copyOf(all).size() < all.size()) {
+            throw new IllegalArgumentException("initial cluster "
+                    + String.join(",", new TreeSet<>(List.of(initialCluster.split(",", -1)))) + " has duplicate url");
         }
         return new InitialCluster(
                 MemberIds.cluster(members.stream().map(MemberInfo::id).toList()), members);

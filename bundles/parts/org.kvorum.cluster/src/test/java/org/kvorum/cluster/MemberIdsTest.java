@@ -42,7 +42,9 @@ class MemberIdsTest {
                 .hasMessageContaining("\"b\"")
                 .isInstanceOf(IllegalArgumentException.class);
         assertThatThrownBy(() -> factory.initial("a=http://h:1,b=http://h:1", "t"))
-                .hasMessageContaining("same peer URLs");
+                .hasMessage("initial cluster a=http://h:1,b=http://h:1 has duplicate url");
+        assertThatThrownBy(() -> factory.initial("b=http://h:1,a=http://h:1,a=http://h:2", "t"))
+                .hasMessage("initial cluster a=http://h:1,a=http://h:2,b=http://h:1 has duplicate url");
     }
 
     @Test

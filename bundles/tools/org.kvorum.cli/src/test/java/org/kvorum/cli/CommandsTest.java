@@ -90,7 +90,9 @@ class CommandsTest {
     @Test
     void unknownOutputFormatIsRefused() {
         assertThat(run("get", "key", "-w", "nonsense")).isEqualTo(4);
-        assertThat(errors()).isEqualTo("Error: -w must be simple, json, table, fields or protobuf, not \"nonsense\"\n");
+        assertThat(errors())
+                .isEqualTo(
+                        "Error: unsupported output format \"nonsense\"; -w must be simple, json, table, fields or protobuf\n");
     }
 
     @Test

@@ -124,7 +124,8 @@ final class OfflineSnapshotCommand {
         Object[] places = {
             "path", call.arguments().get(0),
             "wal-dir", wal.isEmpty() ? files.resolve("wal").toString() : wal,
-            "data-dir", member.dataDirectory().toString(),
+            "data-dir",
+                    flags.text("data-dir").isEmpty() ? member.dataDirectory().toString() : flags.text("data-dir"),
             "snap-dir", files.resolve("snap").toString(),
             "initial-memory-map-size", flags.number("initial-memory-map-size")
         };

@@ -15,6 +15,8 @@ import java.util.Arrays;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.embed.KvorumServer;
 
@@ -74,6 +76,16 @@ class SnapshotTest {
         assertThat(fails(1, "snapshot", "restore", snapshot, "--data-dir", data, "--skip-hash-check"))
                 .contains("is truncated");
         assertThat(data).doesNotExist();
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void statusFindsACorruptMetaPage(int page) throws IOException {
+        var content = Files.readAllBytes(snapshot);
+        content[page * 4096 + 16] ^= 1;
+        Files.write(snapshot, content);
+
+        assertThat(fails(1, "snapshot", "status", snapshot)).contains("page " + page + " is corrupt");
     }
 
     @Test

@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -80,11 +81,15 @@ class OfflineToolTest {
             }
         }
         var commands = List.of(
-                "snapshot restore backup.db --data-dir three --bump-revision 10 --mark-compacted --initial-cluster"
+                "snapshot restore backup.db --data-dir ./three/ --bump-revision 10 --mark-compacted --initial-cluster"
                         + " default=http://localhost:2380,b=http://localhost:2,c=http://localhost:3,c=http://localhost:4",
                 "snapshot restore backup.db --data-dir one",
                 "snapshot restore backup.db --data-dir one",
+                "snapshot restore backup.db --initial-cluster"
+                        + " default=http://localhost:2380,b=http://localhost:2380",
                 "snapshot status backup.db",
+                "snapshot status backup.db -w protobuf",
+                "snapshot status missing.db",
                 "hashkv one/member/snap/db",
                 "defrag --data-dir one",
                 "defrag --data-dir missing",
@@ -104,12 +109,34 @@ class OfflineToolTest {
             actual.add(everything(kvorumutl, words));
         }
         assertThat(String.join("\n", actual)).isEqualTo(String.join("\n", expected));
+
+        // Kvorum's error continues with details.
+        Files.writeString(directory.resolve("text.db"), "not a database");
+        var errors = Map.of(
+                "snapshot status text.db",
+                "invalid database",
+                "snapshot status backup.db -w yaml",
+                "unsupported output format",
+                "snapshot restore backup.db --initial-cluster default=http://localhost:1",
+                "--initial-cluster has default=http://localhost:1 but missing from --initial-advertise-peer-urls=http://localhost:2380 (",
+                "snapshot restore backup.db --initial-advertise-peer-urls http://localhost:1,http://localhost:2380",
+                "--initial-advertise-peer-urls has http://localhost:1 but missing from --initial-cluster=default=");
+        for (var error : errors.entrySet()) {
+            for (var program : List.of(etcdutl, kvorumutl)) {
+                assertThat(everything(program, error.getKey())).contains("Error: " + error.getValue());
+            }
+        }
     }
 
-    /** Returns the exit code and both streams, without times, callers and the sizes of a defragmentation. */
+    /**
+     * Returns the exit code and both streams, without times, callers, the sizes of a defragmentation, the lines of the
+     * bbolt library, and the usage after an error.
+     */
     private String everything(Path program, String words) throws Exception {
         var result = run(program, words);
         var errors = Files.readString(directory.resolve("errors"))
+                .replaceAll("(?m)^\\S+\\tinfo\\tbbolt\\t.*\\n", "")
+                .replaceAll("(?ms)^Usage:.*", "")
                 .replaceAll("(?m)^\\d{4}-\\S+\\t(\\w+)\\t\\S+\\t", "$1\t")
                 .replaceAll("(\"(?:took|current-db-size[a-z-]*)\": )[^,}]+", "$1N");
         return words + "\n" + result + "\n" + errors;

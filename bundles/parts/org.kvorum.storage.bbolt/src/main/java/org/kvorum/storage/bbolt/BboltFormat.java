@@ -35,6 +35,7 @@ public final class BboltFormat implements SnapshotFormat {
     public Outline check(Disk disk, Path file) throws IOException {
         try (var source = disk.openForReading(file)) {
             var pages = PageFile.open(source, file);
+            pages.checkBothMetaPages();
             var reader = new TreeReader(pages, null);
             reader.read();
             return new Outline(pages.meta().end() * pages.meta().pageSize(), reader.buckets(), meta(pages));

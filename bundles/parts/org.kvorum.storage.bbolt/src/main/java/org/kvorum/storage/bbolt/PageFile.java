@@ -70,6 +70,17 @@ final class PageFile {
         }
     }
 
+    /** Checks that neither meta page is corrupt. {@link #open} needs only one. */
+    void checkBothMetaPages() throws IOException {
+        for (int page = 0; page < Layout.FIRST_PAGE; page++) {
+            try {
+                metaAt(source, file, (long) page * meta.pageSize());
+            } catch (CorruptPageException e) {
+                throw failure(page, e);
+            }
+        }
+    }
+
     Meta meta() {
         return meta;
     }
@@ -241,7 +252,9 @@ final class PageFile {
             }
         }
         var reason = corruption.getMessage() + "; and no second meta page was found: this is not a bbolt database";
-        throw failure(file, 0, 0, new CorruptPageException(corruption.offset, reason));
+        throw new SnapshotException("invalid database: "
+                + failure(file, 0, 0, new CorruptPageException(corruption.offset, reason))
+                        .getMessage());
     }
 
     /** Returns the second meta page for this page size, if it is valid. */

@@ -139,28 +139,28 @@ public record Maintenance(MemberParts parts) implements OfflineMaintenance {
     }
 
     private interface Change<T> {
-        T on(Backend backend, InlineLoop commits) throws IOException;
+        T on(Backend backend, InlineLoop commits, WalRecovery log) throws IOException;
     }
 
     /** Changes the store of a member, if its engine is durable. The lock on the log keeps an etcd from starting. */
     private <T> Optional<T> change(MemberSettings member, Change<T> change) throws IOException {
         try (var stopped = new StoppedMember(parts, member)) {
-            stopped.log();
+            var log = stopped.log();
             if (!stopped.files().engine().durable()) {
                 return Optional.empty();
             }
             var commits = new InlineLoop();
             try (var backend = LogReplay.openBackend(parts, stopped.openStore(), commits)) {
-                return Optional.of(change.on(backend, commits));
+                return Optional.of(change.on(backend, commits, log));
             }
-        } catch (StartException | StorageException e) {
+        } catch (StartException | StorageException | WireFormatException e) {
             throw new IOException(e.getMessage(), e);
         }
     }
 
     @Override
     public void defragment(MemberSettings member, Consumer<StoreSize> sizes) throws IOException {
-        var after = change(member, (backend, commits) -> {
+        var after = change(member, (backend, commits, log) -> {
             sizes.accept(new StoreSize(backend.sizeBytes(), backend.sizeInUseBytes()));
             var done = backend.defragment().handle((none, failure) -> Optional.ofNullable(failure));
             commits.drain();
@@ -177,13 +177,13 @@ public record Maintenance(MemberParts parts) implements OfflineMaintenance {
     public Migration migrate(MemberSettings member, int major, int minor, boolean force) throws IOException {
         var target = new ReleaseVersion(major, minor);
         var none = new Migration(List.of(), "");
-        var done = change(member, (backend, commits) -> {
+        var done = change(member, (backend, commits, log) -> {
             var current =
                     StorageVersions.detect(backend.get(Bucket.META, StorageVersions.KEY), backend.consistentTerm());
             if (current.equals(target)) {
                 return none;
             }
-            var refusal = StorageVersions.refusal(current, target);
+            var refusal = StorageVersions.refusal(current, target, log.entries());
             if (refusal.isPresent() && !force) {
                 throw new IOException(refusal.get());
             }

@@ -4,6 +4,7 @@ package org.kvorum.server.start;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.cluster.InitialCluster;
@@ -140,10 +141,24 @@ public final class InitialMembers {
                         + options.get(Setting.INITIAL_CLUSTER) + "\""));
         var advertised = new TreeSet<>(options.get(Setting.INITIAL_ADVERTISE_PEER_URLS));
         if (!ResolvedUrls.same(advertised, self.peerUrls())) {
-            throw new StartException("--initial-cluster has " + options.name() + "="
-                    + String.join(",", self.peerUrls()) + " but --initial-advertise-peer-urls is "
-                    + String.join(",", advertised) + "; they must be the same, or resolve to the same addresses");
+            throw new StartException(mismatch(advertised, self.peerUrls())
+                    + " (the URLs of this member in both flags must be the same, or resolve to the same addresses)");
         }
         return self;
+    }
+
+    /** Returns etcd's message, except that it quotes the real {@code --initial-cluster}. */
+    private String mismatch(Set<String> advertised, List<String> listed) {
+        var missing = listed.stream()
+                .filter(url -> !advertised.contains(url))
+                .map(url -> options.name() + "=" + url)
+                .toList();
+        if (!missing.isEmpty()) {
+            return "--initial-cluster has " + String.join(",", missing)
+                    + " but missing from --initial-advertise-peer-urls=" + String.join(",", advertised);
+        }
+        var extra = advertised.stream().filter(url -> !listed.contains(url)).toList();
+        return "--initial-advertise-peer-urls has " + String.join(",", extra) + " but missing from --initial-cluster="
+                + options.get(Setting.INITIAL_CLUSTER);
     }
 }

@@ -45,14 +45,14 @@ public enum OutputFormat {
             default ->
                 throw new CommandFailure(
                         CommandFailure.BAD_FEATURE,
-                        "-w must be simple, json, table, fields or protobuf, not " + GoQuote.quote(name));
+                        "unsupported output format " + GoQuote.quote(name)
+                                + "; -w must be simple, json, table, fields or protobuf");
         };
     }
 
     /** Returns the failure for a reply that does not support the format. */
     static CommandFailure unsupported(OutputFormat format) {
         return new CommandFailure(
-                CommandFailure.BAD_FEATURE,
-                "this command does not support -w " + format.name().toLowerCase(Locale.ROOT));
+                CommandFailure.BAD_FEATURE, format.name().toLowerCase(Locale.ROOT) + " not supported as output format");
     }
 }
