@@ -102,14 +102,15 @@ class ExitTest {
         assertThat(stop(child(), "TERM")).isEqualTo("signal 15");
     }
 
-    @Test
-    void firstProcessOfAContainerExitsWithZero() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"TERM", "INT"})
+    void firstProcessOfAContainerExitsWithZero(String signal) throws Exception {
         var probe = new ArrayList<>(NAMESPACE);
         probe.add("true");
         assumeTrue(succeeds(probe), "needs PID namespaces");
         start(NAMESPACE, member(), READY);
 
-        assertThat(stop(child().children().findFirst().orElseThrow(), "TERM")).isEqualTo("status 0");
+        assertThat(stop(child().children().findFirst().orElseThrow(), signal)).isEqualTo("status 0");
         assertThat(log()).contains("received signal; shutting down");
     }
 

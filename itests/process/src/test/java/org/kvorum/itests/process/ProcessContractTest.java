@@ -36,7 +36,7 @@ class ProcessContractTest {
 
     @ParameterizedTest(name = "isolated: {0}")
     @ValueSource(booleans = {false, true})
-    void writesNothingButJsonLinesAndNoErrorInANormalLife(boolean isolated) throws Exception {
+    void writesNothingButJsonLinesAndNoWarningInANormalLife(boolean isolated) throws Exception {
         List<String> lines;
         try (var member = KvorumProcess.start(directory, "--isolate-bundles=" + isolated)) {
             assertThat(member.terminate()).isEqualTo(TERMINATED);
@@ -51,7 +51,9 @@ class ProcessContractTest {
             }
             assertThat(json.get("ts").getAsString())
                     .matches("\\d{4}-\\d\\d-\\d\\dT\\d\\d:\\d\\d:\\d\\d\\.\\d{6}(Z|[+-]\\d{4})");
-            assertThat(json.get("level").getAsString()).as(line).isIn("info", "warn");
+            // A busy test machine can really be slow.
+            boolean slow = json.get("msg").getAsString().matches(".*(took too long|slow fdatasync|slow network).*");
+            assertThat(json.get("level").getAsString()).as(line).isIn("info", slow ? "warn" : "info");
             messages.add(json.get("msg").getAsString());
         }
         assertThat(messages).anyMatch(message -> message.contains("ready to serve client requests"));
