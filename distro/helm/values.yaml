@@ -7,6 +7,8 @@ global:
   imageRegistry: ""
   # Added to image.pullSecrets.
   imagePullSecrets: []
+  # Overrides persistence.storageClass.
+  storageClass: ""
   # Used if persistence.storageClass is empty.
   defaultStorageClass: ""
 
@@ -14,7 +16,7 @@ global:
 nameOverride: ""
 fullnameOverride: ""
 
-# For all objects and pods, but not for selectors and volume claims, which cannot change.
+# For all objects and pods, but not for selectors and volume claims, which cannot change. Values may be templates.
 commonLabels: {}
 commonAnnotations: {}
 
@@ -150,6 +152,7 @@ podLabels: {}
 
 # The members may run as any user. On OpenShift, set the three ids to null.
 podSecurityContext:
+  enabled: true
   runAsNonRoot: true
   runAsUser: 65534
   runAsGroup: 65534
@@ -160,10 +163,13 @@ podSecurityContext:
 
 # The security context of the container.
 securityContext:
+  enabled: true
   allowPrivilegeEscalation: false
   readOnlyRootFilesystem: true
   capabilities:
     drop: [ALL]
+# Bitnami's name for securityContext. Its fields override those above.
+containerSecurityContext: {}
 
 monitoring:
   # A PodMonitor for the Prometheus Operator.

@@ -22,15 +22,23 @@ app.kubernetes.io/version: {{ .Chart.AppVersion | quote }}
 app.kubernetes.io/managed-by: {{ .Release.Service }}
 {{- end -}}
 
+{{/* A map whose values are templates, for the list of the root context and the map. Returns JSON. */}}
+{{- define "kvorum.expand" -}}
+{{- $expanded := dict -}}
+{{- range $key, $value := last . }}{{ $_ := set $expanded $key (tpl $value (first $)) }}{{ end -}}
+{{ toJson $expanded }}
+{{- end -}}
+
 {{/* The metadata of an object except its name, for a dict of "root", and optionally "labels" and "annotations". */}}
 {{- define "kvorum.metadata" -}}
-{{- $values := .root.Values -}}
+{{- $labels := include "kvorum.expand" (list .root .root.Values.commonLabels) | fromJson -}}
+{{- $annotations := include "kvorum.expand" (list .root .root.Values.commonAnnotations) | fromJson -}}
 {{- $selector := include "kvorum.selector" .root | fromYaml -}}
 {{- $defaults := include "kvorum.labels" .root | fromYaml -}}
 namespace: {{ .root.Release.Namespace | quote }}
 labels:
-  {{- merge $selector (.labels | default dict) $values.commonLabels $defaults | toYaml | nindent 2 }}
-{{- with merge (dict) (.annotations | default dict) $values.commonAnnotations }}
+  {{- merge $selector (.labels | default dict) $labels $defaults | toYaml | nindent 2 }}
+{{- with merge (dict) (.annotations | default dict) $annotations }}
 annotations:
   {{- toYaml . | nindent 2 }}
 {{- end }}
@@ -38,8 +46,17 @@ annotations:
 
 {{- define "kvorum.image" -}}
 {{- $image := .Values.image -}}
+{{- $tag := $image.tag -}}
+{{- if kindIs "float64" $tag }}{{ $tag = int64 $tag }}{{ end -}}
+{{- if kindIs "int64" $tag }}{{ $tag = toString $tag }}{{ end -}}
 {{- with .Values.global.imageRegistry | default $image.registry }}{{ trimSuffix "/" . }}/{{ end -}}
-{{ $image.repository }}{{ with $image.digest }}@{{ . }}{{ else }}:{{ $image.tag | default $.Chart.AppVersion }}{{ end }}
+{{ $image.repository }}{{ with $image.digest }}@{{ . }}{{ else }}:{{ $tag | default $.Chart.AppVersion }}{{ end }}
+{{- end -}}
+
+{{/* A security context, for a value that may have the field "enabled". */}}
+{{- define "kvorum.securityContext" -}}
+{{- $context := . | default dict -}}
+{{ dig "enabled" true $context | ternary (omit $context "enabled") dict | toYaml }}
 {{- end -}}
 
 {{/* The pull secrets, as the items of a list. A value is a name, or an object with a name. */}}

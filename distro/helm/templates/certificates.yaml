@@ -22,7 +22,7 @@ spec:
     - {{ include "kvorum.host" $ }}
     - {{ $name }}.{{ $.Release.Namespace }}.svc
     - {{ $name }}.{{ $.Release.Namespace }}
-    - {{ $name }}
+    - {{ $name | quote }}
     - localhost
     {{- range $tls.extraDnsNames }}
     - {{ quote . }}

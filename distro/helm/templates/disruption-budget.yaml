@@ -13,6 +13,9 @@
 {{- $pods = div (add (mul $pods $members) 99) 100 }}
 {{- end }}
 {{- $evicted := empty $min | ternary $pods (sub $members $pods) }}
+{{- if lt $evicted 0 }}
+{{- fail (printf "pdb.minAvailable requires %d of %d members, which would block every node drain" $pods $members) }}
+{{- end }}
 {{- /* One eviction is always allowed: otherwise a cluster of one or two members would block every node drain. */}}
 {{- if gt $evicted (max 1 (div (sub $members 1) 2)) }}
 {{- fail (printf "pdb allows the eviction of %d of %d members, which would cause a loss of quorum" $evicted $members) }}
@@ -20,7 +23,7 @@
 apiVersion: policy/v1
 kind: PodDisruptionBudget
 metadata:
-  name: {{ include "kvorum.fullname" . }}
+  name: {{ include "kvorum.fullname" . | quote }}
   {{- include "kvorum.metadata" (dict "root" $) | nindent 2 }}
 spec:
   {{ empty $min | ternary "maxUnavailable" "minAvailable" }}: {{ $limit }}

@@ -6,7 +6,7 @@
 apiVersion: monitoring.coreos.com/v1
 kind: PodMonitor
 metadata:
-  name: {{ $name }}
+  name: {{ $name | quote }}
   {{- include "kvorum.metadata" (dict "root" $ "labels" $labels) | nindent 2 }}
 spec:
   selector:
@@ -23,7 +23,7 @@ spec:
 apiVersion: monitoring.coreos.com/v1
 kind: PrometheusRule
 metadata:
-  name: {{ $name }}
+  name: {{ $name | quote }}
   {{- include "kvorum.metadata" (dict "root" $ "labels" $labels) | nindent 2 }}
 spec:
   {{- .Files.Get "monitoring/prometheus-alerts.yml" | required "the chart lacks its directory monitoring" | nindent 2 }}

@@ -5,7 +5,7 @@
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
-  name: {{ $name }}
+  name: {{ $name | quote }}
   {{- include "kvorum.metadata" (dict "root" $) | nindent 2 }}
 spec:
   podSelector: {{ $members }}

@@ -4,11 +4,19 @@
 {{- $client := include "kvorum.scheme" .Values.tls.client }}
 {{- $peer := include "kvorum.scheme" .Values.tls.peer }}
 {{- $clientSecret := include "kvorum.secret" (list . "client") }}
+{{- $labels := include "kvorum.expand" (list . .Values.commonLabels) | fromJson }}
+{{- $annotations := include "kvorum.expand" (list . .Values.commonAnnotations) | fromJson }}
+{{- $container := mergeOverwrite (dict) (deepCopy (.Values.securityContext | default dict)) (.Values.containerSecurityContext | default dict) }}
+{{- range $field := list "fsGroup" "fsGroupChangePolicy" "supplementalGroups" "sysctls" }}
+{{- if hasKey $container $field }}
+{{- fail (printf "%s is not a field of a container's security context: set podSecurityContext.%s" $field $field) }}
+{{- end }}
+{{- end }}
 {{- $peerSecret := include "kvorum.secret" (list . "peer") -}}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
-  name: {{ $name }}
+  name: {{ $name | quote }}
   {{- include "kvorum.metadata" (dict "root" $) | nindent 2 }}
 spec:
   replicas: {{ int .Values.replicaCount }}
@@ -23,8 +31,8 @@ spec:
   template:
     metadata:
       labels:
-        {{- merge (include "kvorum.selector" . | fromYaml) .Values.podLabels .Values.commonLabels | toYaml | nindent 8 }}
-      {{- with merge (dict) .Values.podAnnotations .Values.commonAnnotations }}
+        {{- merge (include "kvorum.selector" . | fromYaml) .Values.podLabels $labels | toYaml | nindent 8 }}
+      {{- with merge (dict) .Values.podAnnotations $annotations }}
       annotations:
         {{- toYaml . | nindent 8 }}
       {{- end }}
@@ -36,7 +44,7 @@ spec:
       # A service named etcd would add variables that look like flags.
       enableServiceLinks: false
       securityContext:
-        {{- toYaml .Values.podSecurityContext | nindent 8 }}
+        {{- include "kvorum.securityContext" .Values.podSecurityContext | nindent 8 }}
       affinity:
         {{- $affinity := deepCopy .Values.affinity }}
         {{- if not (hasKey $affinity "podAntiAffinity") }}
@@ -132,7 +140,7 @@ spec:
           resources:
             {{- toYaml .Values.resources | nindent 12 }}
           securityContext:
-            {{- toYaml .Values.securityContext | nindent 12 }}
+            {{- include "kvorum.securityContext" $container | nindent 12 }}
           terminationMessagePolicy: FallbackToLogsOnError
           volumeMounts:
             - {name: data, mountPath: /var/lib/kvorum}
@@ -188,7 +196,7 @@ spec:
         {{- end }}
       spec:
         accessModes: {{ toJson .accessModes }}
-        {{- with .storageClass | default $.Values.global.defaultStorageClass }}
+        {{- with coalesce $.Values.global.storageClass .storageClass $.Values.global.defaultStorageClass }}
         storageClassName: {{ eq . "-" | ternary "" . | quote }}
         {{- end }}
         {{- with .selector }}

@@ -79,6 +79,9 @@ final class ChartTest {
                 "image.digest=latest",
                 "pdb.minAvailable=most",
                 "antiAffinity=hard",
+                "fullnameOverride=1a",
+                "nameOverride=a.B",
+                "podSecurityContext.enabled=no",
                 "tls.peer.issuerRef.nme=ca",
                 "backup.retention.age=30d",
                 "backup.recipients={AGE-SECRET-KEY-1A}"
@@ -98,6 +101,8 @@ final class ChartTest {
         "pdb.maxUnavailable=2, eviction of 2 of 3 members",
         "pdb.maxUnavailable=34%, eviction of 2 of 3 members",
         "'pdb.minAvailable=2,replicaCount=5', eviction of 3 of 5 members",
+        "pdb.minAvailable=7, requires 7 of 3 members",
+        "securityContext.fsGroup=7, set podSecurityContext.fsGroup",
         "'pdb.minAvailable=2,pdb.maxUnavailable=1', set only one"
     })
     void valuesThatCannotWorkAreRefused(String values, String reason) throws Exception {
@@ -125,6 +130,16 @@ final class ChartTest {
             affinity.nodeAffinity.a=b | affinity: nodeAffinity: a: b podAntiAffinity: preferred
             affinity.podAntiAffinity.a=b | affinity: podAntiAffinity: a: b containers:
             securityContext.runAsUser=7 | readOnlyRootFilesystem: true runAsUser: 7
+            securityContext.enabled=true | drop: - ALL readOnlyRootFilesystem: true
+            securityContext.enabled=false | securityContext: {} terminationMessagePolicy
+            containerSecurityContext.enabled=false | securityContext: {} terminationMessagePolicy
+            containerSecurityContext.readOnlyRootFilesystem=false | - ALL readOnlyRootFilesystem: false
+            podSecurityContext.enabled=true | securityContext: fsGroup: 65534
+            podSecurityContext.enabled=false | securityContext: {} affinity
+            persistence.storageClass=ssd,global.storageClass=g | storageClassName: "g"
+            fullnameOverride=no | kind: StatefulSet metadata: name: "no"
+            image.tag=20260101 | image: "kvorum:20260101"
+            commonLabels.release=of-{{ .Release.Name }} | release: of-a spec: automountServiceAccountToken
             pdb.create=true | maxUnavailable: 1
             pdb.maxUnavailable=0 | maxUnavailable: 0
             pdb.minAvailable=51% | minAvailable: 51%
