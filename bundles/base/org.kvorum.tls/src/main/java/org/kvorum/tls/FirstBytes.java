@@ -84,7 +84,7 @@ final class FirstBytes extends ByteToMessageDecoder {
         var second = loaded.second();
         var attempts = tls.secondAttempts();
         var context = second != null && attempts.contains(remote) ? second : loaded.context();
-        var handler = context.newHandler(ctx.alloc(), remote, -1, tls.workers());
+        var handler = context.newHandler(ctx.alloc(), remote, -1, end.awaiting(ctx.channel(), tls.workers()));
         if (second != null) {
             handler.handshakeFuture().addListener(handshake -> {
                 if (handshake.isSuccess()) {

@@ -4,7 +4,11 @@ package org.kvorum.tls;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.socket.ChannelInputShutdownEvent;
 import io.netty.handler.ssl.SslHandshakeCompletionEvent;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -20,6 +24,10 @@ final class HandshakeEnd extends ChannelInboundHandlerAdapter {
     private final Predicate<Throwable> isDefect;
     private String serverName = "";
     private boolean over;
+    private boolean inputEnded;
+
+    /** The tasks of the engine that have not finished. */
+    private int tasks;
 
     HandshakeEnd(String endpoint, Predicate<Throwable> isDefect) {
         this.isDefect = isDefect;
@@ -39,6 +47,33 @@ final class HandshakeEnd extends ChannelInboundHandlerAdapter {
                         SECONDS_MAX,
                         TimeUnit.SECONDS);
         channel.closeFuture().addListener(closed -> limit.cancel(false));
+    }
+
+    /**
+     * Keeps the channel open while a task of the engine runs, even if the client has left. Otherwise the reason for a
+     * rejection would arrive when the handlers are gone. Returns the executor for these tasks.
+     */
+    Executor awaiting(Channel channel, Executor workers) {
+        channel.config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, true);
+        return task -> {
+            var unused = CompletableFuture.runAsync(task, workers)
+                    .whenCompleteAsync(
+                            (none, failure) -> {
+                                if (failure != null) {
+                                    failed(channel, failure);
+                                }
+                                tasks--;
+                                closeIfEnded(channel);
+                            },
+                            channel.eventLoop());
+            tasks++;
+        };
+    }
+
+    private void closeIfEnded(Channel channel) {
+        if (inputEnded && tasks == 0) {
+            var unused = channel.close();
+        }
     }
 
     /** Sets the name that the client has requested (SNI), for the log. */
@@ -89,11 +124,15 @@ final class HandshakeEnd extends ChannelInboundHandlerAdapter {
         if (event instanceof SslHandshakeCompletionEvent handshake) {
             if (handshake.isSuccess()) {
                 over = true;
+                ctx.channel().config().setOption(ChannelOption.ALLOW_HALF_CLOSURE, false);
                 ctx.fireUserEventTriggered(event);
                 ctx.pipeline().remove(this);
             } else {
                 report(ctx.channel(), handshake.cause());
             }
+        } else if (event instanceof ChannelInputShutdownEvent) {
+            inputEnded = true;
+            closeIfEnded(ctx.channel());
         } else {
             ctx.fireUserEventTriggered(event);
         }
