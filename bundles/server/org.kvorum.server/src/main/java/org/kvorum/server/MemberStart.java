@@ -94,6 +94,8 @@ public final class MemberStart implements StartedMember {
 
     private MemberStart begin(@Nullable Corruption known) {
         try {
+            // An invalid value must not be found only after a discovery or a repair.
+            var unused = new ServerSettings(config).maxClusterVersion();
             if (recovery != null && known != null) {
                 recover(recovery, known);
             } else if (recovery != null) {

@@ -69,8 +69,8 @@ final class StateAssembly {
                 options.progressNotifyInterval(),
                 options.requestBytesMax(memory) + MESSAGE_OVERHEAD_BYTES,
                 permissions::watchRefusal);
-        hub = parts.watches()
-                .open(store, watchOptions, environment, runtime.loops().watch());
+        hub = resources.track(parts.watches()
+                .open(store, watchOptions, environment, runtime.loops().watch()));
         quota = new Quota(backend, options::quotaBytes, new HeapUse(memory));
         space = resources.track(new SpaceMonitor(runtime, quota, store));
         times = new RequestTimes(

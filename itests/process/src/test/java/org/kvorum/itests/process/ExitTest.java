@@ -124,6 +124,18 @@ class ExitTest {
         assertThat(ending()).isEqualTo("status 1");
     }
 
+    /** The second value is rejected when most of the member has been assembled. */
+    @ParameterizedTest
+    @ValueSource(strings = {"--max-cluster-version=three", "--unsafe-skip-entries=x"})
+    void memberWithAnInvalidValueExitsWithoutWaiting(String flag) throws Exception {
+        var flags = member();
+        flags.add(flag);
+        start(List.of(), flags, "\"level\":\"fatal\"");
+
+        assertThat(ending()).isEqualTo("status 1");
+        assertThat(log()).contains(flag.substring(0, flag.indexOf('=')) + ": ").doesNotContain("still busy");
+    }
+
     private String url(int port) {
         return "http://127.0.0.1:" + ports[port];
     }
