@@ -115,6 +115,20 @@ final class HostChecks {
                     "Check the peer URLs, the firewall and the peer certificates. The member's log output"
                             + " shows the error."));
         }
+        for (var other : roster.members()) {
+            if (other.observation().isPresent()
+                    && measured.connected().contains(other.id())
+                    && measured.failingUrls().contains(other.id())) {
+                findings.add(new Finding(
+                        WARNING,
+                        Topic.NETWORK,
+                        roster.name(seen.id()),
+                        "It cannot open new connections to " + other.name() + " at "
+                                + String.join(",", other.info().peerUrls()) + "; only the existing ones work.",
+                        "If that peer URL is wrong, correct it with 'member update'. Otherwise check"
+                                + " --listen-peer-urls, the firewall and the peer certificates."));
+            }
+        }
         if (!slow.isEmpty()) {
             boolean current = measured.roundTripsCurrent();
             findings.add(new Finding(

@@ -17,6 +17,7 @@ import org.kvorum.api.env.CpuDelays;
  * @param roundTripsCurrent false if they are the medians since the member's start, which is all that etcd reports
  * @param cpuDelays the share of the last seconds in which it could not run, from 0 to 1; empty for etcd
  * @param connected the members to which it has a connection
+ * @param failingUrls the connected members whose peer URL does not respond to it; empty for etcd
  * @param certificates the time until its certificates expire, by port: {@code client} or {@code peer}
  */
 public record Measurements(
@@ -25,12 +26,14 @@ public record Measurements(
         boolean roundTripsCurrent,
         Map<CpuDelays.Cause, Double> cpuDelays,
         Set<Long> connected,
+        Set<Long> failingUrls,
         Map<String, Duration> certificates) {
     /** Copies the collections. */
     public Measurements {
         roundTrips = Map.copyOf(roundTrips);
         cpuDelays = Map.copyOf(cpuDelays);
         connected = Set.copyOf(connected);
+        failingUrls = Set.copyOf(failingUrls);
         certificates = Collections.unmodifiableMap(new TreeMap<>(certificates));
     }
 }

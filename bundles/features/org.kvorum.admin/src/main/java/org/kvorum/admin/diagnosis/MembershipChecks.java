@@ -7,6 +7,7 @@ import static org.kvorum.admin.diagnosis.Finding.Severity.WARNING;
 
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -46,8 +47,13 @@ final class MembershipChecks {
         var clusters = roster.observations().stream()
                 .map(seen -> seen.status().clusterId())
                 .toList();
+        // Several endpoints may lead to the same server.
+        var reported = new HashSet<List<Long>>();
         for (var nonMember : roster.nonMembers()) {
             long cluster = nonMember.status().clusterId();
+            if (!reported.add(List.of(cluster, nonMember.id()))) {
+                continue;
+            }
             findings.add(
                     cluster != 0 && !clusters.contains(cluster)
                             ? new Finding(

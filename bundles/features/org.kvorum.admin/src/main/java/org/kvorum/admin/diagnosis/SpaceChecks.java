@@ -48,8 +48,11 @@ final class SpaceChecks {
                     "",
                     "The NOSPACE alarm is active for " + roster.names(alarmed.stream())
                             + ": the cluster accepts only reads and deletes.",
-                    "Free some space, and then run 'alarm disarm'. With --auto-repair, the alarm is cleared"
-                            + " automatically when there is enough free space."));
+                    (hasSpace(roster, alarmed)
+                                    ? "There is enough free space now: run 'alarm disarm'."
+                                    : "Free some space, and then run 'alarm disarm'.")
+                            + " With --auto-repair, the alarm is cleared automatically when there is enough free"
+                            + " space."));
         }
         for (var seen : roster.observations()) {
             var name = roster.name(seen.id());
@@ -59,6 +62,19 @@ final class SpaceChecks {
                     .ifPresent(findings::add);
         }
         return findings;
+    }
+
+    /** Only Kvorum members report all limits. A request can be rejected far below the quota, so half must be free. */
+    private static boolean hasSpace(ClusterMembers roster, List<Long> alarmed) {
+        return roster.observations().stream()
+                .filter(seen -> seen.status().dbSizeBytes() < seen.status().quotaBytes() / 2)
+                .filter(seen -> seen.inspection()
+                        .filter(own ->
+                                shortage("", seen.status(), own.space(), false).isEmpty())
+                        .isPresent())
+                .map(Observation::id)
+                .toList()
+                .containsAll(alarmed);
     }
 
     /** Under the alarm, nothing is {@code growing}; a forecast still shows which limit was reached. */

@@ -118,6 +118,7 @@ record Scrape(MetricsPage metrics, Optional<ClockOffset> clock, Optional<Duratio
                 recentSync.isPresent(),
                 cpuDelays,
                 Set.copyOf(metrics.ids("etcd_network_active_peers", "Remote")),
+                Set.copyOf(metrics.ids("kvorum_network_peer_url_failing", "To")),
                 certificates);
     }
 

@@ -329,6 +329,16 @@ final class DiagnosisTest {
         return Stream.of(
                 row("NOSPACE", three().alarm(2, 1), "UNAVAILABLE 1; CRITICAL SPACE", "NOSPACE alarm is active for m2"),
                 row(
+                        "NOSPACE, with space",
+                        three().alarm(2, 1),
+                        "UNAVAILABLE 1; CRITICAL SPACE",
+                        "enough free space now"),
+                row(
+                        "NOSPACE, without space",
+                        three().alarm(2, 1).with(2, m -> m.size = m.inUse = 1_500_000_000),
+                        "UNAVAILABLE 1; CRITICAL SPACE",
+                        "Free some space"),
+                row(
                         "near the quota",
                         three().with(2, m -> m.size = m.inUse = 1_700_000_000),
                         "DEGRADED 1; WARNING SPACE m2",
@@ -510,6 +520,18 @@ final class DiagnosisTest {
 
         assertThat(survivor.map(best -> best.member().name()).orElse("")).isEqualTo(expected);
         assertThat(survivor.map(SurvivingMember::loss).orElse("")).contains(words);
+    }
+
+    @Test
+    void reportsAServerWithSeveralEndpointsOnce() {
+        var facts = three().with(4, m -> m.listed = false).facts();
+        var twice = Stream.concat(facts.observations().stream(), facts.observations().stream())
+                .toList();
+
+        assertThat(Diagnosis.of(new ClusterObservations(
+                                twice, facts.failures(), facts.earlierCommits(), facts.hashes()))
+                        .findings())
+                .hasSize(1);
     }
 
     @Test

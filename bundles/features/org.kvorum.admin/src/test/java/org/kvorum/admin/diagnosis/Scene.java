@@ -181,6 +181,10 @@ final class Scene {
     }
 
     Diagnosis diagnosis() {
+        return Diagnosis.of(facts());
+    }
+
+    ClusterObservations facts() {
         var observations = new ArrayList<Observation>();
         var commits = new HashMap<Long, Long>();
         actors.forEach((id, actor) -> {
@@ -189,7 +193,7 @@ final class Scene {
                 commits.put(id, actor.committed);
             }
         });
-        return Diagnosis.of(new ClusterObservations(observations, failures, commits, hashes));
+        return new ClusterObservations(observations, failures, commits, hashes);
     }
 
     private Observation observation(long id, Actor actor) {
@@ -211,6 +215,7 @@ final class Scene {
                 actor.roundTripsCurrent,
                 actor.cpu,
                 connected,
+                Set.of(),
                 Map.of("peer", actor.certificate));
         var known = new HashMap<>(reports);
         known.putIfAbsent(id, report(RepairReport.State.HEALTHY, 2, pendingReplacements));

@@ -73,6 +73,7 @@ final class ScrapeTest {
                         false,
                         Map.of(),
                         Set.of(0xfa00000000000002L),
+                        Set.of(),
                         Map.of("peer", Duration.ofDays(1))));
     }
 

@@ -48,7 +48,7 @@ public final class Peer {
         this.appendsIn = new StreamInlet(id, StreamKind.APPEND, local, this.urls, activity);
         this.messagesIn = new StreamInlet(id, StreamKind.MESSAGE, local, this.urls, activity);
         this.pipeline = new Pipeline(id, local, this.urls, activity);
-        this.prober = new Prober(id, local, this.urls);
+        this.prober = new Prober(id, local, this.urls, activity);
     }
 
     /** Returns whether it is not in the membership yet. */
@@ -134,6 +134,9 @@ public final class Peer {
     public void update(List<MemberUrl> changed) {
         urls.update(changed);
         dialSoon();
+        if (!remote && activity.sinceNanos().isPresent()) {
+            prober.urlsChanged();
+        }
     }
 
     /** Closes all connections to the peer. */

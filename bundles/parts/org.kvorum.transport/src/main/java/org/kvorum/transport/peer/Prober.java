@@ -21,12 +21,18 @@ final class Prober {
     private static final Pattern NOW = Pattern.compile("\"Now\":\"([^\"]*)\"");
     private static final Duration CLOCK_DIFFERENCE_MAX = Duration.ofSeconds(1);
 
+    private static final int FAILURES_MIN = 2;
+
     private final long peerId;
     private final TransportContext local;
     private final PeerUrls urls;
+    private final Activity activity;
 
     /** The latest round-trip times in seconds; NaN for a probe that has failed or was not sent yet. */
     private final double[] recent = {Double.NaN, Double.NaN, Double.NaN};
+
+    /** The consecutive probes that have failed although the peer was active all the time. */
+    private int failures;
 
     private boolean asked;
     private boolean asking;
@@ -34,10 +40,11 @@ final class Prober {
     /** The round-trip time of the last successful probe. */
     private Duration roundTrip = Duration.ZERO;
 
-    Prober(long peerId, TransportContext local, PeerUrls urls) {
+    Prober(long peerId, TransportContext local, PeerUrls urls, Activity activity) {
         this.peerId = peerId;
         this.local = local;
         this.urls = urls;
+        this.activity = activity;
     }
 
     /**
@@ -50,6 +57,12 @@ final class Prober {
         }
     }
 
+    /** Probes the new URLs. Open streams continue, as in etcd, so nothing else shows that a URL is wrong. */
+    void urlsChanged() {
+        setFailures(0);
+        probe();
+    }
+
     void probe() {
         if (asking) {
             return;
@@ -60,6 +73,7 @@ final class Prober {
         var request = new DefaultFullHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, "/raft/probing");
         local.headers().stamp(request.headers());
         var url = urls.pick();
+        var activeSince = activity.sinceNanos();
         var unused = local.requests()
                 .send(url, request, local.options().readTimeout())
                 .whenComplete(UnexpectedErrors.logged((reply, failure) -> {
@@ -77,6 +91,11 @@ final class Prober {
                                         "error",
                                         failure == null ? "status " + reply.status() : PeerErrors.text(url, failure))
                                 .log("prober detected unhealthy status");
+                        boolean connected = activeSince.isPresent() && activeSince.equals(activity.sinceNanos());
+                        setFailures(connected ? Math.min(failures + 1, FAILURES_MIN) : 0);
+                        if (failures == 1) {
+                            probe();
+                        }
                     }
                 }));
     }
@@ -85,7 +104,13 @@ final class Prober {
         closed = true;
         if (asked) {
             publish(Double.NaN);
+            setFailures(0);
         }
+    }
+
+    private void setFailures(int count) {
+        failures = count;
+        local.traffic().urlFailing(peerId, count == FAILURES_MIN);
     }
 
     /** A busy thread delays some probes, but a slow network delays all. So the shortest time is that of the network. */
@@ -99,6 +124,7 @@ final class Prober {
         roundTrip = Duration.ofNanos(nanos);
         local.traffic().roundTrip(peerId, nanos);
         publish(nanos / 1e9);
+        setFailures(0);
         var now = NOW.matcher(reply.text());
         if (!now.find()) {
             return;

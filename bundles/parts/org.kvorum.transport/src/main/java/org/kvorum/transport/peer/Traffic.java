@@ -18,6 +18,7 @@ public final class Traffic {
     private final Metrics.Counter receivedFailures;
     private final Metrics.Histogram roundTrip;
     private final Metrics.Gauge recentRoundTrip;
+    private final Metrics.Gauge urlFailing;
     private final SnapshotTraffic sent;
     private final SnapshotTraffic received;
 
@@ -48,6 +49,10 @@ public final class Traffic {
         recentRoundTrip = metrics.gauge(
                 "kvorum_network_peer_recent_round_trip_seconds",
                 "The shortest round-trip time of the last three probes of a peer; NaN unless all have succeeded.",
+                "To");
+        urlFailing = metrics.gauge(
+                "kvorum_network_peer_url_failing",
+                "1 if a peer is connected, but the last two probes of its peer URL have failed.",
                 "To");
         sent = new SnapshotTraffic(
                 metrics.gauge(
@@ -167,6 +172,10 @@ public final class Traffic {
 
     void recentRoundTrip(long peer, double seconds) {
         recentRoundTrip.set(seconds, Long.toHexString(peer));
+    }
+
+    void urlFailing(long peer, boolean failing) {
+        urlFailing.set(failing ? 1 : 0, Long.toHexString(peer));
     }
 
     void roundTrip(long peer, long nanos) {

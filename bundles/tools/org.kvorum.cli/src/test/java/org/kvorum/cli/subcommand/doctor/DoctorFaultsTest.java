@@ -96,6 +96,13 @@ final class DoctorFaultsTest {
                                 " to cluster ", "member", "add", "m4", "--learner", "--peer-urls=http://127.0.0.1:1")),
                 fault("a link is slow", c -> c.links(Link.SLOW, (from, to) -> from + to == 5))
                         .names("^network m2: Slow network.* ms to m3\\.", "^network m3: Slow network.* ms to m2\\."),
+                fault(
+                                "a peer URL is changed to a closed port",
+                                c -> c.ctl("updated", "member", "update", "m3", "--peer-urls=http://127.0.0.1:1"))
+                        .names(
+                                "^network m1: It cannot open new connections to m3 at http://127.0.0.1:1;",
+                                "^network m2: It cannot open new connections to m3")
+                        .recovery(c -> c.ctl("updated", "member", "update", "m3", "--peer-urls=" + c.m(3).peerUrl())),
                 fault("a client URL is wrong", c -> c.m(3).restart("advertise-client-urls", "http://127.0.0.1:1"))
                         .names("^access m3: .*--advertise-client-urls")
                         .recovery(c -> c.m(3).restart("advertise-client-urls", c.m(3).url())),

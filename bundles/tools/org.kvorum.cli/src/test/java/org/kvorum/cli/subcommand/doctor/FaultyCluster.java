@@ -61,6 +61,10 @@ final class FaultyCluster implements AutoCloseable {
             return Long.toHexString(server.memberId());
         }
 
+        String peerUrl() {
+            return proxy.url();
+        }
+
         String url() {
             return server.config().flags().getOrDefault("listen-client-urls", "");
         }
