@@ -88,6 +88,13 @@ class CommandsTest {
     }
 
     @Test
+    void invalidLeaseIdGetsTheErrorOfEtcdctl() {
+        assertThat(run("lease", "revoke", "zz")).isEqualTo(128);
+        assertThat(errors())
+                .contains("bad lease ID arg (strconv.ParseInt: parsing \"zz\": invalid syntax), expecting ID in Hex");
+    }
+
+    @Test
     void unknownOutputFormatIsRefused() {
         assertThat(run("get", "key", "-w", "nonsense")).isEqualTo(4);
         assertThat(errors())

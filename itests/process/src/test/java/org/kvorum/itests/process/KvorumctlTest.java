@@ -282,7 +282,8 @@ class KvorumctlTest {
         var name = output("member", "list").split(", ", -1)[2];
 
         assertThat(say("", "member", "promote", name).errors()).contains("can only promote a learner");
-        assertThat(say("", "member", "remove", "nobody").errors()).contains("nor the name of a member (" + name + ")");
+        assertThat(say("", "member", "remove", "nobody").errors())
+                .contains("in Hex or the name of a member (" + name + ")");
     }
 
     @Test

@@ -61,7 +61,7 @@ public final class PutCommand implements CommandHandler {
         return PutRequest.newBuilder()
                 .setKey(Utf8.bytes(arguments.get(0)))
                 .setValue(ignoreValue ? ByteString.EMPTY : value(arguments, input))
-                .setLease(Ids.lease(flags.text("lease")))
+                .setLease(Ids.lease(flags.text("lease"), "lease ID"))
                 .setPrevKv(flags.is("prev-kv"))
                 .setIgnoreValue(ignoreValue)
                 .setIgnoreLease(flags.is("ignore-lease"))

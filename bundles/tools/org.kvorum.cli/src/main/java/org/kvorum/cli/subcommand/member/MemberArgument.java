@@ -2,6 +2,7 @@
 package org.kvorum.cli.subcommand.member;
 
 import java.util.List;
+import java.util.stream.Collectors;
 import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.command.Invocation;
@@ -36,7 +37,8 @@ final class MemberArgument {
                 .toList();
         if (matches.size() > 1) {
             var choices = matches.stream()
-                    .map(member -> unambiguous(member, members) + " for " + GoQuote.quote(member.getName()))
+                    .map(member ->
+                            unambiguous(member, members) + " for " + GoQuote.quote(member.getName()) + at(member))
                     .toList();
             throw CommandFailure.badArguments(
                     GoQuote.quote(text) + " matches several members; use the ID " + String.join(" or ", choices));
@@ -49,8 +51,16 @@ final class MemberArgument {
                 .filter(name -> !name.isEmpty())
                 .sorted()
                 .toList();
-        return id.orElseThrow(() -> CommandFailure.badArguments(GoQuote.quote(text)
-                + " is neither a hexadecimal ID nor the name of a member (" + String.join(", ", names) + ")"));
+        var unstarted = members.stream()
+                .filter(member -> member.getName().isEmpty())
+                .map(member -> "; " + unambiguous(member, members) + at(member) + " has no name until it has started")
+                .collect(Collectors.joining());
+        return id.orElseThrow(() -> CommandFailure.badArguments(
+                Ids.memberRefusal(text) + " or the name of a member (" + String.join(", ", names) + ")" + unstarted));
+    }
+
+    private static String at(Member member) {
+        return " at " + String.join(",", member.getPeerURLsList());
     }
 
     /** Returns the ID, with leading zeros if it would be the name of a member. */

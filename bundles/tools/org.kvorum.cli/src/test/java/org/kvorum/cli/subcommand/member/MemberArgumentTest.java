@@ -21,7 +21,11 @@ final class MemberArgumentTest {
             member(7, "7"));
 
     private static Member member(long id, String name) {
-        return Member.newBuilder().setID(id).setName(name).build();
+        return Member.newBuilder()
+                .setID(id)
+                .setName(name)
+                .addPeerURLs("http://h:" + (id & 0xff))
+                .build();
     }
 
     @ParameterizedTest
@@ -32,11 +36,14 @@ final class MemberArgumentTest {
 
     @ParameterizedTest
     @CsvSource({
-        "a1,use the ID 0a1 for \"m1\" or ffffffffffffffff for \"a1\"",
+        "a1,use the ID 0a1 for \"m1\" at http://h:161 or ffffffffffffffff for \"a1\"",
         "twin,matches several",
-        "m9,is neither",
-        "'',is neither",
-        "+4,is neither"
+        "twin,5 for \"twin\" at http://h:5",
+        "m9,'bad member ID arg (strconv.ParseUint: parsing \"m9\": invalid syntax), expecting ID in Hex or the name'",
+        "m9,6 at http://h:6 has no name until it has started",
+        "10000000000000000,value out of range",
+        "'',invalid syntax",
+        "+4,invalid syntax"
     })
     void anAmbiguousOrUnknownNameIsRefused(String text, String error) {
         assertThatThrownBy(() -> MemberArgument.id(text, MEMBERS))
