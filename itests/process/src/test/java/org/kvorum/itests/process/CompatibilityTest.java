@@ -147,8 +147,8 @@ class CompatibilityTest {
                 .redirectError(ProcessBuilder.Redirect.DISCARD)
                 .start();
         var help = new String(process.getInputStream().readAllBytes(), UTF_8);
-        int own = help.indexOf("\nKvorum:\n");
-        var common = help.substring(0, own) + help.substring(help.indexOf("\nGeneral:\n"));
+        // etcd's flags follow those of Kvorum.
+        var common = help.substring(help.indexOf("\nMember:\n"));
         var found = new TreeMap<String, Set<String>>();
         FLAG.matcher(common).results().forEach(flag -> found.computeIfAbsent(
                         state(flag.group(2)), name -> new TreeSet<>())
