@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -179,7 +180,8 @@ class WarningsTest {
             flags.addAll(List.of("--listen-client-urls=" + url, "--advertise-client-urls=" + url));
             member.spawn(cluster(Stream.of(member)), "new", flags);
             line(member, "serving client traffic securely", "");
-            try (var plain = new Socket("127.0.0.1", URI.create(url).getPort())) {
+            try (var plain =
+                    new Socket(InetAddress.getLoopbackAddress(), URI.create(url).getPort())) {
                 plain.getOutputStream().write("GET / HTTP/1.1\r\n\r\n".getBytes(StandardCharsets.UTF_8));
                 line(member, "rejected connection on client endpoint", "first record");
             }
