@@ -579,7 +579,7 @@ final class ConsoleContentTest {
                 .contains(
                         "name " + follower.name() + " default true Member",
                         "auth-token-ttl 3000 300 true Auth",
-                        "backup-snapshot-interval 1h0m0s 1h0m0s false Kvorum");
+                        "backup-snapshot-interval 1h0m0s 1h0m0s false Kvorum: continuous backup");
     }
 
     @ParameterizedTest
