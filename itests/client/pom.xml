@@ -17,14 +17,14 @@
   <properties>
     <!-- These tests wait for real servers. -->
     <forbiddenapis.skip>true</forbiddenapis.skip>
-    <!-- The three classes run side by side, because they mostly wait. -->
+    <!-- The classes run side by side, because they mostly wait. -->
     <test.settings>
       junit.jupiter.execution.timeout.default = 5 m
       junit.jupiter.execution.parallel.enabled = true
       junit.jupiter.execution.parallel.mode.classes.default = concurrent
       junit.jupiter.execution.parallel.config.strategy = fixed
-      junit.jupiter.execution.parallel.config.fixed.parallelism = 3
-      junit.jupiter.execution.parallel.config.fixed.max-pool-size = 3
+      junit.jupiter.execution.parallel.config.fixed.parallelism = 8
+      junit.jupiter.execution.parallel.config.fixed.max-pool-size = 8
     </test.settings>
   </properties>
 
@@ -73,4 +73,16 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.apache.maven.plugins</groupId>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <argLine>${test.compiler} "-Djdk.net.hosts.file=${project.basedir}/src/test/hosts"</argLine>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>

@@ -10,6 +10,8 @@ import java.security.GeneralSecurityException;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
 import org.osgi.annotation.versioning.ConsumerType;
 import org.slf4j.LoggerFactory;
 
@@ -24,6 +26,9 @@ public final class FileBacked<T> {
      */
     private static final Duration SETTLED = Duration.ofSeconds(2);
 
+    static final String INVALID = "the changed TLS files are invalid; continuing with the previous ones";
+
+    private final Consumer<Optional<String>> onReload;
     private final List<String> names;
     private final Maker<T> maker;
     private final InstantSource clock;
@@ -47,6 +52,13 @@ public final class FileBacked<T> {
      * @throws IOException if a file cannot be read, or the value cannot be made from the contents
      */
     public FileBacked(List<String> names, Maker<T> maker, InstantSource clock) throws IOException {
+        this(names, maker, clock, error -> Log.reloaded(names, error));
+    }
+
+    /** Reads the files for the first time. {@code onReload} receives the error of each reload, if there is one. */
+    FileBacked(List<String> names, Maker<T> maker, InstantSource clock, Consumer<Optional<String>> onReload)
+            throws IOException {
+        this.onReload = onReload;
         this.names = names;
         this.maker = maker;
         this.clock = clock;
@@ -73,16 +85,9 @@ public final class FileBacked<T> {
         contents = read;
         try {
             value = maker.make(read);
-            LoggerFactory.getLogger(FileBacked.class)
-                    .atInfo()
-                    .addKeyValue("files", names)
-                    .log("reloaded changed TLS files");
+            onReload.accept(Optional.empty());
         } catch (IOException | GeneralSecurityException e) {
-            LoggerFactory.getLogger(FileBacked.class)
-                    .atError()
-                    .addKeyValue("files", names)
-                    .addKeyValue("error", e.getMessage())
-                    .log("the changed TLS files are invalid; continuing with the previous ones");
+            onReload.accept(Optional.of(String.valueOf(e.getMessage())));
         }
         return value;
     }
@@ -93,6 +98,21 @@ public final class FileBacked<T> {
 
     private List<Stamp> stamps() {
         return names.stream().map(Stamp::of).toList();
+    }
+
+    /** A class of its own, because a client has no SLF4J. */
+    private static final class Log {
+        static void reloaded(List<String> names, Optional<String> error) {
+            var log = LoggerFactory.getLogger(FileBacked.class);
+            if (error.isEmpty()) {
+                log.atInfo().addKeyValue("files", names).log("reloaded changed TLS files");
+            } else {
+                log.atError()
+                        .addKeyValue("files", names)
+                        .addKeyValue("error", error.get())
+                        .log(INVALID);
+            }
+        }
     }
 
     /** The properties of a file that show a change without reading the file. */

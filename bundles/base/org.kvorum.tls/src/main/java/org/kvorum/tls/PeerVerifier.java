@@ -40,7 +40,6 @@ sealed class PeerVerifier extends X509ExtendedTrustManager {
         this.revocations = Revocations.of(files.revocations(), contents);
         this.check = check;
         this.clock = clock;
-        CertificateReading.install();
     }
 
     private static CertificatePool read(String name, FileContents contents) throws IOException {

@@ -35,6 +35,9 @@ record ReloadableContext(SslContext context, @Nullable SslContext second, Instan
             throws IOException, GeneralSecurityException {
         var identity = CertificateAndKey.of(options.files(), contents);
         boolean verifies = options.requiresClientCertificates();
+        if (verifies) {
+            CertificateReading.install();
+        }
         var builder = SslContextBuilder.forServer(new SingleKeyManager(identity))
                 .clientAuth(verifies ? ClientAuth.REQUIRE : ClientAuth.NONE)
                 .trustManager(
@@ -53,8 +56,8 @@ record ReloadableContext(SslContext context, @Nullable SslContext second, Instan
     static ReloadableContext forClient(ClientTlsOptions options, FileContents contents, InstantSource clock)
             throws IOException, GeneralSecurityException {
         var builder = SslContextBuilder.forClient().sslProvider(SslProvider.JDK);
+        CertificateReading.install();
         if (options.acceptsAll()) {
-            CertificateReading.install();
             builder.trustManager(InsecureTrustManagerFactory.INSTANCE).endpointIdentificationAlgorithm(null);
         } else {
             builder.trustManager(new PeerVerifier(options.files(), contents, options.check(), clock));

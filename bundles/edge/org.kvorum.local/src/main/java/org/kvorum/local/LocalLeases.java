@@ -11,8 +11,8 @@ import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.client.LeaseState;
 import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.member.KvorumMember;
-import org.kvorum.client.rpc.Scheduler;
 import org.kvorum.client.spi.AbstractLeases;
+import org.kvorum.client.spi.ClientRuntime;
 import org.kvorum.command.Command;
 import org.kvorum.command.LeaseGrantRequest;
 import org.kvorum.command.LeaseRevokeRequest;
@@ -22,10 +22,10 @@ final class LocalLeases extends AbstractLeases {
     private final KvorumMember member;
     private final RandomGenerator random;
 
-    LocalLeases(KvorumMember member, Scheduler scheduler) {
-        super(scheduler);
+    LocalLeases(KvorumMember member, ClientRuntime runtime) {
+        super(runtime);
         this.member = member;
-        this.random = scheduler.random();
+        this.random = runtime.scheduler().random();
     }
 
     @Override

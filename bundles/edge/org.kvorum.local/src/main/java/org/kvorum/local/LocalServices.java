@@ -7,6 +7,7 @@ import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.client.rpc.Scheduler;
 import org.kvorum.client.spi.AbstractClient;
+import org.kvorum.client.spi.ClientRuntime;
 import org.kvorum.client.spi.Watches;
 
 /**
@@ -14,7 +15,6 @@ import org.kvorum.client.spi.Watches;
  * It is registered as an OSGi service, and returned by an embedded server. Thread-safe.
  */
 public final class LocalServices extends AbstractClient {
-    private final Scheduler scheduler;
 
     /** Creates the client of a member that is ready. Its threads start when they are needed. */
     public LocalServices(KvorumMember member) {
@@ -23,21 +23,25 @@ public final class LocalServices extends AbstractClient {
 
     /** Creates the client with a custom scheduler, which it closes when it is closed. */
     public LocalServices(KvorumMember member, Scheduler scheduler) {
+        this(member, new LocalKeyValue(member, Caller::process), new ClientRuntime(scheduler));
+    }
+
+    private LocalServices(KvorumMember member, LocalKeyValue keyValue, ClientRuntime runtime) {
         super(
-                new LocalKeyValue(member, Caller::process),
+                keyValue,
+                keyValue,
                 new Watches(
                         new HubSource(member, Caller::process),
-                        scheduler,
+                        runtime,
                         () -> member.keys().revision() + 1),
-                new LocalLeases(member, scheduler),
-                scheduler);
-        this.scheduler = scheduler;
+                new LocalLeases(member, runtime),
+                runtime);
     }
 
     /** {@inheritDoc} The member continues to run. */
     @Override
     public void close() {
         stop(new KvorumException(ErrorCode.STOPPED));
-        scheduler.close();
+        runtime().scheduler().close();
     }
 }

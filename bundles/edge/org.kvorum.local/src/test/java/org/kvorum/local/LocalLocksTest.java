@@ -23,6 +23,7 @@ import org.kvorum.api.client.KvClient;
 import org.kvorum.api.client.KvEntry;
 import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.client.Leases;
+import org.kvorum.api.client.LockRequest;
 import org.kvorum.api.client.Locks;
 import org.kvorum.api.client.Put;
 import org.kvorum.api.member.RequestException;
@@ -102,7 +103,7 @@ final class LocalLocksTest {
         var rounds = new ArrayList<CompletableFuture<?>>();
         var revisions = new ArrayList<Long>();
         for (int i = 0; i < 20; i++) {
-            rounds.add(locks.lock("jobs", TTL).thenCompose(lock -> {
+            rounds.add(locks.lock(LockRequest.of("jobs").ttl(TTL)).thenCompose(lock -> {
                 assertThat(inside.incrementAndGet()).isEqualTo(1);
                 revisions.add(lock.revision());
                 return kv.put("worked", "yes").thenCompose(done -> {
@@ -121,18 +122,22 @@ final class LocalLocksTest {
 
     @Test
     void tryLockSucceedsOnlyIfTheLockIsFree() throws Exception {
-        var lock = locks.tryLock("m", TTL).join().orElseThrow();
-        assertThat(locks.tryLock("m", TTL).join()).isEmpty();
+        var lock = locks.tryLock(LockRequest.of("m").ttl(TTL), Duration.ZERO)
+                .join()
+                .orElseThrow();
+        assertThat(locks.tryLock(LockRequest.of("m").ttl(TTL), Duration.ZERO).join())
+                .isEmpty();
         lock.release().get();
-        assertThat(locks.tryLock("m", TTL).join()).isPresent();
+        assertThat(locks.tryLock(LockRequest.of("m").ttl(TTL), Duration.ZERO).join())
+                .isPresent();
     }
 
     @Test
     void aCanceledAttemptLeavesTheQueue() throws Exception {
-        var first = locks.lock("m", TTL).join();
-        var second = locks.lock("m", TTL);
+        var first = locks.lock(LockRequest.of("m").ttl(TTL)).join();
+        var second = locks.lock(LockRequest.of("m").ttl(TTL));
         await(() -> count("m/") == 2);
-        var third = locks.lock("m", TTL);
+        var third = locks.lock(LockRequest.of("m").ttl(TTL));
         await(() -> count("m/") == 3);
         assertThat(second.cancel(false)).isTrue();
         await(() -> count("m/") == 2);
@@ -143,8 +148,8 @@ final class LocalLocksTest {
 
     @Test
     void aWaiterContinuesWhenTheHubIsReplaced() throws Exception {
-        var first = locks.lock("m", TTL).join();
-        var second = locks.lock("m", TTL);
+        var first = locks.lock(LockRequest.of("m").ttl(TTL)).join();
+        var second = locks.lock(LockRequest.of("m").ttl(TTL));
         await(() -> count("m/") == 2);
         node.hubs.take();
         first.release().join();
@@ -154,9 +159,9 @@ final class LocalLocksTest {
 
     @Test
     void aWaiterThatBeginsWithoutAHubContinuesWhenThereIsOne() throws Exception {
-        var first = locks.lock("m", TTL).join();
+        var first = locks.lock(LockRequest.of("m").ttl(TTL)).join();
         node.hubs.take();
-        var second = locks.lock("m", TTL);
+        var second = locks.lock(LockRequest.of("m").ttl(TTL));
         await(() -> count("m/") == 2);
         first.release().join();
         node.hubs.bring();
@@ -165,7 +170,7 @@ final class LocalLocksTest {
 
     @Test
     void aLockIsLostWhenItsKeyIsDeleted() throws Exception {
-        var lock = locks.lock("m", TTL).join();
+        var lock = locks.lock(LockRequest.of("m").ttl(TTL)).join();
         kv.delete(lock.key().toStringUtf8()).join();
         lock.lost().get();
     }
@@ -173,19 +178,21 @@ final class LocalLocksTest {
     @Test
     void aLockIsReleasedWithoutItsLease() throws Exception {
         var lease = leases.hold(TTL).join();
-        HeldLock lock = locks.lock(Bytes.utf8("m"), lease).join();
-        assertThat(locks.lock(Bytes.utf8("m"), lease).join().revision()).isEqualTo(lock.revision());
+        HeldLock lock = locks.lock(LockRequest.of("m").lease(lease)).join();
+        assertThat(locks.lock(LockRequest.of("m").lease(lease)).join().revision())
+                .isEqualTo(lock.revision());
         lock.release().get();
         assertThat(count("m/")).isZero();
         assertThat(leases.all().join()).containsExactly(lease.id());
         leases.revoke(lease.id()).join();
-        assertThatThrownBy(() -> locks.lock(Bytes.utf8("m"), lease).get()).hasCauseInstanceOf(KvorumException.class);
+        assertThatThrownBy(() -> locks.lock(LockRequest.of("m").lease(lease)).get())
+                .hasCauseInstanceOf(KvorumException.class);
     }
 
     @Test
     void locksAndLeasesAreLostWhenTheServicesClose() throws Exception {
-        var lock = locks.lock("m", TTL).join();
-        var waiting = locks.lock("m", TTL);
+        var lock = locks.lock(LockRequest.of("m").ttl(TTL)).join();
+        var waiting = locks.lock(LockRequest.of("m").ttl(TTL));
         await(() -> count("m/") == 2);
         services.close();
         lock.lost().get();
@@ -196,11 +203,12 @@ final class LocalLocksTest {
     void aLeaseKeepsNoListenersOfReleasedLocks() throws Exception {
         var lease = leases.hold(TTL).join();
         for (int i = 0; i < 20; i++) {
-            var waiting = locks.lock(Bytes.utf8("m"), lease);
+            var waiting = locks.lock(LockRequest.of("m").lease(lease));
             waiting.get().release().get();
         }
-        assertThat(((LeaseKeeper) lease).listeners()).isZero();
-        var lock = locks.lock(Bytes.utf8("m"), lease).get();
+        // the client's list of leases, and its check for orphaned keys
+        await(() -> ((LeaseKeeper) lease).listeners() == 2);
+        var lock = locks.lock(LockRequest.of("m").lease(lease)).get();
         leases.revoke(lease.id()).join();
         lock.lost().get();
     }
@@ -210,7 +218,7 @@ final class LocalLocksTest {
         var granted = new CompletableFuture<Void>();
         gate.holdBack("propose", granted);
         var lease = leases.hold(TTL);
-        var lock = locks.lock("m", TTL);
+        var lock = locks.lock(LockRequest.of("m").ttl(TTL));
         await(() -> leases.all().join().size() == 2);
         services.close();
         granted.complete(null);
@@ -231,7 +239,7 @@ final class LocalLocksTest {
 
         var taken = new CompletableFuture<Void>();
         gate.holdBack("txn", taken);
-        var attempt = locks.tryLock("m", TTL);
+        var attempt = locks.tryLock(LockRequest.of("m").ttl(TTL), Duration.ZERO);
         await(() -> count("m/") == 1);
         assertThat(attempt.cancel(false)).isTrue();
         taken.complete(null);
@@ -241,15 +249,15 @@ final class LocalLocksTest {
     @Test
     void aCanceledAttemptLeavesTheQueueWithRetries() throws Exception {
         var lease = leases.hold(TTL).join();
-        var first = locks.lock("m", TTL).join();
-        var second = locks.lock(Bytes.utf8("m"), lease);
+        var first = locks.lock(LockRequest.of("m").ttl(TTL)).join();
+        var second = locks.lock(LockRequest.of("m").lease(lease));
         await(() -> watchers() == 2);
         long left = revisions("m/").get(1);
         gate.refuse("txn", 1, new RequestException(ErrorCode.NO_LEADER));
         assertThat(second.cancel(false)).isTrue();
         // Another thread may delete the place. Without this wait, the next attempt could be the refused one.
         await(() -> gate.refusals() == 1);
-        var third = locks.lock(Bytes.utf8("m"), lease);
+        var third = locks.lock(LockRequest.of("m").lease(lease));
         await(() -> {
             var places = revisions("m/");
             return places.size() == 2 && places.get(1) > left;
@@ -257,7 +265,7 @@ final class LocalLocksTest {
         first.release().get();
         assertThat(third.get().revision()).isGreaterThan(left);
 
-        var fourth = locks.lock(Bytes.utf8("m"), leases.hold(TTL).join());
+        var fourth = locks.lock(LockRequest.of("m").lease(leases.hold(TTL).join()));
         await(() -> watchers() == 2);
         gate.refuse("txn", 2, new RequestException(ErrorCode.NO_LEADER));
         assertThat(fourth.cancel(false)).isTrue();
@@ -268,10 +276,10 @@ final class LocalLocksTest {
     @Test
     void aCanceledAttemptLeavesThePlaceToOthersOnTheSameLease() throws Exception {
         var lease = leases.hold(TTL).join();
-        var holder = locks.lock("m", TTL).join();
-        var first = locks.lock(Bytes.utf8("m"), lease);
+        var holder = locks.lock(LockRequest.of("m").ttl(TTL)).join();
+        var first = locks.lock(LockRequest.of("m").lease(lease));
         await(() -> watchers() == 2);
-        var second = locks.lock(Bytes.utf8("m"), lease);
+        var second = locks.lock(LockRequest.of("m").lease(lease));
         await(() -> watchers() == 3);
         long place = revisions("m/").get(1);
 
@@ -289,11 +297,11 @@ final class LocalLocksTest {
     @Test
     void aCanceledAttemptDoesNotReleaseALockOfTheSameLease() throws Exception {
         var lease = leases.hold(TTL).join();
-        var lock = locks.lock(Bytes.utf8("m"), lease).join();
+        var lock = locks.lock(LockRequest.of("m").lease(lease)).join();
         var taken = new CompletableFuture<Void>();
         gate.holdBack("txn", taken);
-        var second = locks.lock(Bytes.utf8("m"), lease);
-        var third = locks.lock(Bytes.utf8("m"), lease);
+        var second = locks.lock(LockRequest.of("m").lease(lease));
+        var third = locks.lock(LockRequest.of("m").lease(lease));
         assertThat(second.cancel(false)).isTrue();
         taken.complete(null);
 
@@ -308,9 +316,9 @@ final class LocalLocksTest {
     @Test
     void theLastCanceledAttemptReleasesThePlace() throws Exception {
         var lease = leases.hold(TTL).join();
-        var holder = locks.lock("m", TTL).join();
-        var first = locks.lock(Bytes.utf8("m"), lease);
-        var second = locks.lock(Bytes.utf8("m"), lease);
+        var holder = locks.lock(LockRequest.of("m").ttl(TTL)).join();
+        var first = locks.lock(LockRequest.of("m").lease(lease));
+        var second = locks.lock(LockRequest.of("m").lease(lease));
         await(() -> watchers() == 3);
 
         assertThat(first.cancel(false)).isTrue();
@@ -323,16 +331,16 @@ final class LocalLocksTest {
     @Test
     void aClosedLockIsReleasedWithRetries() throws Exception {
         var lease = leases.hold(TTL).join();
-        var lock = locks.lock(Bytes.utf8("m"), lease).get();
+        var lock = locks.lock(LockRequest.of("m").lease(lease)).get();
         gate.refuse("txn", 1, new RequestException(ErrorCode.NO_LEADER));
         lock.close();
-        assertThat(locks.lock("m", TTL).get().revision()).isGreaterThan(lock.revision());
+        assertThat(locks.lock(LockRequest.of("m").ttl(TTL)).get().revision()).isGreaterThan(lock.revision());
         assertThat(lock.lost()).isNotDone();
     }
 
     @Test
     void aLockReadsItsKeyWithRetries() throws Exception {
-        var lock = locks.lock("m", TTL).join();
+        var lock = locks.lock(LockRequest.of("m").ttl(TTL)).join();
         node.hubs.take();
         kv.delete(lock.key().toStringUtf8()).join();
         kv.put("other", "1").join();

@@ -29,7 +29,7 @@ import org.kvorum.http.call.InboundMessage;
  * A channel to the member's services without a socket, for other bundles. Its calls have all permissions, unless they
  * are made for a caller. Thread-safe.
  */
-final class LocalChannel implements RpcChannel, CallerChannels, AutoCloseable {
+public final class LocalChannel implements RpcChannel, CallerChannels, AutoCloseable {
     private final CallHandler methods;
     private final Executor loop;
     private final Set<Call> calls = ConcurrentHashMap.newKeySet();
@@ -40,7 +40,7 @@ final class LocalChannel implements RpcChannel, CallerChannels, AutoCloseable {
      *
      * @param loop passes the requests to the methods, in order
      */
-    LocalChannel(CallHandler methods, Executor loop) {
+    public LocalChannel(CallHandler methods, Executor loop) {
         this.methods = methods;
         this.loop = loop;
     }

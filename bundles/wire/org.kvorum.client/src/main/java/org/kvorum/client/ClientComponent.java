@@ -49,6 +49,9 @@ public final class ClientComponent {
         @AttributeDefinition(description = "The request timeout; 0s for no limit")
         String timeout() default "10s";
 
+        @AttributeDefinition(required = false, description = "A prefix for all keys and lock names")
+        String namespace() default "";
+
         @AttributeDefinition(required = false, description = "The user name for authentication")
         String user() default "";
 
@@ -79,7 +82,8 @@ public final class ClientComponent {
                 .trustedCa(Path.of(config.cacert()))
                 .certificate(Path.of(config.cert()), Path.of(config.key()));
         client = builder.connect();
-        registrations = ClientServices.register(context, client, Map.of("kvorum.client", config.name()));
+        registrations = ClientServices.register(
+                context, client.namespace(config.namespace()), Map.of("kvorum.client", config.name()));
     }
 
     @Deactivate

@@ -4,18 +4,27 @@ package org.kvorum.client;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import javax.net.ssl.KeyManager;
+import javax.net.ssl.KeyManagerFactory;
+import javax.net.ssl.SSLContext;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.client.Client;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.KvorumException;
 import org.kvorum.client.net.Balancer;
 import org.kvorum.client.net.ConnectionOptions;
 import org.kvorum.client.net.Dialer;
+import org.kvorum.client.net.MemberConnector;
 import org.kvorum.client.net.NameServer;
 import org.kvorum.client.rpc.CallOptions;
 import org.kvorum.client.rpc.Credentials;
@@ -23,7 +32,9 @@ import org.kvorum.client.rpc.Errors;
 import org.kvorum.client.rpc.RpcClient;
 import org.kvorum.client.rpc.Scheduler;
 import org.kvorum.client.spi.AbstractClient;
+import org.kvorum.client.spi.ClientRuntime;
 import org.kvorum.client.spi.Watches;
+import org.kvorum.tls.SocketTls;
 import org.kvorum.tls.TlsFiles;
 
 /**
@@ -38,18 +49,33 @@ import org.kvorum.tls.TlsFiles;
  * <p>It connects on the first request, and uses one member until it fails; then it fails over to another one. A request
  * waits for a connection and for a leader until its timeout. It is retried only if that is safe; otherwise
  * {@link KvorumException#isIndeterminate()} says whether a write may have been applied. Futures and listeners run on
- * daemon threads of the client, and may block.
+ * daemon threads of the client, and may block: there are up to 64 threads for each of the two. Lease renewals do not
+ * depend on them.
  */
 public final class KvorumClient extends AbstractClient {
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
     private final UnaryInvoker calls;
-    private final Runnable disconnect;
+    private final RpcClient rpc;
+    private final MemberConnector connector;
+    private final Balancer balancer;
 
-    private KvorumClient(UnaryInvoker calls, Watches watches, Scheduler scheduler, Runnable disconnect) {
-        super(new RemoteKeyValue(calls), watches, new RemoteLeases(calls, scheduler), scheduler);
+    private KvorumClient(
+            UnaryInvoker calls, RpcClient rpc, ClientRuntime runtime, MemberConnector connector, Balancer balancer) {
+        super(
+                new RemoteKeyValue(calls, false),
+                new RemoteKeyValue(calls, true),
+                watches(rpc, runtime),
+                new RemoteLeases(calls, runtime),
+                runtime);
         this.calls = calls;
-        this.disconnect = disconnect;
+        this.rpc = rpc;
+        this.connector = connector;
+        this.balancer = balancer;
+    }
+
+    private static Watches watches(RpcClient rpc, ClientRuntime runtime) {
+        return new Watches(rpc.sharedWatches(runtime.history()), runtime, () -> 0);
     }
 
     /**
@@ -72,28 +98,58 @@ public final class KvorumClient extends AbstractClient {
      *
      * @param timeout the request timeout; zero for no limit
      */
-    public static KvorumClient over(RpcClient rpc, Duration timeout) {
-        return over(rpc, timeout, () -> {});
+    public static Client over(RpcClient rpc, Duration timeout) {
+        var runtime = new ClientRuntime(rpc.scheduler());
+        var calls = new UnaryInvoker(rpc, runtime.history(), timeout);
+        return new AbstractClient(
+                new RemoteKeyValue(calls, false),
+                new RemoteKeyValue(calls, true),
+                watches(rpc, runtime),
+                new RemoteLeases(calls, runtime),
+                runtime) {
+            @Override
+            public void close() {
+                stop(new KvorumException(ErrorCode.CLIENT_CLOSED));
+                calls.awaitRunning(CLOSE_TIMEOUT);
+                calls.close();
+            }
+        };
     }
 
-    private static KvorumClient over(RpcClient rpc, Duration timeout, Runnable disconnect) {
-        var watches = new Watches(rpc.watches(CallOptions.REQUIRE_LEADER), rpc.scheduler(), () -> 0);
-        return new KvorumClient(new UnaryInvoker(rpc, watches, timeout), watches, rpc.scheduler(), disconnect);
+    /** Returns the calls that list and change the members. */
+    public ClusterAdmin cluster() {
+        return new ClusterAdmin(calls);
+    }
+
+    /** Returns the calls for status, alarms, defragmentation and snapshots. */
+    public MaintenanceAdmin maintenance() {
+        return new MaintenanceAdmin(calls, rpc, connector);
+    }
+
+    /** Returns the calls for users and roles. */
+    public AuthAdmin auth() {
+        return new AuthAdmin(calls);
     }
 
     /** {@inheritDoc} Waits up to two seconds for running requests, so that a lock that was just closed is released. */
     @Override
     public void close() {
         stop(new KvorumException(ErrorCode.CLIENT_CLOSED));
-        calls.close(CLOSE_TIMEOUT);
-        disconnect.run();
+        calls.awaitRunning(CLOSE_TIMEOUT);
+        shutdownNow();
+    }
+
+    /** Closes the client without waiting for running requests. They fail with {@link ErrorCode#CLIENT_CLOSED}. */
+    public void shutdownNow() {
+        stop(new KvorumException(ErrorCode.CLIENT_CLOSED));
+        calls.close();
+        balancer.close();
+        rpc.scheduler().close();
     }
 
     /** The options of a client. Not thread-safe. */
     public static final class Builder {
-        private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
-        private static final Duration PING_INTERVAL = Duration.ofSeconds(10);
-        private static final Duration PING_TIMEOUT = Duration.ofSeconds(5);
+        private static final Duration SYNC_TIMEOUT = Duration.ofSeconds(10);
 
         private List<String> endpoints = List.of();
         private String domain = "";
@@ -105,6 +161,13 @@ public final class KvorumClient extends AbstractClient {
         private String certificate = "";
         private String key = "";
         private String serverName = "";
+        private Duration connectTimeout = Duration.ofSeconds(10);
+        private Duration pingInterval = Duration.ofSeconds(10);
+        private Duration pingTimeout = Duration.ofSeconds(5);
+        private List<KeyManager> keyManagers = List.of();
+        private @Nullable KeyStore trustStore;
+        private @Nullable SSLContext sslContext;
+        private @Nullable Executor executor;
 
         private Builder() {}
 
@@ -115,7 +178,7 @@ public final class KvorumClient extends AbstractClient {
 
         /**
          * Sets the members to connect to. Each is {@code host:port}, or a URL with {@code http}, {@code https},
-         * {@code unix} or {@code unixs}; several may be joined by commas. Without a scheme, TLS is used if a TLS file
+         * {@code unix} or {@code unixs}; several may be joined by commas. Without a scheme, TLS is used if a TLS option
          * is set.
          *
          * @throws IllegalArgumentException if one is malformed
@@ -131,8 +194,8 @@ public final class KvorumClient extends AbstractClient {
 
         /**
          * Discovers the members through the DNS SRV records {@code _etcd-client-ssl._tcp} of a domain. As in etcd,
-         * their certificates must be valid for the domain. If no TLS file is set, the records {@code _etcd-client._tcp}
-         * are used too.
+         * their certificates must be valid for the domain. If no TLS option is set, the records
+         * {@code _etcd-client._tcp} are used too.
          *
          * @param name the suffix of the service names, as with {@code --discovery-srv-name}; may be empty
          */
@@ -143,9 +206,9 @@ public final class KvorumClient extends AbstractClient {
         }
 
         /**
-         * Makes the client fetch the member list at this interval, and use their advertised URLs. If no member
-         * responds, it adds the initial endpoints, or the current SRV records. The default is zero: the endpoints never
-         * change.
+         * Makes the client fetch the member list at this interval, and use their advertised URLs. An endpoint that
+         * works is kept until all advertised ones do. If no member responds, it adds the initial endpoints, or the
+         * current SRV records. The default is zero: the endpoints never change.
          */
         public Builder syncEndpoints(Duration interval) {
             syncInterval = notNegative(interval);
@@ -175,7 +238,7 @@ public final class KvorumClient extends AbstractClient {
 
         /**
          * Sets the PEM file with the certificate authorities (CAs) that issued the members' certificates. The default
-         * is the system's trust store. A changed file is used for the next connection.
+         * is the JVM's trust store. A changed file is used for the next connection.
          */
         public Builder trustedCa(Path file) {
             authorities = file.toString();
@@ -200,6 +263,69 @@ public final class KvorumClient extends AbstractClient {
             return this;
         }
 
+        /** Sets the certificate authorities that issued the members' certificates, instead of {@link #trustedCa}. */
+        public Builder trustStore(KeyStore store) {
+            trustStore = store;
+            return this;
+        }
+
+        /**
+         * Sets the client certificate and its private key, instead of {@link #certificate}.
+         *
+         * @throws IllegalArgumentException if the store is not loaded, or the password is wrong
+         */
+        public Builder keyStore(KeyStore store, char[] password) {
+            try {
+                var factory = KeyManagerFactory.getInstance(KeyManagerFactory.getDefaultAlgorithm());
+                factory.init(store, password);
+                keyManagers = List.of(factory.getKeyManagers());
+            } catch (GeneralSecurityException e) {
+                throw new IllegalArgumentException("cannot read the key store: " + e.getMessage(), e);
+            }
+            return this;
+        }
+
+        /** Sets the context for TLS, instead of files and stores. Host names are verified as for HTTPS. */
+        public Builder sslContext(SSLContext context) {
+            sslContext = context;
+            return this;
+        }
+
+        /**
+         * Sets the executor that completes futures and calls listeners, for example one of virtual threads. It must not
+         * run tasks on the calling thread. The client does not shut it down.
+         */
+        public Builder executor(Executor threads) {
+            executor = threads;
+            return this;
+        }
+
+        /**
+         * Sets the time limit for opening a connection, with all handshakes; zero for no limit. The default is ten
+         * seconds.
+         */
+        public Builder connectTimeout(Duration time) {
+            connectTimeout = notNegative(time);
+            return this;
+        }
+
+        /**
+         * Sets how a dead connection is detected.
+         *
+         * @param interval the idle time after which a connection with calls or watches sends a ping; zero for no pings.
+         *     The default and the minimum is ten seconds, because servers close connections that ping more often
+         * @param responseTimeout the time after which a connection without a response is closed; five seconds by
+         *     default
+         */
+        public Builder keepAlive(Duration interval, Duration responseTimeout) {
+            if (responseTimeout.isZero()) {
+                throw new IllegalArgumentException("the keepalive timeout must be positive");
+            }
+            pingInterval = notNegative(interval);
+            pingTimeout = notNegative(responseTimeout);
+            return this;
+        }
+
         private static Duration notNegative(Duration time) {
             if (time.isNegative()) {
                 throw new IllegalArgumentException("the time " + time + " must not be negative");
@@ -210,32 +336,51 @@ public final class KvorumClient extends AbstractClient {
         /**
          * Returns the client. It reads the files and the SRV records, but does not wait for a connection.
          *
-         * @throws IllegalArgumentException if there are neither endpoints nor a domain, or both
+         * @throws IllegalArgumentException if there are neither endpoints nor a domain, or both, or if TLS options
+         *     conflict
          * @throws UncheckedIOException if a file is missing or not valid, or the domain has no records
          */
         public KvorumClient connect() {
-            if (endpoints.isEmpty() == domain.isEmpty()) {
-                throw new IllegalArgumentException("a client needs either endpoints or a domain with SRV records");
+            boolean hasKeys = !certificate.isEmpty() || !keyManagers.isEmpty();
+            boolean hasTrust = !authorities.isEmpty() || trustStore != null;
+            if ((sslContext != null && (hasKeys || hasTrust))
+                    || (!certificate.isEmpty() && !keyManagers.isEmpty())
+                    || (!authorities.isEmpty() && trustStore != null)) {
+                throw new IllegalArgumentException(
+                        "set each certificate only once: as a PEM file, in a key store, or in an SSLContext");
             }
-            boolean secure = !authorities.isEmpty() || !certificate.isEmpty();
-            var tls = ConnectionOptions.tls(
+            var files = ConnectionOptions.tls(
                     new TlsFiles(certificate, key, authorities, ""), serverName.isEmpty() ? domain : serverName, false);
             var options = new ConnectionOptions(
-                    tls, secure, CONNECT_TIMEOUT, PING_INTERVAL, PING_TIMEOUT, false, Integer.MAX_VALUE);
-            var seeds = seeds(endpoints, domain, serviceName, secure);
-            var scheduler = Scheduler.system();
-            Balancer balancer;
+                    files, isSecure(), connectTimeout, pingInterval, pingTimeout, false, Integer.MAX_VALUE);
             try {
-                var first = new ArrayList<>(seeds.get());
-                // so that the clients of a cluster do not all use its first member
-                Collections.rotate(first, scheduler.random().nextInt(first.size()));
-                balancer = new Balancer(first, new Dialer(options, scheduler), Balancer.Policy.PICK_FIRST);
+                var tls = sslContext == null
+                        ? Dialer.applicationTls(files, keyManagers, trustStore)
+                        : SocketTls.forApplication(files, sslContext);
+                return connect(
+                        new Dialer(options, tls, executor == null ? Scheduler.system() : Scheduler.system(executor)));
             } catch (IOException e) {
                 throw new UncheckedIOException(e.getMessage(), e);
             }
+        }
+
+        /**
+         * Returns a client that opens its connections with a connector, for simulations. The options for TLS, sockets
+         * and threads do not apply. Closing the client closes the scheduler of the connector.
+         */
+        public KvorumClient connect(MemberConnector connector) {
+            if (endpoints.isEmpty() == domain.isEmpty()) {
+                throw new IllegalArgumentException("a client needs either endpoints or a domain with SRV records");
+            }
+            var scheduler = connector.scheduler();
+            var seeds = seeds(endpoints, domain, serviceName, isSecure());
+            var first = new ArrayList<>(seeds.get());
+            // so that the clients of a cluster do not all use its first member
+            Collections.rotate(first, scheduler.random().nextInt(first.size()));
+            var balancer = new Balancer(first, connector, Balancer.Policy.PICK_FIRST);
             var rpc = new RpcClient(balancer, credentials, scheduler);
             if (!syncInterval.isZero()) {
-                balancer.sync(syncInterval, () -> rpc.clientUrls(CallOptions.within(CONNECT_TIMEOUT))
+                balancer.sync(syncInterval, () -> rpc.clientUrls(CallOptions.within(SYNC_TIMEOUT))
                         .exceptionallyComposeAsync(
                                 failure -> Errors.isRetryable(failure)
                                         ? CompletableFuture.completedFuture(
@@ -244,10 +389,17 @@ public final class KvorumClient extends AbstractClient {
                                         : CompletableFuture.failedFuture(failure),
                                 scheduler));
             }
-            return over(rpc, timeout, () -> {
-                balancer.close();
-                scheduler.close();
-            });
+            var runtime = new ClientRuntime(scheduler);
+            return new KvorumClient(
+                    new UnaryInvoker(rpc, runtime.history(), timeout), rpc, runtime, connector, balancer);
+        }
+
+        private boolean isSecure() {
+            return !authorities.isEmpty()
+                    || !certificate.isEmpty()
+                    || trustStore != null
+                    || !keyManagers.isEmpty()
+                    || sslContext != null;
         }
 
         /** Returns the source of the initial endpoints. They are also added again whenever no member responds. */

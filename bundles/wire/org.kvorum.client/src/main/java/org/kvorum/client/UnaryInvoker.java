@@ -2,32 +2,38 @@
 package org.kvorum.client;
 
 import java.time.Duration;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.WireWriter;
 import org.kvorum.client.rpc.CallOptions;
+import org.kvorum.client.rpc.ClientFuture;
+import org.kvorum.client.rpc.ClusterHistory;
 import org.kvorum.client.rpc.Errors;
 import org.kvorum.client.rpc.RpcClient;
-import org.kvorum.client.spi.Watches;
 
-/** The unary calls of one client. Their futures complete on threads that the application may block. */
+/** The unary calls of one client. Their futures complete on the client's own threads, which must not block. */
 @SuppressWarnings("CollectionUndefinedEquality") // a future equals only itself
 final class UnaryInvoker {
     private final RpcClient rpc;
-    private final Watches watches;
+    private final ClusterHistory history;
     private final CallOptions options;
-    private final Set<CompletableFuture<Bytes>> running = ConcurrentHashMap.newKeySet();
+    private final Set<CompletableFuture<?>> running = Collections.synchronizedSet(new LinkedHashSet<>());
     private volatile boolean closed;
 
-    UnaryInvoker(RpcClient rpc, Watches watches, Duration timeout) {
+    UnaryInvoker(RpcClient rpc, ClusterHistory history, Duration timeout) {
         this.rpc = rpc;
-        this.watches = watches;
+        this.history = history;
         this.options = CallOptions.within(timeout).with(CallOptions.REQUIRE_LEADER);
     }
 
@@ -38,29 +44,67 @@ final class UnaryInvoker {
         return options;
     }
 
-    <T> CompletableFuture<T> call(ApiMethod method, Bytes request, CallOptions given, Function<Bytes, T> decoder) {
+    /** Makes a call with the usual options, and returns a future for the application. */
+    <T> CompletableFuture<T> request(ApiMethod method, WireWriter request, Function<Bytes, T> decoder) {
+        return forApplication(call(method, request.toBytes(), options, false, decoder));
+    }
+
+    <T> CompletableFuture<T> forApplication(CompletableFuture<T> call) {
+        return ClientFuture.of(call, rpc.scheduler());
+    }
+
+    /**
+     * Makes a call. Canceling the future cancels it.
+     *
+     * @param linearizable whether the revision of the response is at least that of all earlier responses
+     */
+    <T> CompletableFuture<T> call(
+            ApiMethod method, Bytes request, CallOptions given, boolean linearizable, Function<Bytes, T> decoder) {
+        var sent = history.position();
+        return track(() -> rpc.call(method, request, given), response -> {
+            if (given.metadata().equals(CallOptions.REQUIRE_LEADER)) {
+                history.observe(sent, response, linearizable);
+            }
+            return decoder.apply(response);
+        });
+    }
+
+    /**
+     * Makes a call that may change keys.
+     *
+     * @param created returns the revision that the call has created; 0 for none
+     */
+    <T> CompletableFuture<T> write(
+            ApiMethod method, Bytes request, CallOptions given, Function<Bytes, T> decoder, ToLongFunction<T> created) {
+        var revision = new CompletableFuture<Long>();
+        history.writing(revision);
+        var call = call(method, request, given, true, decoder);
+        var unused = call.whenComplete(
+                (result, failure) -> revision.complete(failure == null ? created.applyAsLong(result) : 0));
+        return call;
+    }
+
+    /** Starts an operation that ends when the client is closed. */
+    <R, T> CompletableFuture<T> track(Supplier<CompletableFuture<R>> operation, Function<R, T> decoder) {
         if (closed) {
             return CompletableFuture.failedFuture(new KvorumException(ErrorCode.CLIENT_CLOSED).beforeSending());
         }
-        var call = method.writes() && !given.idempotent()
-                ? rpc.callAfter(watches.started(), method, request, given)
-                : rpc.call(method, request, given);
+        var call = operation.get();
         running.add(call);
         if (closed) {
             call.completeExceptionally(new KvorumException(ErrorCode.CLIENT_CLOSED));
         }
         var result = new CompletableFuture<T>();
-        // A request that its caller has cancelled must not be sent later.
+        var unused = call.thenApply(decoder).whenComplete((value, failure) -> {
+            running.remove(call);
+            if (failure == null) {
+                result.complete(value);
+            } else {
+                result.completeExceptionally(error(failure));
+            }
+        });
+        // A request that its caller has canceled must not be sent later.
         var unusedEnd = result.whenComplete((value, failure) -> call.cancel(false));
-        var unused = call.whenComplete((response, failure) -> running.remove(call))
-                .thenApplyAsync(decoder, rpc.scheduler())
-                .whenComplete((value, failure) -> {
-                    if (failure == null) {
-                        result.complete(value);
-                    } else {
-                        rpc.scheduler().execute(() -> result.completeExceptionally(error(failure)));
-                    }
-                });
         return result;
     }
 
@@ -72,16 +116,17 @@ final class UnaryInvoker {
                 : error;
     }
 
-    /**
-     * Gives the running calls a short time to complete, because they may release a lock. Then fails them and all later
-     * ones.
-     */
-    void close(Duration waitLimit) {
-        var all = CompletableFuture.allOf(running.toArray(CompletableFuture<?>[]::new));
-        all.exceptionally(failure -> null)
-                .completeOnTimeout(null, waitLimit.toNanos(), TimeUnit.NANOSECONDS)
+    /** Waits for the running calls, because they may release a lock. */
+    void awaitRunning(Duration limit) {
+        CompletableFuture.allOf(running.toArray(CompletableFuture<?>[]::new))
+                .exceptionally(reportedToCaller -> null)
+                .completeOnTimeout(null, limit.toNanos(), TimeUnit.NANOSECONDS)
                 .join();
+    }
+
+    /** Fails the running calls and all later ones. */
+    void close() {
         closed = true;
-        running.forEach(call -> call.completeExceptionally(new KvorumException(ErrorCode.CLIENT_CLOSED)));
+        List.copyOf(running).forEach(call -> call.completeExceptionally(new KvorumException(ErrorCode.CLIENT_CLOSED)));
     }
 }

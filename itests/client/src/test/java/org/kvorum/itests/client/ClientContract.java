@@ -15,7 +15,9 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -30,9 +32,11 @@ import org.kvorum.api.client.Delete;
 import org.kvorum.api.client.DeleteResult;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.Get;
+import org.kvorum.api.client.HeldLock;
 import org.kvorum.api.client.KvClient;
 import org.kvorum.api.client.KvEntry;
 import org.kvorum.api.client.KvorumException;
+import org.kvorum.api.client.LockRequest;
 import org.kvorum.api.client.Put;
 import org.kvorum.api.client.PutResult;
 import org.kvorum.api.client.Txn;
@@ -40,6 +44,7 @@ import org.kvorum.api.client.TxnCondition;
 import org.kvorum.api.client.TxnResult;
 import org.kvorum.api.client.WatchRequest;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.client.recipe.Candidacy;
 import org.kvorum.client.recipe.CompareAndSet;
 import org.kvorum.client.recipe.Election;
 import org.kvorum.client.recipe.PrefixCache;
@@ -277,22 +282,25 @@ abstract class ClientContract {
 
     @Test
     void aLockHasOneHolderAndAGrowingToken() throws Exception {
-        var first = client.locks().lock(p + "l", TTL).join();
+        var first = client.locks().lock(LockRequest.of(p + "l").ttl(TTL)).join();
         try (var other = connect()) {
-            assertThat(other.locks().tryLock(p + "l", TTL).join()).isEmpty();
-            var impatient = other.locks().lock(p + "l", TTL);
+            assertThat(other.locks()
+                            .tryLock(LockRequest.of(p + "l").ttl(TTL), Duration.ZERO)
+                            .join())
+                    .isEmpty();
+            var impatient = other.locks().lock(LockRequest.of(p + "l").ttl(TTL));
             await(() -> count(p) == 2);
-            var waiting = other.locks().lock(p + "l", TTL);
+            var waiting = other.locks().lock(LockRequest.of(p + "l").ttl(TTL));
             await(() -> count(p) == 3);
             impatient.cancel(false);
             await(() -> count(p) == 2);
-            assertThat(kv.txn(Txn.when(first.isHeld())).join().succeeded()).isTrue();
+            assertThat(kv.txn(Txn.when(first.condition())).join().succeeded()).isTrue();
             assertThat(waiting).isNotDone();
 
             kv.delete(Delete.of(KeyRange.single(first.key()))).join();
             first.lost().get();
             assertThat(waiting.get().revision()).isGreaterThan(first.revision());
-            assertThat(kv.txn(Txn.when(first.isHeld())).join().succeeded()).isFalse();
+            assertThat(kv.txn(Txn.when(first.condition())).join().succeeded()).isFalse();
             waiting.get().release().join();
             assertThat(count(p)).isZero();
         }
@@ -349,7 +357,172 @@ abstract class ClientContract {
         assertThat(cache.revision()).isEqualTo(revision);
         client.close();
         assertThat(heard.next()).startsWith("ended: ");
-        assertThatThrownBy(cache::entries).isSameAs(cache.ended().get());
+        assertThatThrownBy(cache::entries)
+                .isInstanceOf(KvorumException.class)
+                .hasMessage(cache.ended().get().getMessage());
+    }
+
+    @Test
+    void aLambdaListenerEndsAtACompaction() throws Exception {
+        long first = kv.put(p + "k", "1").join().revision();
+        kv.compact(kv.put(p + "k", "2").join().revision(), true).join();
+        var seen = new AtomicInteger();
+        var watching = client.watch()
+                .watch(WatchRequest.key(p + "k").from(first), (revision, events) -> seen.incrementAndGet());
+        assertThat(watching.ended().get().code()).isEqualTo(ErrorCode.COMPACTED);
+        assertThat(seen).hasValue(0);
+    }
+
+    @Test
+    void aWatchBeginsWithTheFirstWriteThatChangesSomething() throws Exception {
+        for (int i = 0; i < 30; i++) {
+            kv.put(p + "k", "before").join();
+            var own = new Heard();
+            try (var watching = client.watch().watch(WatchRequest.prefix(p), own)) {
+                var nothing = kv.delete(p + "none");
+                kv.put(p + "k", "after").join();
+                own.expect("k=after");
+                assertThat(nothing.join()).isFalse();
+                assertThat(watching.ended()).isNotDone();
+            }
+        }
+    }
+
+    @Test
+    void tryLockWaitsForALimitedTime() throws Exception {
+        var sync = client.sync();
+        var request = LockRequest.of(p + "l").ttl(TTL);
+        var first = sync.lock(request);
+        assertThat(first.isHeld()).isTrue();
+        assertThat(sync.tryLock(request, Duration.ofMillis(50))).isEmpty();
+        await(() -> count(p) == 1);
+        var patient = client.locks().tryLock(request, Duration.ofHours(1));
+        await(() -> count(p) == 2);
+        first.close();
+        assertThat(first.isHeld()).isFalse();
+        patient.get().orElseThrow().release().join();
+    }
+
+    @Test
+    void aLostLockOnASharedLeaseLeavesTheLeaseOpen() throws Exception {
+        try (var lease = client.sync().hold(TTL)) {
+            var lock = client.sync().lock(LockRequest.of(p + "l").lease(lease));
+            kv.delete(Delete.prefix(p)).join();
+            lock.lost().get();
+            assertThat(lease.isHeld()).isTrue();
+            assertThat(client.sync().lock(LockRequest.of(p + "l").lease(lease)).revision())
+                    .isGreaterThan(lock.revision());
+        }
+    }
+
+    @Test
+    void theBlockingFormThrowsWithTheCallersStack() {
+        assertThatThrownBy(() -> client.sync().put("", "v"))
+                .isInstanceOfSatisfying(
+                        KvorumException.class, error -> assertThat(error.code()).isEqualTo(ErrorCode.EMPTY_KEY))
+                .hasStackTraceContaining("theBlockingFormThrowsWithTheCallersStack");
+    }
+
+    @Test
+    void aScanReadsPagesAtOneRevision() {
+        IntStream.range(10, 35).forEach(i -> kv.put(p + i, "old").join());
+        var entries = client.sync()
+                .scan(Get.prefix(p), 10)
+                .peek(entry -> kv.put(p + "34", "new").join())
+                .toList();
+        assertThat(entries).hasSize(25).allMatch(entry -> entry.text().equals("old"));
+        assertThat(client.sync().scan(Get.prefix(p).limit(12), 5)).hasSize(12);
+        assertThat(client.sync().scan(Get.prefix(p + "none"), 5)).isEmpty();
+    }
+
+    @Test
+    void aNamespaceHidesItsPrefixAndAllOtherKeys() throws Exception {
+        kv.put(p + "inner0", "outside").join();
+        var inner = client.namespace(p).namespace("inner/");
+        var events = new LinkedBlockingQueue<String>();
+        inner.watch()
+                .watch(
+                        WatchRequest.prefix(""),
+                        (revision, changes) -> events.add(changes.get(0).keyText()));
+        var lease = inner.sync().hold(TTL);
+        kv.put(Put.of(p + "other", "outside").lease(lease.id())).join();
+        var done = inner.sync()
+                .txn(Txn.when(TxnCondition.absent("k")).then(Put.of("k", "v").lease(lease.id()), Get.prefix("")));
+        assertThat(done.entries(1)).extracting(KvEntry::keyText).containsExactly("k");
+        assertThat(events.take()).isEqualTo("k");
+        assertThat(inner.leases().state(lease.id(), true).join().keys()).containsExactly(Bytes.utf8("k"));
+        assertThat(failure(inner.keyValue().put("", "v")).code()).isEqualTo(ErrorCode.EMPTY_KEY);
+
+        try (var lock = inner.sync().lock(LockRequest.of("l").ttl(TTL))) {
+            assertThat(count(p + "inner/l/")).isOne();
+            assertThat(inner.sync().txn(Txn.when(lock.condition())).succeeded()).isTrue();
+        }
+        inner.sync().delete(Delete.prefix(""));
+        inner.close();
+        assertThat(count(p)).isEqualTo(2);
+    }
+
+    @Test
+    void aCandidateCampaignsAgainAndIsDeposedBeforeItsSuccessorIsElected() throws Exception {
+        var calls = new LinkedBlockingQueue<String>();
+        Function<String, Candidacy> campaign =
+                name -> new Election(client, p + "e").campaign(name, TTL, new Candidacy.Listener() {
+                    @Override
+                    public void elected(HeldLock leadership) {
+                        calls.add(name + " elected");
+                    }
+
+                    @Override
+                    public void deposed() {
+                        LockSupport.parkNanos(200_000_000);
+                        calls.add(name + " deposed");
+                    }
+                });
+        var first = campaign.apply("a");
+        assertThat(calls.take()).isEqualTo("a elected");
+        kv.delete(Delete.prefix(p)).join();
+        assertThat(List.of(calls.take(), calls.take())).containsExactly("a deposed", "a elected");
+
+        var second = campaign.apply("b");
+        await(() -> count(p) == 2);
+        first.close();
+        assertThat(List.of(calls.take(), calls.take())).containsExactly("a deposed", "b elected");
+        assertThat(second.isLeader()).isTrue();
+        client.close();
+        assertThat(calls.take()).isEqualTo("b deposed");
+        assertThat(second.ended().get().code()).isIn(ErrorCode.CLIENT_CLOSED, ErrorCode.STOPPED);
+    }
+
+    @Test
+    void discoverySkipsWhatGoSkips() {
+        var skipped = List.of(
+                "host:1",
+                "\"host:1\"",
+                "[]",
+                "",
+                "{\"Addr\":1}",
+                "{\"Addr\":\"x\"} x",
+                "{\"Addr\":\"x\",}",
+                "{'Addr':'x'}",
+                "{\"Addr\":\"x\",\"Op\":\"add\"}",
+                "{\"Addr\":\"x\",\"Op\":256}",
+                "{\"Addr\":\"x\",\"Metadata\":01}",
+                "{\"Addr\":\"x\",\"Metadata\":[}",
+                "{\"Addr\":\"x\n\"}",
+                "{\"Addr\":\"\\x\"}",
+                "{\"Addr\":\"x\"");
+        skipped.forEach(value -> kv.put(p + "s/bad" + value, value).join());
+        kv.put(p + "s/a", " {\"addr\" : \"a:1\", \"other\": [1.5e3, {}, true]}\n")
+                .join();
+        kv.put(p + "s/b", "{\"Addr\":\"no\",\"ADDR\":\"b\\t\",\"Addr\":null,\"Op\":1,\"Metadata\": {\"zone\": 7} }")
+                .join();
+
+        try (var found = ServiceDiscovery.open(client, p + "s").join()) {
+            assertThat(found.instances())
+                    .containsExactly(
+                            new ServiceDiscovery.Instance(p + "s/a", "a:1", "null"),
+                            new ServiceDiscovery.Instance(p + "s/b", "b\t", "{\"zone\": 7}"));
+        }
     }
 
     @Test

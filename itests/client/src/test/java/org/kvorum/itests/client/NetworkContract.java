@@ -11,10 +11,12 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,7 +25,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.api.client.Client;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.Get;
+import org.kvorum.api.client.HeldLock;
 import org.kvorum.api.client.KvEntry;
+import org.kvorum.api.client.LockRequest;
 import org.kvorum.api.client.Txn;
 import org.kvorum.api.client.WatchRequest;
 import org.kvorum.api.client.rpc.ApiMethod;
@@ -33,6 +37,7 @@ import org.kvorum.client.KvorumClient;
 import org.kvorum.client.net.Balancer;
 import org.kvorum.client.net.ConnectionOptions;
 import org.kvorum.client.net.Dialer;
+import org.kvorum.client.recipe.CompareAndSet;
 import org.kvorum.client.recipe.Election;
 import org.kvorum.client.recipe.PrefixCache;
 import org.kvorum.client.recipe.Registration;
@@ -40,6 +45,7 @@ import org.kvorum.client.rpc.CallOptions;
 import org.kvorum.client.rpc.Credentials;
 import org.kvorum.client.rpc.RpcClient;
 import org.kvorum.client.rpc.Scheduler;
+import org.kvorum.client.spi.ClientRuntime;
 import org.kvorum.tls.TestCertificates;
 import org.kvorum.tls.TlsFiles;
 
@@ -100,7 +106,7 @@ abstract class NetworkContract extends ClientContract {
                 var far = patient(relay.url()).connect()) {
             var lease = far.leases().hold(TTL).join();
             relay.loseAnswers();
-            var lock = far.locks().lock(Bytes.utf8(p + "l"), lease);
+            var lock = far.locks().lock(LockRequest.of(p + "l").lease(lease));
             await(() -> count(p) == 1);
             relay.cut();
             relay.heal();
@@ -154,7 +160,9 @@ abstract class NetworkContract extends ClientContract {
     void aLeaseIsReportedLostAndARegistrationComesBack() throws Exception {
         try (var relay = new Relay(server);
                 var far = patient(relay.url()).connect()) {
-            var lock = far.locks().lock(p + "l", Duration.ofSeconds(4)).join();
+            var lock = far.locks()
+                    .lock(LockRequest.of(p + "l").ttl(Duration.ofSeconds(4)))
+                    .join();
             Registration.open(far, p + "me", "here", Duration.ofSeconds(4)).join();
             relay.cut();
 
@@ -241,10 +249,11 @@ abstract class NetworkContract extends ClientContract {
     @Test
     void closingReleasesALockThatWasJustClosed() {
         try (var other = connect();
-                var lock = other.locks().lock(p + "l", TTL).join()) {
+                var lock = other.locks().lock(LockRequest.of(p + "l").ttl(TTL)).join()) {
             assertThat(lock.lost()).isNotDone();
         }
-        assertThat(client.locks().lock(p + "l", TTL).join().lost()).isNotDone();
+        assertThat(client.locks().lock(LockRequest.of(p + "l").ttl(TTL)).join().lost())
+                .isNotDone();
         client.close();
         assertThat(failure(kv.put(p, "v")).code()).isEqualTo(ErrorCode.CLIENT_CLOSED);
         assertThat(failure(kv.put(p, "v")).isIndeterminate()).isFalse();
@@ -267,6 +276,16 @@ abstract class NetworkContract extends ClientContract {
             root.keyValue().put(p + "k", "2").join();
             heard.expect("k=2");
 
+            // Enough watches for all streams, which then have an old token.
+            var quiet = IntStream.range(0, 300)
+                    .mapToObj(i -> root.watch().watch(WatchRequest.key(p + "quiet"), (revision, events) -> {}))
+                    .toList();
+            quiet.forEach(watching -> watching.created().join());
+            root.keyValue().put("other", "").join();
+            root.keyValue()
+                    .compact(root.keyValue().put("other", "").join().revision(), true)
+                    .join();
+
             // That ends all tokens.
             call(
                     guarded,
@@ -277,6 +296,7 @@ abstract class NetworkContract extends ClientContract {
             root.watch().watch(WatchRequest.prefix(p), later);
             root.keyValue().put(p + "k", "3").join();
             later.expect("k=3");
+            assertThat(quiet).noneMatch(watching -> watching.ended().isDone());
         }
     }
 
@@ -317,6 +337,96 @@ abstract class NetworkContract extends ClientContract {
     }
 
     @Test
+    void aTimedGetDoesNotSkipTheStageThatReleases() throws Exception {
+        var working = new CompletableFuture<Void>();
+        var work = new CompletableFuture<Void>();
+        var chain = client.locks()
+                .lock(LockRequest.of(p + "l").ttl(TTL))
+                .thenCompose(lock -> {
+                    working.complete(null);
+                    return work.thenApply(done -> lock);
+                })
+                .thenAccept(HeldLock::close);
+        working.get();
+        assertThatThrownBy(() -> chain.get(1, TimeUnit.MILLISECONDS)).isInstanceOf(TimeoutException.class);
+        work.complete(null);
+        chain.get();
+        await(() -> count(p) == 0);
+    }
+
+    @Test
+    void aTimedGetAbandonsALockThatAChainHasRequested() throws Exception {
+        var request = LockRequest.of(p + "l").ttl(TTL);
+        try (var holder = client.sync().lock(request)) {
+            var chain = kv.get(p).thenCompose(read -> client.locks().lock(request));
+            await(() -> count(p) == 2);
+            assertThatThrownBy(() -> chain.get(1, TimeUnit.MILLISECONDS)).isInstanceOf(TimeoutException.class);
+            await(() -> count(p) == 1);
+            assertThat(holder.isHeld()).isTrue();
+        }
+    }
+
+    @Test
+    void moreStagesThanThreadsCanWaitForChains() {
+        var go = new CompletableFuture<Void>();
+        var stages = IntStream.range(0, 100)
+                .mapToObj(i -> kv.get(p)
+                        .thenApplyAsync(
+                                read -> {
+                                    go.join();
+                                    return CompareAndSet.update(kv, p + i, old -> "new")
+                                            .join();
+                                },
+                                ClientRuntime.of(client).scheduler()))
+                .toArray(CompletableFuture<?>[]::new);
+        go.complete(null);
+        CompletableFuture.allOf(stages).join();
+    }
+
+    @Test
+    void aCacheReadsSmallerPagesIfLargeOnesFail() throws Exception {
+        IntStream.range(0, 150).mapToObj(i -> kv.put(p + i, "v")).toList().forEach(CompletableFuture::join);
+        var options = new ConnectionOptions(
+                ConnectionOptions.tls(TlsFiles.NONE, "", false),
+                false,
+                Duration.ZERO,
+                Duration.ZERO,
+                Duration.ZERO,
+                false,
+                4000);
+        try (var limited = patient(server.url()).connect(new Dialer(options, Scheduler.system()))) {
+            assertThat(PrefixCache.open(limited, p).get().entries()).hasSize(150);
+        }
+    }
+
+    @Test
+    void logsInAgainAfterARestore(@TempDir Path directory) throws Exception {
+        try (var guarded = new Server(isEtcd(), directory, "http://127.0.0.1:PORT");
+                var relay = new Relay(guarded);
+                var early = patient(guarded.url()).user("root", "secret").connect();
+                var root = patient(relay.url()).user("root", "secret").connect()) {
+            enableAuthentication(guarded);
+            var snapshot = directory.resolve("snapshot.db");
+            try (var out = Files.newOutputStream(snapshot)) {
+                early.maintenance().snapshot(guarded.url(), out).join();
+            }
+            // The token gets a Raft index that the restored cluster does not reach.
+            IntStream.range(0, 100)
+                    .mapToObj(i -> early.keyValue().put(p, "v"))
+                    .toList()
+                    .forEach(CompletableFuture::join);
+            assertThat(root.keyValue().get(p).join()).isPresent();
+
+            try (var restored = Server.restored(isEtcd(), directory.resolve("restored"), snapshot)) {
+                relay.leadTo(restored);
+                relay.cut();
+                relay.heal();
+                assertThat(root.keyValue().get(p).get()).isEmpty();
+            }
+        }
+    }
+
+    @Test
     void saysWhyItCannotConnect() {
         assertThat(problem(patient("127.0.0.1:1"))).contains("dial tcp 127.0.0.1:1: connect: connection refused");
         assertThat(problem(patient(server.url().replace("http", "https"))))
@@ -348,7 +458,7 @@ abstract class NetworkContract extends ClientContract {
             Supplier<KvorumClient.Builder> trusting =
                     () -> patient(secure.url()).trustedCa(authority.file());
             assertThat(problem(patient(secure.url().replace("https", "http")))).contains("must begin with https://");
-            assertThat(problem(patient(secure.url()))).contains("unknown authority");
+            assertThat(problem(patient(secure.url()))).contains("valid certification path", "CA certificate");
             assertThat(problem(trusting.get().serverName("wrong"))).contains("valid for 127.0.0.1, not wrong");
             assertThat(problem(trusting.get())).contains("client certificate");
 
@@ -386,7 +496,7 @@ abstract class NetworkContract extends ClientContract {
     @Test
     @EnabledIfEnvironmentVariable(named = "KVORUM_ETCDS", matches = ".+", disabledReason = EtcdTest.WITHOUT)
     void sharesLocksAndElectionsWithEtcdctl() throws Exception {
-        var lock = client.locks().lock(p + "l", TTL).join();
+        var lock = client.locks().lock(LockRequest.of(p + "l").ttl(TTL)).join();
         var election = new Election(client, p + "e");
         var locker = etcdctl("lock", p + "l");
         var candidate = etcdctl("elect", p + "e", "go");
@@ -395,7 +505,10 @@ abstract class NetworkContract extends ClientContract {
             assertThat(locker.getInputStream().available()).isZero();
             lock.release().join();
             assertThat(locker.inputReader().readLine()).startsWith(p + "l/");
-            assertThat(client.locks().tryLock(p + "l", TTL).join()).isEmpty();
+            assertThat(client.locks()
+                            .tryLock(LockRequest.of(p + "l").ttl(TTL), Duration.ZERO)
+                            .join())
+                    .isEmpty();
 
             var campaign = election.campaign("java", TTL);
             assertThat(election.leader().join().map(KvEntry::text)).contains("go");

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -13,12 +15,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.client.Client;
 import org.kvorum.api.client.Get;
+import org.kvorum.api.client.HeldLock;
 import org.kvorum.api.client.KvEntry;
+import org.kvorum.api.client.LockRequest;
 import org.kvorum.api.client.Put;
 import org.kvorum.api.client.Txn;
 import org.kvorum.api.client.TxnCondition;
 import org.kvorum.api.client.WatchRequest;
+import org.kvorum.client.ClusterAdmin;
 import org.kvorum.client.KvorumClient;
+import org.kvorum.client.recipe.Candidacy;
 import org.kvorum.client.recipe.CompareAndSet;
 import org.kvorum.client.recipe.Election;
 import org.kvorum.client.recipe.PrefixCache;
@@ -70,28 +76,72 @@ final class PageTest {
             var claim = Txn.when(TxnCondition.absent("owner")).then(Put.of("owner", "me"));
             boolean mine = kv.txn(claim).join().succeeded();
 
+            var sync = client.namespace("shop/").sync();
+            sync.put("items/1", "tea");
+            long items = sync.scan(Get.prefix("items/"), 1000).count();
+
             var watching = client.watch().watch(WatchRequest.prefix("conf/"), listener);
 
             var ttl = Duration.ofSeconds(10);
             var lease = client.leases().hold(ttl).join();
             kv.put(Put.of("alive/me", "yes").lease(lease.id())).join();
 
-            try (var lock = client.locks().lock("nightly-job", ttl).join()) {
+            try (var lock = client.locks().lock("nightly-job").join()) {
                 long fencingToken = lock.revision();
-                kv.txn(Txn.when(lock.isHeld()).then(Put.of("conf/limit", "20"))).join();
+                kv.txn(Txn.when(lock.condition()).then(Put.of("conf/limit", "20")))
+                        .join();
                 assertThat(fencingToken).isPositive();
             }
 
-            var leader = new Election(client, "primary").campaign("node1", ttl).join();
+            var request = LockRequest.of("report").ttl(Duration.ofSeconds(30));
+            Optional<HeldLock> acquired = client.sync().tryLock(request, Duration.ofSeconds(5));
+            acquired.ifPresent(HeldLock::close);
+
+            var worker = new Worker();
+            var candidacy = new Election(client, "primary").campaign("node1", ttl, new Candidacy.Listener() {
+                @Override
+                public void elected(HeldLock leadership) {
+                    worker.start(leadership);
+                }
+
+                @Override
+                public void deposed() {
+                    worker.stop();
+                }
+            });
             var conf = PrefixCache.open(client, "conf/").join();
             CompareAndSet.update(kv, "log", old -> old.orElse("") + "one more;").join();
 
+            List<ClusterAdmin.Member> members = client.cluster().members().join();
+            long bytes = client.maintenance()
+                    .status(members.get(0).clientUrls().get(0))
+                    .join()
+                    .dbBytes();
+            client.auth().addRole("reader").join();
+
             assertThat(all).extracting(KvEntry::text).containsExactly("10");
             assertThat(mine).isTrue();
+            assertThat(items).isOne();
+            assertThat(bytes).isPositive();
             listener.expect("limit=20");
             assertThat(conf.get("conf/limit").map(KvEntry::text)).contains("20");
-            leader.close();
+            worker.started.get();
+            candidacy.close();
+            worker.stopped.get();
             watching.close();
+        }
+    }
+
+    private static final class Worker {
+        final CompletableFuture<HeldLock> started = new CompletableFuture<>();
+        final CompletableFuture<Void> stopped = new CompletableFuture<>();
+
+        void start(HeldLock leadership) {
+            started.complete(leadership);
+        }
+
+        void stop() {
+            stopped.complete(null);
         }
     }
 }

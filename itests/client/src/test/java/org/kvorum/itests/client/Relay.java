@@ -1,30 +1,55 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.itests.client;
 
+import java.io.BufferedInputStream;
+import java.io.DataInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
-import java.util.List;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
+import org.kvorum.frames.Frames;
+import org.kvorum.frames.Http2Error;
 
-/** A TCP proxy in front of a server, which can lose answers and connections. */
+/** A proxy for HTTP/2 without TLS that injects faults. Thread-safe. */
 final class Relay implements AutoCloseable {
-    private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
-    private final Set<Socket> sockets = ConcurrentHashMap.newKeySet();
+    private final ServerSocket listener = new ServerSocket();
+    private final Set<Link> links = ConcurrentHashMap.newKeySet();
+    private final AtomicInteger accepted = new AtomicInteger();
+    private final AtomicInteger calls = new AtomicInteger();
+    private final AtomicInteger excessCalls = new AtomicInteger();
+
+    /** When the slow link has sent all that it has taken. All connections share it. */
+    private final AtomicLong busyUntilNanos = new AtomicLong(System.nanoTime());
+
     private volatile int port;
     private volatile boolean refusing;
     private volatile boolean deaf;
+    private volatile boolean frozen;
+    private volatile long bytesPerSecond;
+    private volatile int streamsMax;
 
     Relay(Server server) throws IOException {
+        this(server, "127.0.0.1", 0);
+    }
+
+    Relay(Server server, String host, int ownPort) throws IOException {
         leadTo(server);
+        // A slow link must slow down the sender, and not hide its data in a large buffer.
+        listener.setReceiveBufferSize(1 << 17);
+        listener.bind(new InetSocketAddress(host, ownPort));
         start(() -> {
             while (!listener.isClosed()) {
                 try {
-                    accept(listener.accept());
+                    new Link(listener.accept()).open();
                 } catch (IOException closed) {
                     // The loop decides.
                 }
@@ -33,7 +58,7 @@ final class Relay implements AutoCloseable {
     }
 
     String url() {
-        return "http://127.0.0.1:" + listener.getLocalPort();
+        return "http://" + listener.getInetAddress().getHostAddress() + ":" + listener.getLocalPort();
     }
 
     void leadTo(Server server) {
@@ -48,47 +73,236 @@ final class Relay implements AutoCloseable {
     /** Closes all connections, and new ones too. */
     void cut() {
         refusing = true;
-        for (var socket : List.copyOf(sockets)) {
-            try (socket) {
-                sockets.remove(socket);
+        links.forEach(Link::close);
+    }
+
+    /** Makes the open connections half-open, as a NAT that forgets them: nothing passes again, not even their end. */
+    void forget() {
+        links.forEach(link -> link.silent = true);
+    }
+
+    /** Makes all connections half-open, and new ones too. */
+    void freeze() {
+        frozen = true;
+        forget();
+    }
+
+    /** Limits the rate from the clients to the server. */
+    void throttle(long rate) {
+        bytesPerSecond = rate;
+    }
+
+    /** Announces a limit of concurrent streams on new connections, and rejects further streams, as nginx does. */
+    void limitStreams(int limit) {
+        streamsMax = limit;
+    }
+
+    /** Sends GOAWAY on all connections. Their streams continue, and later ones are ignored. */
+    void goAway() {
+        links.forEach(Link::goAway);
+    }
+
+    /** Ends all faults for new connections. */
+    void heal() {
+        deaf = false;
+        frozen = false;
+        bytesPerSecond = 0;
+        streamsMax = 0;
+        refusing = false;
+    }
+
+    /** Returns the number of connections that their client has not closed. */
+    int connections() {
+        return links.size();
+    }
+
+    /** Returns the number of all connections so far. */
+    int accepted() {
+        return accepted.get();
+    }
+
+    /** Returns the number of calls that have reached the server. */
+    int calls() {
+        return calls.get();
+    }
+
+    /** Returns the number of calls that were above the limit of streams. */
+    int excessCalls() {
+        return excessCalls.get();
+    }
+
+    /** One connection of a client. */
+    private final class Link {
+        private final Socket client;
+        private final Socket server = new Socket();
+        private final int limit = streamsMax;
+        private final Set<Integer> streams = ConcurrentHashMap.newKeySet();
+        private volatile boolean silent;
+
+        /** Guarded by this. */
+        private int lastStream;
+
+        private boolean greeted;
+        private boolean leaving;
+
+        Link(Socket client) {
+            this.client = client;
+        }
+
+        void open() {
+            accepted.incrementAndGet();
+            links.add(this);
+            if (frozen) {
+                silent = true;
+            }
+            try {
+                server.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
+                server.setTcpNoDelay(true);
+                client.setTcpNoDelay(true);
+            } catch (IOException e) {
+                close();
+            }
+            if (refusing) {
+                close();
+            }
+            start(this::copyRequests);
+            start(this::copyResponses);
+        }
+
+        private void copyRequests() {
+            try {
+                var in = new DataInputStream(new BufferedInputStream(client.getInputStream()));
+                server.getOutputStream().write(in.readNBytes(Frames.PREFACE.length));
+                while (true) {
+                    var frame = Frame.read(in);
+                    pace(frame.bytes().capacity());
+                    if (!silent && admit(frame)) {
+                        frame.writeTo(server);
+                    }
+                }
+            } catch (IOException closed) {
+                close();
+            }
+        }
+
+        /** Returns whether a frame of the client goes to the server. */
+        private synchronized boolean admit(Frame frame) throws IOException {
+            int id = frame.stream();
+            if (frame.type() == Frames.HEADERS && !leaving) {
+                if (limit > 0 && streams.size() >= limit) {
+                    excessCalls.incrementAndGet();
+                    Frame.of(Frames.RST_STREAM, id, Http2Error.REFUSED_STREAM).writeTo(client);
+                    return false;
+                }
+                calls.incrementAndGet();
+                streams.add(id);
+                lastStream = id;
+            }
+            if (frame.type() == Frames.RST_STREAM) {
+                streams.remove(id);
+            } else if (frame.type() == Frames.DATA && id > lastStream && frame.length() > 0) {
+                Frame.of(Frames.WINDOW_UPDATE, 0, frame.length()).writeTo(client);
+            }
+            return id <= lastStream;
+        }
+
+        private void copyResponses() {
+            try {
+                var in = new DataInputStream(new BufferedInputStream(server.getInputStream()));
+                while (true) {
+                    respond(Frame.read(in));
+                }
+            } catch (IOException closed) {
+                if (!silent) {
+                    close();
+                }
+            }
+        }
+
+        private synchronized void respond(Frame frame) throws IOException {
+            if (frame.endsStream()) {
+                streams.remove(frame.stream());
+            }
+            if (!silent && !deaf) {
+                (greeted || limit == 0 ? frame : frame.withSetting(Frames.SETTING_STREAMS_MAX, limit)).writeTo(client);
+                greeted = true;
+            }
+        }
+
+        synchronized void goAway() {
+            try {
+                if (greeted && !silent) {
+                    leaving = true;
+                    Frame.of(Frames.GOAWAY, 0, lastStream, 0).writeTo(client);
+                }
+            } catch (IOException closed) {
+                close();
+            }
+        }
+
+        void close() {
+            try (client;
+                    server) {
+                links.remove(this);
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
             }
         }
     }
 
-    void heal() {
-        deaf = false;
-        refusing = false;
+    /** A frame with its header. */
+    @SuppressWarnings("ByteBufferBackingArray") // always a result of allocate
+    private record Frame(ByteBuffer bytes) {
+        static Frame read(DataInputStream in) throws IOException {
+            int first = in.readInt();
+            var bytes = ByteBuffer.allocate(Frames.HEADER_BYTES + (first >>> 8)).putInt(first);
+            in.readFully(bytes.array(), bytes.position(), bytes.remaining());
+            return new Frame(bytes);
+        }
+
+        static Frame of(int type, int stream, int... numbers) {
+            var bytes = ByteBuffer.allocate(Frames.HEADER_BYTES + 4 * numbers.length);
+            bytes.putInt(((4 * numbers.length) << 8) | type).put((byte) 0).putInt(stream);
+            Arrays.stream(numbers).forEach(bytes::putInt);
+            return new Frame(bytes);
+        }
+
+        Frame withSetting(int id, int value) {
+            return new Frame(ByteBuffer.allocate(bytes.capacity() + Frames.SETTING_BYTES)
+                    .put(bytes.array())
+                    .putShort((short) id)
+                    .putInt(value)
+                    .putInt(0, (length() + Frames.SETTING_BYTES) << 8 | Frames.SETTINGS));
+        }
+
+        int length() {
+            return bytes.capacity() - Frames.HEADER_BYTES;
+        }
+
+        int type() {
+            return bytes.get(3);
+        }
+
+        int stream() {
+            return bytes.getInt(5);
+        }
+
+        boolean endsStream() {
+            return type() == Frames.RST_STREAM || (type() == Frames.HEADERS && (bytes.get(4) & Frames.END_STREAM) != 0);
+        }
+
+        void writeTo(Socket socket) throws IOException {
+            socket.getOutputStream().write(bytes.array());
+        }
     }
 
-    private void accept(Socket client) throws IOException {
-        var server = new Socket();
-        sockets.addAll(List.of(client, server));
-        try {
-            server.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
-        } catch (IOException e) {
-            client.close();
-        }
-        if (refusing) {
-            client.close();
-        }
-        start(() -> copy(client, server, false));
-        start(() -> copy(server, client, true));
-    }
-
-    private void copy(Socket from, Socket to, boolean answers) {
-        try (from;
-                to) {
-            to.setTcpNoDelay(true);
-            var buffer = new byte[1 << 16];
-            for (int count; (count = from.getInputStream().read(buffer)) > 0; ) {
-                if (!answers || !deaf) {
-                    to.getOutputStream().write(buffer, 0, count);
-                }
-            }
-        } catch (IOException closed) {
-            // Both sockets are closed now.
+    private void pace(int bytes) {
+        long rate = bytesPerSecond;
+        if (rate > 0) {
+            long now = System.nanoTime();
+            long end = busyUntilNanos.updateAndGet(
+                    busy -> now + Math.max(busy - now, -1_000_000) + bytes * 1_000_000_000L / rate);
+            LockSupport.parkNanos(end - now);
         }
     }
 

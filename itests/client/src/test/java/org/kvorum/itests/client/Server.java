@@ -34,6 +34,10 @@ final class Server implements AutoCloseable {
      * @param further flags and their values, in turn
      */
     Server(boolean etcd, Path directory, String url, Object... further) {
+        this(etcd, null, directory, url, further);
+    }
+
+    private Server(boolean etcd, @Nullable Path snapshot, Path directory, String url, Object... further) {
         int[] ports = FreePorts.of(2);
         var peer = "http://127.0.0.1:" + ports[1];
         this.etcd = etcd;
@@ -61,7 +65,30 @@ final class Server implements AutoCloseable {
         for (int i = 0; i < further.length; i += 2) {
             flags.put(further[i].toString(), further[i + 1].toString());
         }
+        if (snapshot != null) {
+            restore(snapshot);
+        }
         start();
+    }
+
+    /** Starts a member from a snapshot, as a cluster with another ID. Needs etcdutl. */
+    static Server restored(boolean etcd, Path directory, Path snapshot) {
+        return new Server(etcd, snapshot, directory, "http://127.0.0.1:PORT");
+    }
+
+    private void restore(Path snapshot) {
+        var words = new ArrayList<>(List.of(program("etcdutl").toString(), "snapshot", "restore", snapshot.toString()));
+        words.add("--data-dir=" + directory.resolve("data"));
+        for (var name : List.of("name", "initial-cluster", "initial-advertise-peer-urls")) {
+            words.add("--" + name + "=" + flags.get(name));
+        }
+        try {
+            var etcdutl = new ProcessBuilder(words).redirectErrorStream(true).start();
+            var output = etcdutl.inputReader().lines().toList();
+            assertThat(etcdutl.onExit().join().exitValue()).as("%s", output).isZero();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     static Path program(String name) {

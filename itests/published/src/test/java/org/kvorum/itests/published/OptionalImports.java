@@ -18,7 +18,7 @@ final class OptionalImports {
             ANY,
             Map.of("org.jspecify.annotations", "read by compilers and never at run time"),
             "org.kvorum.tls",
-            Map.of("io.netty", "a client uses the sockets of the JDK"),
+            Map.of("io.netty", "a client uses the sockets of the JDK", "org.slf4j", "a client logs by System.Logger"),
             "org.kvorum.sockets",
             Map.of("io.netty.channel.epoll", "NIO serves where the native transport is missing"),
             "org.kvorum.shell",

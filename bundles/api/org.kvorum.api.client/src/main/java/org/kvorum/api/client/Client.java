@@ -22,6 +22,17 @@ public interface Client extends AutoCloseable {
     Locks locks();
 
     /**
+     * Returns a view in which all keys and lock names are relative to a prefix, like Go's package {@code namespace}. It
+     * shares the connections of this client; closing it has no effect. Leases and compaction are not limited to it.
+     */
+    Client namespace(String prefix);
+
+    /** Returns the blocking form of this client. */
+    default SyncClient sync() {
+        return new SyncClient(this);
+    }
+
+    /**
      * Ends all watches, and notifies their listeners. Stops renewing held leases: they and their locks count as lost,
      * and expire after their TTL. Does nothing for a client that is an OSGi service.
      */

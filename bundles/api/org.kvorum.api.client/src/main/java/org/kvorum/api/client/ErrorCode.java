@@ -97,6 +97,8 @@ public enum ErrorCode {
     UNREACHABLE(StatusCode.UNAVAILABLE, "no endpoint is reachable"),
     /** Only in clients: the connection broke after the request was sent. */
     CONNECTION_LOST(StatusCode.UNAVAILABLE, "the connection was lost"),
+    /** Only in clients: the cluster was restored or replaced, so earlier revisions and leases are not valid. */
+    HISTORY_CHANGED(StatusCode.FAILED_PRECONDITION, "the history of the cluster has changed"),
     /** Only in clients: the client is closed. */
     CLIENT_CLOSED(StatusCode.CANCELED, "the client is closed"),
     /** Only in clients: an error whose message is not in this list. */

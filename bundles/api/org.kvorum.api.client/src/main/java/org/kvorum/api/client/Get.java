@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.api.client;
 
+import java.util.Optional;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.KeyRange;
 
@@ -102,6 +103,30 @@ public record Get(
     /** Returns a copy of this request that excludes keys created after a revision. */
     public Get createdUpTo(long lastRevision) {
         return new Get(keys, limit, revision, sortBy, order, serializable, content, lastRevision);
+    }
+
+    /**
+     * Returns the request for the next page: the remaining keys, at the same revision. Empty after the last page. The
+     * limit of this request is the page size.
+     *
+     * @param page the result of this request
+     * @throws IllegalStateException if this request is not sorted by ascending key
+     */
+    public Optional<Get> nextPage(GetResult page) {
+        if (sortBy != SortBy.KEY || order == Order.DESCENDING) {
+            throw new IllegalStateException("pages must be sorted by ascending key");
+        }
+        if (!page.more() || page.entries().isEmpty()) {
+            return Optional.empty();
+        }
+        var last = page.entries().get(page.entries().size() - 1).key();
+        var rest = new KeyRange(last.concat(Bytes.of((byte) 0)), keys.rangeEnd());
+        return Optional.of(keys(rest).at(revision == 0 ? page.revision() : revision));
+    }
+
+    /** Returns a copy of this request that reads other keys. */
+    public Get keys(KeyRange others) {
+        return new Get(others, limit, revision, sortBy, order, serializable, content, maxCreateRevision);
     }
 
     /** Returns a copy of this request that omits the values. */

@@ -15,8 +15,9 @@ public interface HeldLease extends AutoCloseable {
     Duration ttl();
 
     /**
-     * Returns a future that completes when the lease is lost: another client revoked it, or renewals failed for so long
-     * that it may have expired. Never completes if the lease is closed first.
+     * Returns a future that completes when the lease is lost: another client revoked it, renewals failed for so long
+     * that it may have expired, or the cluster was restored. It is not renewed afterwards. Never completes if the lease
+     * is closed first.
      */
     CompletableFuture<Void> lost();
 
@@ -26,7 +27,10 @@ public interface HeldLease extends AutoCloseable {
      */
     boolean isHeld();
 
-    /** Stops renewing and revokes the lease; completes when its keys are deleted. */
+    /**
+     * Stops renewing and revokes the lease; completes when its keys are deleted. If the future fails because no member
+     * responds, the client keeps trying in the background for the TTL.
+     */
     CompletableFuture<Void> release();
 
     /** As {@link #release()}, without waiting for it. */

@@ -7,7 +7,7 @@ import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * A lock that this client holds. Like every distributed lock, it can be lost before the holder notices. Therefore make
- * each write a transaction with the condition {@link #isHeld()}, and give {@link #revision()} to other systems as a
+ * each write a transaction with the condition {@link #condition()}, and give {@link #revision()} to other systems as a
  * fencing token. Thread-safe.
  */
 @ProviderType
@@ -21,18 +21,27 @@ public interface HeldLock extends AutoCloseable {
     /** Returns the lease that the key is attached to. */
     long lease();
 
-    /** Returns the condition that this client still holds the lock. */
-    default TxnCondition isHeld() {
+    /**
+     * Returns whether the lock is neither lost nor released, as far as this client knows. It makes no request; see
+     * {@link HeldLease#isHeld()}.
+     */
+    boolean isHeld();
+
+    /** Returns the condition that this client still holds the lock, for a transaction. */
+    default TxnCondition condition() {
         return TxnCondition.number(key(), TxnCondition.Target.CREATE_REVISION, TxnCondition.Relation.EQUAL, revision());
     }
 
     /**
      * Returns a future that completes when the lock is lost; see {@link HeldLease#lost()}. Never completes if the lock
-     * is released first.
+     * is released first. A lost lock releases itself after the dependent stages have run.
      */
     CompletableFuture<Void> lost();
 
-    /** Releases the lock; completes when the next client can take it. */
+    /**
+     * Releases the lock; completes when the next client can take it. If the future fails because no member responds,
+     * the client keeps trying in the background.
+     */
     CompletableFuture<Void> release();
 
     /** As {@link #release()}, without waiting for it. */

@@ -7,7 +7,7 @@ import java.util.Set;
 
 /**
  * A request that was rejected or whose outcome is unknown. The message is the server's error message, or says why no
- * server has responded. Has no stack trace.
+ * server has responded. It has a stack trace only if a blocking call has thrown it.
  */
 public final class KvorumException extends RuntimeException {
     @Serial
@@ -41,6 +41,7 @@ public final class KvorumException extends RuntimeException {
     private static final Set<ErrorCode> TEMPORARY = EnumSet.of(
             ErrorCode.NOT_LEADER,
             ErrorCode.NOT_PRIMARY_LESSOR,
+            ErrorCode.LEARNER_UNSUPPORTED,
             ErrorCode.PROPOSAL_DROPPED,
             ErrorCode.TOO_MANY_REQUESTS,
             ErrorCode.LIMIT_REACHED,
@@ -69,7 +70,11 @@ public final class KvorumException extends RuntimeException {
     }
 
     private KvorumException(ErrorCode code, StatusCode status, String text, boolean sent) {
-        super(text, null, false, false);
+        this(code, status, text, sent, false);
+    }
+
+    private KvorumException(ErrorCode code, StatusCode status, String text, boolean sent, boolean stackTrace) {
+        super(text, null, stackTrace, stackTrace);
         this.sent = sent;
         this.code = code;
         this.status = status;
@@ -78,6 +83,11 @@ public final class KvorumException extends RuntimeException {
     /** Returns this error for a request that has not left the client, so that its outcome is known. */
     public KvorumException beforeSending() {
         return new KvorumException(code, status, getMessage(), false);
+    }
+
+    /** Returns a copy of this error with the stack trace of the calling thread. */
+    public KvorumException withStackTrace() {
+        return new KvorumException(code, status, getMessage(), sent, true);
     }
 
     /** Returns the reason. */

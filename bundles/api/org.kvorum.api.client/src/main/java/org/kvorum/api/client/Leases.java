@@ -12,7 +12,7 @@ import org.osgi.annotation.versioning.ProviderType;
  */
 @ProviderType
 public interface Leases {
-    /** Grants a lease and renews it until it is closed. */
+    /** Grants a lease and renews it until it is closed. If the caller abandons the future, the lease is revoked. */
     CompletableFuture<HeldLease> hold(Duration ttl);
 
     /** Grants a lease that expires unless the caller renews it. */

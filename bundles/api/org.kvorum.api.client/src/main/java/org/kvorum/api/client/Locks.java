@@ -4,45 +4,36 @@ package org.kvorum.api.client;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.kvorum.bytes.Bytes;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
  * Distributed exclusive locks, granted in the order of the requests. They follow etcd's recipe, so {@code etcdctl lock}
- * and {@code v3lockpb.Lock} wait in the same queue. Cancelling an incomplete future leaves the queue. Thread-safe.
+ * and {@code v3lockpb.Lock} wait in the same queue. Thread-safe.
+ *
+ * <p>A request leaves the queue when its caller abandons the future: by {@code cancel}, by {@code orTimeout}, or by a
+ * {@code get} that times out or is interrupted. This also applies to the stages that depend on the future.
  */
 @ProviderType
 public interface Locks {
+    /** Waits for the lock without a time limit. Fails if the lease is lost meanwhile. */
+    CompletableFuture<HeldLock> lock(LockRequest request);
+
+    /** Waits for the lock without a time limit; see {@link LockRequest#of(String)}. */
+    default CompletableFuture<HeldLock> lock(String name) {
+        return lock(LockRequest.of(name));
+    }
+
     /**
-     * Waits for the lock.
+     * Waits for the lock for a limited time. Completes with an empty result if the time has passed, also if no member
+     * has responded; leaving the queue adds up to one second.
      *
-     * @param ttl the TTL of the lock's lease: how long the lock stays held after this process dies
+     * @param wait the longest time to wait. A member gets at least one second to respond. With zero, the lock is
+     *     acquired only if it is free, and the timeout of the client applies
      */
-    default CompletableFuture<HeldLock> lock(Bytes name, Duration ttl) {
-        return lock(name, Bytes.EMPTY, ttl);
-    }
+    CompletableFuture<Optional<HeldLock>> tryLock(LockRequest request, Duration wait);
 
-    /**
-     * Waits for the lock, with a value in its key. Others can read it to learn who holds the lock, as in an election.
-     */
-    CompletableFuture<HeldLock> lock(Bytes name, Bytes value, Duration ttl);
-
-    /** Waits for the lock. */
-    default CompletableFuture<HeldLock> lock(String name, Duration ttl) {
-        return lock(Bytes.utf8(name), ttl);
-    }
-
-    /**
-     * Waits for the lock with an existing lease, which stays open when the lock is released. A lease has one place in
-     * the queue: if it already holds the lock, this completes immediately.
-     */
-    CompletableFuture<HeldLock> lock(Bytes name, HeldLease lease);
-
-    /** Acquires the lock only if no other client holds it or waits for it. */
-    CompletableFuture<Optional<HeldLock>> tryLock(Bytes name, Duration ttl);
-
-    /** Acquires the lock only if no other client holds it or waits for it. */
-    default CompletableFuture<Optional<HeldLock>> tryLock(String name, Duration ttl) {
-        return tryLock(Bytes.utf8(name), ttl);
+    /** Waits for the lock for a limited time; see {@link #tryLock(LockRequest, Duration)}. */
+    default CompletableFuture<Optional<HeldLock>> tryLock(String name, Duration wait) {
+        return tryLock(LockRequest.of(name), wait);
     }
 }

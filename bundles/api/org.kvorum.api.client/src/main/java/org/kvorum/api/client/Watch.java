@@ -9,9 +9,9 @@ import org.osgi.annotation.versioning.ProviderType;
 @ProviderType
 public interface Watch {
     /**
-     * Starts a watch. Without a start revision, it reports every later write of this client, and all others after
-     * {@link Watching#created()}. The listener may block; this does not delay other listeners. About 1 MiB of unread
-     * changes is buffered; the others stay in the store. After a lost connection or a replaced bundle, the watch
+     * Starts a watch. Without a start revision, it reports every later successful write of this client, and all others
+     * after {@link Watching#created()}. The listener may block; this does not delay other listeners. About 1 MiB of
+     * unread changes is buffered; the others stay in the store. After a lost connection or a replaced bundle, the watch
      * continues with the next revision.
      *
      * <p>Several key ranges are watched as one range from the first key to the last, so that each revision is reported
@@ -30,6 +30,9 @@ public interface Watch {
 
         /** Returns a future that completes when a member has accepted the watch. It fails if the watch ends before. */
         CompletableFuture<Void> created();
+
+        /** Returns a future that completes with the reason if the watch ends without {@link #close()}. */
+        CompletableFuture<KvorumException> ended();
 
         /**
          * Stops the watch. No new call of the listener begins, but a running one continues. Thread-safe; the listener

@@ -2,6 +2,8 @@
 package org.kvorum.rpc.call;
 
 import java.time.Duration;
+import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -74,7 +76,7 @@ public final class MemberGate implements Interceptor, AutoCloseable {
     private final Metrics.Counter streamFailures;
     private final Map<String, CounterSeries> unaryByVersion = new ConcurrentHashMap<>();
     private final Map<String, CounterSeries> streamsByVersion = new ConcurrentHashMap<>();
-    private final Set<Interceptor.Stream> leaderStreams = ConcurrentHashMap.newKeySet();
+    private final Set<Interceptor.Stream> leaderStreams = Collections.synchronizedSet(new LinkedHashSet<>());
     private final EventLoop loop;
     private final Duration electionTimeout;
     private int leaderlessChecks;
@@ -84,7 +86,7 @@ public final class MemberGate implements Interceptor, AutoCloseable {
     private final CompletableFuture<Void> joined;
 
     /** The calls that wait for {@link #joined}. That may take days, so a call is removed when its client leaves. */
-    private final Set<Runnable> tooEarly = ConcurrentHashMap.newKeySet();
+    private final Set<Runnable> tooEarly = Collections.synchronizedSet(new LinkedHashSet<>());
 
     /** Once true it stays so: a voter never becomes a learner again. */
     private volatile boolean joinedAsVoter;
@@ -360,7 +362,7 @@ public final class MemberGate implements Interceptor, AutoCloseable {
         leaderlessChecks = member.leader() == 0 && member.election().isDone() ? leaderlessChecks + 1 : 0;
         if (leaderlessChecks >= LEADERLESS_CHECKS) {
             leaderlessChecks = 0;
-            for (var stream : leaderStreams) {
+            for (var stream : List.copyOf(leaderStreams)) {
                 // the stream removes itself from the set
                 stream.abort(RpcException.of(ErrorCode.NO_LEADER));
             }

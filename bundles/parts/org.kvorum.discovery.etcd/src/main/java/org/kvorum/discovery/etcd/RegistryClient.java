@@ -2,6 +2,7 @@
 package org.kvorum.discovery.etcd;
 
 import java.io.IOException;
+import org.kvorum.api.client.Client;
 import org.kvorum.api.discovery.DiscoveryException;
 import org.kvorum.client.KvorumClient;
 import org.kvorum.client.net.Balancer;
@@ -16,7 +17,7 @@ import org.kvorum.text.Url;
 import org.kvorum.tls.TlsFiles;
 
 /** The client of the discovery service, with what it has to close. */
-record RegistryClient(KvorumClient services, Balancer balancer, Scheduler scheduler) {
+record RegistryClient(Client services, Balancer balancer, Scheduler scheduler) {
     /**
      * Creates the client that the flags describe. It connects at the first request.
      *

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.kvorum.api.client.Client;
 import org.kvorum.api.client.Get;
 import org.kvorum.api.client.KeyEvent;
 import org.kvorum.api.client.KvorumException;
@@ -18,7 +19,6 @@ import org.kvorum.api.discovery.DiscoveredCluster;
 import org.kvorum.api.discovery.DiscoveryException;
 import org.kvorum.api.discovery.DiscoveryRequest;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.client.KvorumClient;
 import org.kvorum.client.rpc.Errors;
 import org.kvorum.command.KeyRange;
 import org.kvorum.concurrent.Backoff;
@@ -38,7 +38,7 @@ final class RegistrySearch {
             Set.of(StatusCode.INVALID_ARGUMENT, StatusCode.PERMISSION_DENIED, StatusCode.UNIMPLEMENTED);
 
     private final DiscoveryRequest request;
-    private final KvorumClient client;
+    private final Client client;
     private final RegistryKeys keys;
     private final String ownKey;
     private final Duration backoffUnit;
@@ -51,8 +51,7 @@ final class RegistrySearch {
      * @param memberId the id of the member, which is part of its key
      * @param backoffUnit the unit of the backoff between attempts, which grows by powers of two
      */
-    RegistrySearch(
-            DiscoveryRequest request, KvorumClient client, RegistryKeys keys, long memberId, Duration backoffUnit) {
+    RegistrySearch(DiscoveryRequest request, Client client, RegistryKeys keys, long memberId, Duration backoffUnit) {
         this.request = request;
         this.client = client;
         this.keys = keys;

@@ -78,7 +78,7 @@ final class ProxyRegistry implements AutoCloseable {
 
     /** Retries the first attempt. Afterwards, the registration renews itself. */
     private void register(Put put, Duration ttl) {
-        var unused = Registration.open(client, put, ttl, later).whenComplete((opened, failure) -> {
+        var unused = Registration.open(client, put, ttl).whenComplete((opened, failure) -> {
             if (failure == null && registration.complete(opened)) {
                 LOG.atInfo().addKeyValue("key", put.key().toStringUtf8()).log("registered this proxy");
             } else if (failure == null) {

@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.client.Client;
 import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.api.client.rpc.MethodAccess;
 import org.kvorum.api.client.rpc.RequestStream;
@@ -31,7 +32,7 @@ final class ProxyServices implements AutoCloseable {
     private static final Duration OWN_TIMEOUT = Duration.ofSeconds(10);
 
     private final Upstream upstream;
-    private final KvorumClient client;
+    private final Client client;
     private final ProxyHealthChecks health;
     private final KvProxy cached;
     private final UpstreamCalls keys;

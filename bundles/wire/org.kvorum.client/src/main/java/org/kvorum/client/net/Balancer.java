@@ -1,18 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.client.net;
 
-import java.io.IOException;
+import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Collections;
 import java.util.LinkedHashSet;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -23,24 +24,28 @@ import org.kvorum.client.rpc.ChannelSource;
 import org.kvorum.client.rpc.Errors;
 import org.kvorum.client.rpc.RpcClient;
 import org.kvorum.client.rpc.Scheduler;
-import org.slf4j.LoggerFactory;
+import org.kvorum.concurrent.Futures;
 
 /**
- * Keeps a connection to each endpoint of a cluster, and picks one for each call. It connects on the first call,
- * starting with the first endpoint. The others follow a quarter of a second later, or as soon as one fails. A lost
- * connection is reopened with a backoff of up to two seconds. Thread-safe; only {@link #close()} blocks.
+ * Keeps a connection to each address of each endpoint of a cluster, and picks one for each call. It connects on the
+ * first call, starting with the first endpoint. The others follow a quarter of a second later, or as soon as one fails.
+ * A lost connection is reopened with a backoff of up to two seconds; its name is resolved again each time. Thread-safe;
+ * only {@link #close()} blocks.
  */
 @SuppressWarnings("CollectionUndefinedEquality") // a future equals only itself
 public final class Balancer implements ChannelSource, AutoCloseable {
     private static final Duration HEAD_START = Duration.ofMillis(250);
     private static final Duration BACKOFF_MAX = Duration.ofSeconds(2);
 
-    /** How long {@link Policy#ROUND_ROBIN} skips a member that has failed. */
+    /** How long a member that has failed counts as avoided. */
     private static final long AVOIDED_NANOS = TimeUnit.SECONDS.toNanos(5);
+
+    /** The minimum age at which a connection is replaced because its member does not serve. */
+    private static final long REPLACEABLE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private static final long CLOSE_MILLIS = 200;
 
-    private final Dialer dialer;
+    private final MemberConnector connector;
     private final Scheduler scheduler;
     private final Policy policy;
 
@@ -48,11 +53,16 @@ public final class Balancer implements ChannelSource, AutoCloseable {
     private final List<Subchannel> subchannels = new ArrayList<>();
 
     private final Set<CompletableFuture<RpcChannel>> waiting = new LinkedHashSet<>();
+    private final Set<CompletableFuture<?>> connecting = new LinkedHashSet<>();
 
-    /** The threads that dial or read, with their connection if they have one; also those of former endpoints. */
-    private final Map<Thread, Optional<Connection>> running = new HashMap<>();
+    /** All open connections, also those that only complete their calls. */
+    private final Set<MemberConnector.Channel> open = new LinkedHashSet<>();
+
+    /** The configured endpoints, or the result of the last synchronization. */
+    private List<String> wanted = List.of();
 
     private int turn;
+    private final AtomicLong outages = new AtomicLong();
     private boolean failFast;
     private boolean started;
     private boolean closed;
@@ -65,25 +75,29 @@ public final class Balancer implements ChannelSource, AutoCloseable {
         ROUND_ROBIN
     }
 
-    /** One endpoint and its connection. */
+    /** One server of an endpoint, and its connection. */
     private static final class Subchannel {
-        final Endpoint endpoint;
+        final String endpoint;
 
-        @Nullable
-        Connection connection;
+        /** Empty until the endpoint is resolved. */
+        List<SocketAddress> addresses;
 
-        /** Whether it has begun to connect. From then on, it does so again and again. */
-        boolean active;
+        MemberConnector.@Nullable Channel connection;
+
+        /** Whether an attempt to connect is running or scheduled. */
+        boolean connecting;
 
         /** Whether the last attempt to connect has failed. */
         boolean unreachable;
 
         int failures;
         long avoidedUntil;
+        long attemptedAt;
         String problem = "no response yet";
 
-        Subchannel(String endpoint, long now) {
-            this.endpoint = Endpoint.parse(endpoint);
+        Subchannel(String endpoint, List<SocketAddress> addresses, long now) {
+            this.endpoint = endpoint;
+            this.addresses = addresses;
             this.avoidedUntil = now;
         }
 
@@ -98,9 +112,12 @@ public final class Balancer implements ChannelSource, AutoCloseable {
      * @param endpoints at least one, as {@code host:port}, or with {@code http}, {@code https}, {@code unix} or
      *     {@code unixs}. A malformed one counts as unreachable
      */
-    public Balancer(List<String> endpoints, Dialer dialer, Policy policy) {
-        this.dialer = dialer;
-        this.scheduler = dialer.scheduler();
+    public Balancer(List<String> endpoints, MemberConnector connector, Policy policy) {
+        if (endpoints.isEmpty()) {
+            throw new IllegalArgumentException("a client needs at least one endpoint");
+        }
+        this.connector = connector;
+        this.scheduler = connector.scheduler();
         this.policy = policy;
         update(endpoints);
     }
@@ -122,42 +139,13 @@ public final class Balancer implements ChannelSource, AutoCloseable {
 
     /** Returns the endpoints, the preferred one first. */
     public synchronized List<String> endpoints() {
-        return subchannels.stream().map(each -> each.endpoint.text()).toList();
-    }
-
-    /**
-     * Replaces the endpoints. Running calls on removed endpoints are allowed to complete.
-     *
-     * @throws IllegalArgumentException if there are none
-     */
-    public void update(List<String> endpoints) {
-        if (endpoints.isEmpty()) {
-            throw new IllegalArgumentException("a client needs at least one endpoint");
-        }
-        var unused = new ArrayList<Connection>();
-        synchronized (this) {
-            for (var old : List.copyOf(subchannels)) {
-                if (!endpoints.contains(old.endpoint.text())) {
-                    subchannels.remove(old);
-                    Optional.ofNullable(old.connection).ifPresent(unused::add);
-                }
-            }
-            for (var endpoint : endpoints) {
-                if (subchannels.stream()
-                        .noneMatch(known -> known.endpoint.text().equals(endpoint))) {
-                    subchannels.add(new Subchannel(endpoint, scheduler.nanos()));
-                }
-            }
-            if (started) {
-                activateAll();
-            }
-        }
-        unused.forEach(Connection::shutDown);
+        return subchannels.stream().map(each -> each.endpoint).distinct().toList();
     }
 
     /**
      * Replaces the endpoints at intervals, until the balancer is closed. After a failed or empty response, they stay.
-     * If all endpoints use TLS, those without it are not taken.
+     * An endpoint that works is removed only when all new ones work, because members may advertise names that this
+     * client cannot resolve or reach. If all endpoints use TLS, those without it are not taken.
      *
      * @param source finds the current endpoints, usually with {@link RpcClient#clientUrls}
      */
@@ -167,14 +155,11 @@ public final class Balancer implements ChannelSource, AutoCloseable {
         }
         scheduler.schedule(interval, () -> {
             var unused = source.get().thenApply(this::withoutDowngrade).whenComplete((found, failure) -> {
-                var log = LoggerFactory.getLogger(Balancer.class);
-                if (failure != null) {
-                    log.atWarn()
-                            .addKeyValue("error", Errors.of(failure).getMessage())
-                            .log("failed to refresh the member list; keeping the current endpoints");
-                } else if (!found.isEmpty() && !Set.copyOf(found).equals(Set.copyOf(endpoints()))) {
-                    log.atInfo().addKeyValue("endpoints", found).log("the members of the cluster have changed");
+                if (failure == null && !found.isEmpty()) {
                     update(found);
+                    removeUnwanted();
+                } else if (failure != null && !Errors.is(failure, ErrorCode.CLIENT_CLOSED)) {
+                    Errors.log("failed to refresh the member list; keeping the current endpoints", failure);
                 }
                 sync(interval, source);
             });
@@ -182,11 +167,41 @@ public final class Balancer implements ChannelSource, AutoCloseable {
     }
 
     private List<String> withoutDowngrade(List<String> found) {
-        Predicate<String> secure =
-                endpoint -> Endpoint.parse(endpoint).usesTls(dialer.options().tlsByDefault());
-        return endpoints().stream().allMatch(secure)
-                ? found.stream().filter(secure).toList()
+        return endpoints().stream().allMatch(connector::usesTls)
+                ? found.stream().filter(connector::usesTls).toList()
                 : found;
+    }
+
+    private synchronized void update(List<String> endpoints) {
+        wanted = endpoints.stream().distinct().toList();
+        var known = endpoints();
+        for (var endpoint : wanted) {
+            if (!known.contains(endpoint)) {
+                subchannels.add(new Subchannel(endpoint, List.of(), scheduler.nanos()));
+            }
+        }
+        if (started) {
+            connectAll();
+        }
+    }
+
+    /** Removes former endpoints. Their running calls are allowed to complete. */
+    private void removeUnwanted() {
+        var unused = new ArrayList<MemberConnector.Channel>();
+        synchronized (this) {
+            long working = subchannels.stream()
+                    .filter(each -> each.isReady() && wanted.contains(each.endpoint))
+                    .map(each -> each.endpoint)
+                    .distinct()
+                    .count();
+            for (var old : List.copyOf(subchannels)) {
+                if (!wanted.contains(old.endpoint) && (working == wanted.size() || (working > 0 && old.unreachable))) {
+                    subchannels.remove(old);
+                    Optional.ofNullable(old.connection).ifPresent(unused::add);
+                }
+            }
+        }
+        unused.forEach(MemberConnector.Channel::shutDown);
     }
 
     @Override
@@ -202,29 +217,29 @@ public final class Balancer implements ChannelSource, AutoCloseable {
         if (refusal != null) {
             return CompletableFuture.failedFuture(refusal);
         }
-        if (!started) {
-            started = true;
-            activate(subchannels.get(0));
-            if (subchannels.size() > 1) {
-                scheduler.schedule(policy == Policy.PICK_FIRST ? HEAD_START : Duration.ZERO, this::activateAll);
-            }
-        }
         var later = new CompletableFuture<RpcChannel>();
         waiting.add(later);
         var unused = later.whenComplete((channel, failure) -> forget(later));
+        if (!started) {
+            started = true;
+            if (subchannels.size() > 1) {
+                connectOthersLater();
+            }
+            connect(subchannels.get(0));
+        }
         return later;
     }
 
-    private synchronized void forget(CompletableFuture<RpcChannel> waiter) {
-        waiting.remove(waiter);
+    private synchronized void forget(CompletableFuture<?> done) {
+        waiting.remove(done);
+        connecting.remove(done);
     }
 
-    private @Nullable Connection ready() {
+    private @Nullable RpcChannel ready() {
         for (int i = 0; policy == Policy.ROUND_ROBIN && i < subchannels.size(); i++) {
             turn = (turn + 1) % subchannels.size();
-            var next = subchannels.get(turn);
-            if (next.isReady() && scheduler.nanos() - next.avoidedUntil >= 0) {
-                return next.connection;
+            if (isPreferable(subchannels.get(turn))) {
+                return subchannels.get(turn).connection;
             }
         }
         for (var each : subchannels) {
@@ -235,20 +250,42 @@ public final class Balancer implements ChannelSource, AutoCloseable {
         return null;
     }
 
+    private boolean isPreferable(Subchannel subchannel) {
+        return subchannel.isReady() && scheduler.nanos() - subchannel.avoidedUntil >= 0;
+    }
+
+    /**
+     * {@inheritDoc} If there is no other member, the connection is replaced: its name may have other addresses by now,
+     * a load balancer may choose another member, or the connection may be half-open.
+     */
     @Override
     public synchronized void avoid(RpcChannel channel) {
-        subchannels.stream()
-                .filter(each -> each.connection == channel)
-                .findAny()
-                .ifPresent(this::demote);
+        for (var failed : List.copyOf(subchannels)) {
+            if (failed.connection != null && failed.connection == channel) {
+                demote(failed);
+                if (policy == Policy.PICK_FIRST
+                        && subchannels.stream().noneMatch(this::isPreferable)
+                        && scheduler.nanos() - failed.attemptedAt >= REPLACEABLE_NANOS) {
+                    connect(failed);
+                }
+            }
+        }
+        if (channel instanceof MemberConnector.Channel connection) {
+            connection.probe();
+        }
     }
 
     private void demote(Subchannel failed) {
         if (subchannels.remove(failed)) {
             subchannels.add(failed);
             failed.avoidedUntil = scheduler.nanos() + AVOIDED_NANOS;
-            activateAll();
+            connectAll();
         }
+    }
+
+    @Override
+    public long outages() {
+        return outages.get();
     }
 
     @Override
@@ -261,88 +298,153 @@ public final class Balancer implements ChannelSource, AutoCloseable {
         return subchannels.stream().anyMatch(Subchannel::isReady)
                 ? ""
                 : subchannels.stream()
-                        .map(each -> each.endpoint.text() + ": " + each.problem)
+                        .map(each -> each.endpoint + ": " + each.problem)
+                        .distinct()
                         .sorted()
                         .collect(Collectors.joining("; "));
     }
 
-    private synchronized void activateAll() {
-        subchannels.forEach(this::activate);
+    private void connectOthersLater() {
+        scheduler.schedule(policy == Policy.PICK_FIRST ? HEAD_START : Duration.ZERO, this::connectAll);
     }
 
-    private void activate(Subchannel subchannel) {
-        if (!subchannel.active) {
-            subchannel.active = true;
-            connect(subchannel);
+    private synchronized void connectAll() {
+        List.copyOf(subchannels).stream()
+                .filter(each -> each.connection == null)
+                .forEach(this::connect);
+    }
+
+    private void connect(Subchannel subchannel) {
+        if (!subchannel.connecting) {
+            subchannel.connecting = true;
+            resolve(subchannel);
         }
     }
 
-    private synchronized void connect(Subchannel subchannel) {
+    private synchronized void resolve(Subchannel subchannel) {
         if (!closed && subchannels.contains(subchannel)) {
-            int failures = subchannel.failures;
-            var thread = new Thread(() -> serve(subchannel, failures), "kvorum-client-reader");
-            thread.setDaemon(true);
-            running.put(thread, Optional.empty());
-            thread.start();
+            subchannel.attemptedAt = scheduler.nanos();
+            // Asynchronous, so that the callbacks never run with the monitor held.
+            var unused = connector
+                    .resolve(subchannel.endpoint)
+                    .whenCompleteAsync(
+                            (servers, failure) -> {
+                                if (failure == null) {
+                                    resolved(subchannel, servers);
+                                } else {
+                                    failed(subchannel, failure);
+                                }
+                            },
+                            scheduler.internal());
         }
     }
 
-    /** Opens a connection, and reads it until its end. */
-    private void serve(Subchannel subchannel, int failures) {
-        var options = dialer.options();
-        Connection connection = null;
-        String problem = "internal client error";
-        try {
-            // After a failure, a name with several addresses begins with the next one.
-            var opened = dialer.dial(
-                    subchannel.endpoint,
-                    failures,
-                    "h2",
-                    options.connectTimeout(),
-                    (socket, raw) -> new Connection(subchannel.endpoint, socket, raw, options, scheduler));
-            connection = opened;
-            connected(subchannel, opened);
-            opened.whenDraining(() -> lost(subchannel, opened, "the last connection accepts no new calls"));
-            problem = opened.run();
-        } catch (IOException e) {
-            problem = String.valueOf(e.getMessage());
-        } finally {
-            synchronized (this) {
-                lost(subchannel, connection, problem);
-                running.remove(Thread.currentThread());
+    /** Gives each server of an endpoint a subchannel, and connects this one. */
+    private synchronized void resolved(Subchannel subchannel, List<List<SocketAddress>> servers) {
+        if (closed || !subchannels.contains(subchannel)) {
+            return;
+        }
+        var added = new ArrayList<>(servers);
+        subchannels.stream()
+                .filter(each -> each.endpoint.equals(subchannel.endpoint))
+                .forEach(each -> added.remove(each.addresses));
+        if (added.size() > 1) {
+            // so that the clients of a cluster do not all use the same member
+            Collections.rotate(added, scheduler.random().nextInt(added.size()));
+        }
+        if (!servers.contains(subchannel.addresses)) {
+            if (added.isEmpty()) {
+                // A connection that works stays, even if its address has left the DNS.
+                subchannel.connecting = false;
+                subchannels.removeIf(each -> each == subchannel && each.connection == null);
+                return;
             }
+            subchannel.addresses = added.remove(0);
         }
+        // New servers come before those that have failed, but do not displace one that works.
+        int place = (int) subchannels.stream()
+                .takeWhile(each -> scheduler.nanos() - each.avoidedUntil >= 0)
+                .count();
+        added.forEach(server -> subchannels.add(place, new Subchannel(subchannel.endpoint, server, scheduler.nanos())));
+        if (!added.isEmpty()) {
+            connectOthersLater();
+        }
+        var attempt = connector.connect(subchannel.endpoint, subchannel.addresses);
+        connecting.add(attempt);
+        var unused = attempt.whenCompleteAsync(
+                (connection, failure) -> {
+                    forget(attempt);
+                    if (failure == null) {
+                        connected(subchannel, connection);
+                    } else {
+                        failed(subchannel, failure);
+                    }
+                },
+                scheduler.internal());
     }
 
-    private void connected(Subchannel subchannel, Connection connection) {
+    private void connected(Subchannel subchannel, MemberConnector.Channel connection) {
+        MemberConnector.Channel replaced;
         List<CompletableFuture<RpcChannel>> served;
         synchronized (this) {
             if (closed || !subchannels.contains(subchannel)) {
                 connection.abort(new KvorumException(ErrorCode.CLIENT_CLOSED));
                 return;
             }
-            running.put(Thread.currentThread(), Optional.of(connection));
+            open.add(connection);
+            replaced = subchannel.connection;
             subchannel.connection = connection;
+            subchannel.connecting = false;
             subchannel.unreachable = false;
             subchannel.failures = 0;
             served = List.copyOf(waiting);
         }
+        var unusedEnd = connection.closed().thenRun(() -> closed(connection));
+        var unusedLoss = connection.unusable().thenAccept(problem -> lost(subchannel, connection, problem));
         served.forEach(waiter -> waiter.complete(connection));
+        if (replaced != null) {
+            replaced.shutDown();
+        }
+        removeUnwanted();
     }
 
-    /** Reconnects after a backoff, unless that is already scheduled for this connection. */
-    private synchronized void lost(Subchannel subchannel, @Nullable Connection connection, String problem) {
-        if (subchannel.connection == connection && !closed) {
+    private synchronized void closed(MemberConnector.Channel connection) {
+        open.remove(connection);
+    }
+
+    private synchronized void lost(Subchannel subchannel, MemberConnector.Channel connection, String problem) {
+        if (subchannel.connection == connection) {
             subchannel.connection = null;
             subchannel.problem = problem;
-            subchannel.unreachable = connection == null;
+            if (subchannels.stream().noneMatch(Subchannel::isReady)) {
+                outages.incrementAndGet();
+            }
+            if (!subchannel.connecting) {
+                reconnect(subchannel);
+            }
+            demote(subchannel);
+        }
+    }
+
+    private synchronized void failed(Subchannel subchannel, Throwable failure) {
+        subchannel.connecting = false;
+        if (subchannel.connection == null && !closed) {
+            subchannel.problem = String.valueOf(Futures.unwrap(failure).getMessage());
+            subchannel.unreachable = true;
+            reconnect(subchannel);
             demote(subchannel);
             var refusal = refusal();
             if (refusal != null) {
                 var refused = List.copyOf(waiting);
-                scheduler.execute(() -> refused.forEach(waiter -> waiter.completeExceptionally(refusal)));
+                scheduler.internal().execute(() -> refused.forEach(waiter -> waiter.completeExceptionally(refusal)));
             }
-            scheduler.schedule(scheduler.backoff(subchannel.failures++ + 2, BACKOFF_MAX), () -> connect(subchannel));
+        }
+    }
+
+    private void reconnect(Subchannel subchannel) {
+        subchannel.connecting = true;
+        if (!closed) {
+            scheduler.schedule(scheduler.backoff(subchannel.failures++ + 2, BACKOFF_MAX), () -> resolve(subchannel));
         }
     }
 
@@ -352,25 +454,26 @@ public final class Balancer implements ChannelSource, AutoCloseable {
      */
     @Override
     public void close() {
-        Map<Thread, Optional<Connection>> threads;
-        List<CompletableFuture<RpcChannel>> waiters;
+        List<MemberConnector.Channel> connections;
+        var pending = new ArrayList<CompletableFuture<?>>();
         synchronized (this) {
             closed = true;
-            threads = Map.copyOf(running);
-            waiters = List.copyOf(waiting);
+            connections = List.copyOf(open);
+            pending.addAll(waiting);
+            pending.addAll(connecting);
         }
         var reason = new KvorumException(ErrorCode.CLIENT_CLOSED);
-        waiters.forEach(waiter -> waiter.completeExceptionally(reason));
-        threads.forEach((thread, connection) ->
-                connection.ifPresentOrElse(open -> open.abort(reason), () -> dialer.abort(thread)));
+        pending.forEach(future -> future.completeExceptionally(reason));
+        connections.forEach(connection -> connection.abort(reason));
         try {
-            for (var thread : threads.keySet()) {
-                if (thread != Thread.currentThread()) {
-                    thread.join(CLOSE_MILLIS);
-                }
-            }
+            CompletableFuture.allOf(connections.stream()
+                            .map(MemberConnector.Channel::closed)
+                            .toArray(CompletableFuture<?>[]::new))
+                    .get(CLOSE_MILLIS, TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
+        } catch (ExecutionException | TimeoutException e) {
+            // The threads are daemons, and end by themselves.
         }
     }
 }

@@ -14,16 +14,18 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.KvorumException;
+import org.kvorum.api.client.StatusCode;
 import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.api.client.rpc.RequestStream;
 import org.kvorum.api.client.rpc.ResponseStream;
-import org.kvorum.api.client.rpc.RpcChannel;
 import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.client.rpc.Errors;
 import org.kvorum.client.rpc.Scheduler;
@@ -40,9 +42,13 @@ import org.kvorum.text.GoDuration;
  * An HTTP/2 connection (RFC 9113) for gRPC calls. One thread reads frames and calls the response streams; another one
  * writes what {@link Http2Streams} has collected, so callers never wait for the network. Thread-safe.
  */
-final class Connection implements RpcChannel {
+final class Connection implements MemberConnector.Channel {
     private static final Duration PING_INTERVAL_MIN = Duration.ofSeconds(10);
     private static final Duration PING_TIMEOUT_DEFAULT = Duration.ofSeconds(20);
+
+    /** These calls must not wait behind others: a lease or a lock depends on them. */
+    private static final Set<String> URGENT =
+            Set.of(ApiMethod.LEASE_KEEP_ALIVE.path(), ApiMethod.LEASE_REVOKE.path(), ApiMethod.AUTHENTICATE.path());
 
     private final Endpoint endpoint;
     private final ConnectionOptions options;
@@ -50,8 +56,10 @@ final class Connection implements RpcChannel {
     private final Socket raw;
     private final DataInputStream input;
     private final OutputStream output;
-    private final Http2Streams streams = new Http2Streams();
-    private final CompletableFuture<Void> draining = new CompletableFuture<>();
+    private final Http2Streams streams = new Http2Streams(this::canceled);
+    private final CompletableFuture<String> unusable = new CompletableFuture<>();
+    private final CompletableFuture<Void> closed = new CompletableFuture<>();
+    private final AtomicBoolean probing = new AtomicBoolean();
 
     /** These belong to the reading thread. */
     private final HeaderDecoder decoder = new HeaderDecoder(Http2Streams.HEAD_BYTES_MAX);
@@ -105,8 +113,14 @@ final class Connection implements RpcChannel {
         Hpack.literal(head, "content-type", "application/grpc");
         Hpack.literal(head, "te", "trailers");
         metadata.forEach((name, value) -> Hpack.literal(head, name, value));
-        var stream =
-                streams.new Stream(head, method.equals(ApiMethod.WATCH.path()), responses, options.responseBytesMax());
+        var stream = streams
+        .new Stream(
+                head,
+                method.equals(ApiMethod.WATCH.path()),
+                URGENT.contains(method),
+                scheduler.nanos(),
+                responses,
+                options.responseBytesMax());
         if (!streams.add(stream)) {
             responses.fail(notSent());
         }
@@ -117,48 +131,53 @@ final class Connection implements RpcChannel {
         return stream;
     }
 
-    /** Runs the action, on any thread, when the connection is open but takes no new calls any more. */
-    void whenDraining(Runnable action) {
-        var unused = draining.thenRun(action);
-    }
-
-    /** Returns whether the connection takes new calls. */
-    boolean isUsable() {
+    @Override
+    public boolean isUsable() {
         return streams.isUsable();
     }
 
-    /** Takes no new calls, and closes the connection when the running ones have ended. */
-    void shutDown() {
+    @Override
+    public CompletableFuture<String> unusable() {
+        return unusable;
+    }
+
+    @Override
+    public CompletableFuture<Void> closed() {
+        return closed;
+    }
+
+    @Override
+    public void shutDown() {
         drain(Integer.MAX_VALUE);
     }
 
     private void drain(int lastId) {
         var refused = streams.drain(lastId);
-        if (abortReason == null) {
-            draining.complete(null);
-        }
+        var reason = abortReason;
+        unusable.complete(reason == null ? "the last connection accepts no new calls" : reason.getMessage());
         refused.forEach(stream -> stream.responses.fail(notSent()));
     }
 
-    /** Closes the connection. The reading thread then ends all calls with the error. */
-    void abort(KvorumException reason) {
+    @Override
+    public void abort(KvorumException reason) {
         if (abortReason == null) {
             abortReason = reason;
         }
         Dialer.close(raw);
     }
 
-    /** Reads until the connection ends, and then ends all calls. Returns the reason. */
-    String run() {
-        var writer = new Thread(this::write, "kvorum-client-writer");
-        writer.setDaemon(true);
-        writer.start();
+    /** Reads until the connection ends, and then ends all calls. */
+    void run() {
+        Dialer.start("kvorum-client-writer", this::write);
         ping();
         String reason = "internal client error";
         try {
             while (true) {
                 readFrame();
                 handleFrame();
+                if (streams.isFlooded()) {
+                    throw protocolError("it sends frames, but does not read the acknowledgments");
+                }
             }
         } catch (IOException | Http2Error e) {
             reason = e instanceof EOFException ? "the server closed it" : String.valueOf(e.getMessage());
@@ -168,18 +187,21 @@ final class Connection implements RpcChannel {
             shutDown();
             var status = Errors.status(Objects.requireNonNull(abortReason));
             streams.close().forEach(stream -> stream.responses.fail(status));
+            closed.complete(null);
         }
-        return Objects.requireNonNull(abortReason).getMessage();
     }
 
     private void write() {
+        String reason = "internal client error";
         try {
             for (var frames = streams.take(new FrameOutput(0)); frames != null; frames = streams.take(frames)) {
                 output.write(frames.array(), 0, frames.length());
             }
-            abort(lost("it is not needed any more"));
+            reason = "it is not needed any more";
         } catch (IOException | InterruptedException e) {
-            abort(lost(String.valueOf(e.getMessage())));
+            reason = String.valueOf(e.getMessage());
+        } finally {
+            abort(lost(reason));
         }
     }
 
@@ -189,7 +211,7 @@ final class Connection implements RpcChannel {
             return;
         }
         var interval = Collections.max(List.of(options.pingInterval(), PING_INTERVAL_MIN));
-        var timeout = options.pingTimeout().isZero() ? PING_TIMEOUT_DEFAULT : options.pingTimeout();
+
         long heard = heardNanos;
         var rest = interval.minusNanos(scheduler.nanos() - heard);
         if (!rest.isNegative()) {
@@ -198,13 +220,35 @@ final class Connection implements RpcChannel {
             pingTimer = scheduler.schedule(interval, this::ping);
         } else {
             streams.control(Frames.PING, 0, new byte[Frames.PING_BYTES]);
-            pingTimer = scheduler.schedule(timeout, () -> {
-                if (heardNanos == heard) {
-                    abort(lost("the server did not respond to a keepalive ping within " + GoDuration.format(timeout)));
-                }
-                ping();
-            });
+            pingTimer = expectResponse(heard, this::ping);
         }
+    }
+
+    /** A caller that gives up without having heard from the server may be using a half-open connection. */
+    private void canceled(Http2Streams.Stream stream) {
+        if (heardNanos - stream.openedNanos < 0) {
+            probe();
+        }
+    }
+
+    /** {@inheritDoc} It is an empty SETTINGS frame, because servers limit pings, and forbid them without a call. */
+    @Override
+    public void probe() {
+        if (abortReason == null && !probing.getAndSet(true)) {
+            long heard = heardNanos;
+            streams.control(Frames.SETTINGS, 0, new byte[0]);
+            var unused = expectResponse(heard, () -> probing.set(false));
+        }
+    }
+
+    private Cancellable expectResponse(long heard, Runnable then) {
+        var timeout = options.pingTimeout().isZero() ? PING_TIMEOUT_DEFAULT : options.pingTimeout();
+        return scheduler.schedule(timeout, () -> {
+            if (heardNanos == heard) {
+                abort(lost("the server did not respond to a keepalive ping within " + GoDuration.format(timeout)));
+            }
+            then.run();
+        });
     }
 
     private void readFrame() throws IOException, Http2Error {
@@ -231,6 +275,9 @@ final class Connection implements RpcChannel {
             case Frames.WINDOW_UPDATE -> streams.widen(id, number());
             case Frames.GOAWAY -> drain(number());
             case Frames.PING -> {
+                if (frame.remaining() != Frames.PING_BYTES) {
+                    throw protocolError("a PING frame has " + frame.remaining() + " bytes");
+                }
                 if ((flags & Frames.ACK) == 0) {
                     streams.control(Frames.PING, Frames.ACK, Arrays.copyOf(frame.array(), frame.remaining()));
                 }
@@ -282,7 +329,9 @@ final class Connection implements RpcChannel {
         }
         boolean last = (flags & Frames.END_STREAM) != 0;
         deliver(id, last, stream -> {
-            streams.received(stream, bytes);
+            if (!streams.received(stream, bytes)) {
+                throw new RpcException(StatusCode.INTERNAL, "the server has exceeded the flow control window");
+            }
             stream.reader.data(frame, length);
             if (last) {
                 stream.reader.headers(List.of(), true);

@@ -3,6 +3,7 @@ package org.kvorum.client.net;
 
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
@@ -11,34 +12,41 @@ import java.net.SocketException;
 import java.net.UnixDomainSocketAddress;
 import java.net.UnknownHostException;
 import java.nio.charset.StandardCharsets;
+import java.security.GeneralSecurityException;
+import java.security.KeyStore;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.ArrayList;
-import java.util.Collections;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
+import javax.net.ssl.KeyManager;
 import javax.net.ssl.SSLException;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.client.ErrorCode;
+import org.kvorum.api.client.KvorumException;
+import org.kvorum.client.rpc.Errors;
 import org.kvorum.client.rpc.Scheduler;
 import org.kvorum.concurrent.Cancellable;
+import org.kvorum.concurrent.Futures;
 import org.kvorum.text.GoDuration;
 import org.kvorum.text.HostPort;
+import org.kvorum.tls.ClientTlsOptions;
 import org.kvorum.tls.SocketTls;
-import org.slf4j.LoggerFactory;
 
-/** Opens sockets to endpoints. Its errors say what is wrong, and what to do. Thread-safe; blocks. */
-public final class Dialer {
+/**
+ * Opens sockets to endpoints. Its errors say what is wrong, and what to do. Each connection has two threads.
+ * Thread-safe; only the constructor and {@link #page} block.
+ */
+public final class Dialer implements MemberConnector {
     private final ConnectionOptions options;
     private final Scheduler scheduler;
-
-    /** The sockets that are being opened, by the thread that does it. */
-    private final Map<Thread, Socket> opening = new ConcurrentHashMap<>();
 
     private @Nullable SocketTls tls;
 
@@ -71,6 +79,22 @@ public final class Dialer {
         }
     }
 
+    /** Creates a dialer that uses this TLS configuration instead of that of the options. */
+    public Dialer(ConnectionOptions options, SocketTls tls, Scheduler scheduler) {
+        this.options = options;
+        this.scheduler = scheduler;
+        this.tls = tls;
+    }
+
+    /**
+     * Returns {@link SocketTls#forApplication(ClientTlsOptions, List, KeyStore, InstantSource)} with the system's
+     * clock.
+     */
+    public static SocketTls applicationTls(
+            ClientTlsOptions options, List<KeyManager> keys, @Nullable KeyStore trustStore) throws IOException {
+        return SocketTls.forApplication(options, keys, trustStore, InstantSource.system());
+    }
+
     /**
      * Checks the form of an endpoint.
      *
@@ -83,12 +107,76 @@ public final class Dialer {
         }
     }
 
-    ConnectionOptions options() {
-        return options;
+    @Override
+    public Scheduler scheduler() {
+        return scheduler;
     }
 
-    Scheduler scheduler() {
-        return scheduler;
+    @Override
+    public boolean usesTls(String endpoint) {
+        return Endpoint.parse(endpoint).usesTls(options.tlsByDefault());
+    }
+
+    /** {@inheritDoc} Each address counts as a server, but the IPv6 addresses are alternatives to the IPv4 addresses. */
+    @Override
+    public CompletableFuture<List<List<SocketAddress>>> resolve(String endpoint) {
+        var servers = new CompletableFuture<List<List<SocketAddress>>>();
+        start(
+                "kvorum-client-resolver",
+                () -> Futures.complete(servers, () -> servers(addresses(Endpoint.parse(endpoint)))));
+        return servers;
+    }
+
+    /** Pairs the addresses of two families. The result does not depend on the order within a family. */
+    static List<List<SocketAddress>> servers(List<SocketAddress> addresses) {
+        var families = new LinkedHashMap<Boolean, List<SocketAddress>>();
+        for (var address : addresses) {
+            boolean ipv4 = address instanceof InetSocketAddress inet && inet.getAddress() instanceof Inet4Address;
+            families.computeIfAbsent(ipv4, unused -> new ArrayList<>()).add(address);
+        }
+        var servers = new ArrayList<List<SocketAddress>>();
+        for (var family : families.values()) {
+            family.sort(Comparator.comparing(SocketAddress::toString));
+            for (int i = 0; i < family.size(); i++) {
+                if (i == servers.size()) {
+                    servers.add(new ArrayList<>());
+                }
+                servers.get(i).add(family.get(i));
+            }
+        }
+        return servers;
+    }
+
+    @Override
+    public CompletableFuture<Channel> connect(String endpoint, List<SocketAddress> addresses) {
+        var parsed = Endpoint.parse(endpoint);
+        var result = new CompletableFuture<Channel>();
+        start("kvorum-client-reader", () -> {
+            Connection connection;
+            try {
+                connection = dial(
+                        parsed,
+                        addresses,
+                        "h2",
+                        options.connectTimeout(),
+                        result,
+                        (socket, raw) -> new Connection(parsed, socket, raw, options, scheduler));
+            } catch (IOException | RuntimeException | Error e) {
+                result.completeExceptionally(e);
+                return;
+            }
+            if (!result.complete(connection)) {
+                connection.abort(new KvorumException(ErrorCode.CLIENT_CLOSED));
+            }
+            connection.run();
+        });
+        return result;
+    }
+
+    static void start(String name, Runnable body) {
+        var thread = new Thread(body, name);
+        thread.setDaemon(true);
+        thread.start();
     }
 
     /** Loads the TLS classes only if an endpoint needs them. */
@@ -109,14 +197,16 @@ public final class Dialer {
     public HttpGetResponse page(String endpoint, String path, Duration timeout) throws IOException {
         var parsed = Endpoint.parse(endpoint);
         var request = "GET " + path + " HTTP/1.0\r\nHost: " + parsed.hostHeader() + "\r\n\r\n";
-        var response = dial(parsed, 0, "http/1.1", timeout, (socket, raw) -> {
-            try (raw) {
-                var certificateEnd = HttpGetResponse.certificateEndOf(socket);
-                socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
-                return new Response(
-                        new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8), certificateEnd);
-            }
-        });
+        var response =
+                dial(parsed, addresses(parsed), "http/1.1", timeout, new CompletableFuture<>(), (socket, raw) -> {
+                    try (raw) {
+                        var certificateEnd = HttpGetResponse.certificateEndOf(socket);
+                        socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
+                        return new Response(
+                                new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8),
+                                certificateEnd);
+                    }
+                });
         var text = response.text();
         int body = text.indexOf("\r\n\r\n");
         if (body < 0 || !text.startsWith(" 200", "HTTP/1.0".length())) {
@@ -128,19 +218,23 @@ public final class Dialer {
     }
 
     /**
-     * Connects to the first address of an endpoint that works. Resolves the name each time.
+     * Connects to the first address that works.
      *
-     * @param first the number of the address to begin with
      * @param timeout for each address; zero for no limit
+     * @param wanted closes the socket if it fails
      */
-    <T> T dial(Endpoint endpoint, int first, String protocol, Duration timeout, Handshake<T> handshake)
+    private <T> T dial(
+            Endpoint endpoint,
+            List<SocketAddress> addresses,
+            String protocol,
+            Duration timeout,
+            CompletableFuture<?> wanted,
+            Handshake<T> handshake)
             throws IOException {
-        var addresses = addresses(endpoint);
-        Collections.rotate(addresses, -first);
         IOException failure = null;
         for (var address : addresses) {
             try {
-                return dial(endpoint, address, protocol, timeout, handshake);
+                return dial(endpoint, address, protocol, timeout, wanted, handshake);
             } catch (IOException e) {
                 // An error from a server is more informative than a refused connection.
                 failure = failure == null || failure.getCause() instanceof ConnectException ? e : failure;
@@ -169,7 +263,12 @@ public final class Dialer {
     }
 
     private <T> T dial(
-            Endpoint endpoint, SocketAddress address, String protocol, Duration timeout, Handshake<T> handshake)
+            Endpoint endpoint,
+            SocketAddress address,
+            String protocol,
+            Duration timeout,
+            CompletableFuture<?> wanted,
+            Handshake<T> handshake)
             throws IOException {
         boolean secure = endpoint.usesTls(options.tlsByDefault());
         var certificates = secure ? tls() : null;
@@ -181,7 +280,11 @@ public final class Dialer {
                     late.set(true);
                     close(raw);
                 });
-        opening.put(Thread.currentThread(), raw);
+        var unused = wanted.whenComplete((result, failure) -> {
+            if (failure != null) {
+                close(raw);
+            }
+        });
         boolean connected = false;
         try {
             if (!endpoint.isUnix()) {
@@ -201,7 +304,6 @@ public final class Dialer {
                     !connected ? dialing(address) + "connect: " + text : secure ? tlsProblem(e) : plainProblem(e), e);
         } finally {
             timer.cancel();
-            opening.remove(Thread.currentThread());
         }
     }
 
@@ -220,16 +322,15 @@ public final class Dialer {
 
     private String tlsProblem(IOException failure) {
         var reason = SocketTls.reason(failure);
-        if (reason.contains("unknown authority")) {
+        if (reason.contains("unknown authority") || reason.contains("valid certification path")) {
             return reason + "; configure the client with the cluster's CA certificate";
         }
         if (reason.startsWith("remote error") && reason.contains("certificate")) {
-            return reason
-                    + (options.tls().files().isAnonymous()
-                            ? "; the server requires a client certificate"
-                            : "; the server rejected the client certificate");
+            return reason + "; the server requires a client certificate from a CA that it trusts";
         }
-        if (reason.contains("tls: ") || failure instanceof java.net.ProtocolException) {
+        if (reason.contains("tls: ")
+                || failure.getCause() instanceof GeneralSecurityException
+                || failure instanceof java.net.ProtocolException) {
             return reason;
         }
         // A server that rejects a certificate may close the connection before its alert is read.
@@ -239,16 +340,11 @@ public final class Dialer {
                         + " endpoint, and the client certificate";
     }
 
-    /** Closes the socket that a thread is opening. */
-    void abort(Thread thread) {
-        Optional.ofNullable(opening.get(thread)).ifPresent(Dialer::close);
-    }
-
     static void close(Socket socket) {
         try {
             socket.close();
         } catch (IOException e) {
-            LoggerFactory.getLogger(Dialer.class).debug("failed to close a socket", e);
+            Errors.log("failed to close a socket", e);
         }
     }
 }

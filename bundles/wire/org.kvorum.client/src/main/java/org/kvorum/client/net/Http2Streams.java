@@ -5,11 +5,12 @@ import java.nio.ByteBuffer;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.rpc.RequestStream;
 import org.kvorum.api.client.rpc.ResponseStream;
@@ -21,6 +22,9 @@ import org.kvorum.frames.Http2Error;
 /**
  * The streams of a connection, and all frames that wait to be written: the sending side of HTTP/2, with its flow
  * control. Thread-safe. It never calls a {@link ResponseStream} with its lock held.
+ *
+ * <p>Data is framed only when the socket can take it, so urgent streams overtake all others, and small messages share
+ * the connection with large ones.
  */
 final class Http2Streams {
     /** How much the server may send on one stream, and on all, before the client sends a window update. */
@@ -29,15 +33,24 @@ final class Http2Streams {
     static final int HEAD_BYTES_MAX = 1 << 20;
 
     /** A buffer that has grown beyond this is not used again. */
-    private static final int BUFFER_BYTES = 1 << 12, BUFFER_BYTES_MAX = 1 << 18;
+    private static final int BUFFER_BYTES = 1 << 12, BUFFER_BYTES_MAX = 1 << 19;
 
-    private final Map<Integer, Stream> open = new HashMap<>();
+    /** How much data of the small messages, and of the large ones, is written at a time. */
+    private static final int BATCH_BYTES = 1 << 16;
+
+    /** How many frames for the connection itself may wait to be written. */
+    private static final int CONTROL_FRAMES_MAX = 10_000;
+
+    private final Consumer<Stream> onCancel;
+    private final Map<Integer, Stream> open = new LinkedHashMap<>();
 
     /** The streams that wait until the server permits another one. */
-    private final Set<Stream> queued = new LinkedHashSet<>();
+    private final Set<Stream> queuedUrgent = new LinkedHashSet<>(), queued = new LinkedHashSet<>();
 
-    /** The open streams whose data waits for a window. */
-    private final Set<Stream> blocked = new LinkedHashSet<>();
+    /** The open streams that have something to send, in the order of their priority. */
+    private final Set<Stream> urgent = new LinkedHashSet<>(),
+            small = new LinkedHashSet<>(),
+            large = new LinkedHashSet<>();
 
     private FrameOutput out = new FrameOutput(BUFFER_BYTES);
     private int nextId = 1;
@@ -45,11 +58,17 @@ final class Http2Streams {
     private long initialWindow = Frames.DEFAULT_WINDOW_BYTES;
     private long streamsMax = Integer.MAX_VALUE;
     private int watches;
+    private int controlFrames;
     private boolean draining;
     private boolean closed;
 
-    /** Creates the streams of a new connection. The first frames are already waiting. */
-    Http2Streams() {
+    /**
+     * Creates the streams of a new connection. The first frames are already waiting.
+     *
+     * @param onCancel receives each stream that its caller has canceled
+     */
+    Http2Streams(Consumer<Stream> onCancel) {
+        this.onCancel = onCancel;
         out.bytes(Frames.PREFACE, 0, Frames.PREFACE.length);
         out.frame(2 * Frames.SETTING_BYTES, Frames.SETTINGS, 0, 0);
         Frames.setting(out, Frames.SETTING_PUSH, 0);
@@ -61,8 +80,10 @@ final class Http2Streams {
     final class Stream implements RequestStream {
         final ResponseStream responses;
         final ResponseReader reader;
+        final long openedNanos;
         private final FrameOutput head;
         private final boolean isWatch;
+        private final boolean isUrgent;
         private final Deque<Bytes> unsent = new ArrayDeque<>(2);
         private int id;
         private long sendWindow;
@@ -71,8 +92,16 @@ final class Http2Streams {
         private boolean endSent;
 
         /** Creates a stream with an encoded block of headers. */
-        Stream(FrameOutput head, boolean isWatch, ResponseStream responses, int responseBytesMax) {
+        Stream(
+                FrameOutput head,
+                boolean isWatch,
+                boolean isUrgent,
+                long openedNanos,
+                ResponseStream responses,
+                int responseBytesMax) {
             this.isWatch = isWatch;
+            this.isUrgent = isUrgent;
+            this.openedNanos = openedNanos;
             this.head = head;
             this.responses = responses;
             this.reader = new ResponseReader(responses, responseBytesMax);
@@ -86,7 +115,7 @@ final class Http2Streams {
             synchronized (Http2Streams.this) {
                 if (!halfClosed) {
                     unsent.add(Bytes.wrap(message.array()));
-                    write(this);
+                    schedule(this);
                 }
             }
         }
@@ -95,13 +124,15 @@ final class Http2Streams {
         public void halfClosed() {
             synchronized (Http2Streams.this) {
                 halfClosed = true;
-                write(this);
+                schedule(this);
             }
         }
 
         @Override
         public void cancelled() {
-            var unused = remove(this, true);
+            if (remove(this, true)) {
+                onCancel.accept(this);
+            }
         }
 
         @Override
@@ -115,7 +146,7 @@ final class Http2Streams {
         if (!isUsable()) {
             return false;
         }
-        queued.add(stream);
+        (stream.isUrgent ? queuedUrgent : queued).add(stream);
         startQueued();
         return true;
     }
@@ -123,7 +154,7 @@ final class Http2Streams {
     /** Returns whether the connection takes new streams. */
     synchronized boolean isUsable() {
         // An id has 31 bits.
-        return !draining && !closed && nextId < Integer.MAX_VALUE - 2 * (queued.size() + 1);
+        return !draining && !closed && nextId < Integer.MAX_VALUE - 2 * (queued.size() + queuedUrgent.size() + 1);
     }
 
     /** Returns whether watches, which may never end, take half of the streams that the server permits. */
@@ -132,17 +163,23 @@ final class Http2Streams {
     }
 
     synchronized boolean isIdle() {
-        return open.isEmpty() && queued.isEmpty();
+        return open.isEmpty() && queued.isEmpty() && queuedUrgent.isEmpty();
     }
 
     synchronized @Nullable Stream get(int id) {
         return open.get(id);
     }
 
+    /** Some of the streams that the server permits are reserved for urgent calls. */
     private void startQueued() {
-        while (!queued.isEmpty() && open.size() < streamsMax) {
-            var stream = queued.iterator().next();
-            queued.remove(stream);
+        start(queuedUrgent, streamsMax);
+        start(queued, streamsMax > 2 ? streamsMax - 1 - streamsMax / 16 : streamsMax);
+    }
+
+    private void start(Set<Stream> waiting, long limit) {
+        while (!waiting.isEmpty() && open.size() < limit) {
+            var stream = waiting.iterator().next();
+            waiting.remove(stream);
             stream.id = nextId;
             nextId += 2;
             stream.sendWindow = initialWindow;
@@ -155,37 +192,60 @@ final class Http2Streams {
                 out.frame(count, at == 0 ? Frames.HEADERS : Frames.CONTINUATION, flags, stream.id);
                 out.bytes(stream.head.array(), at, count);
             }
-            write(stream);
+            schedule(stream);
         }
     }
 
-    /** Writes as much of the data of a stream as the windows permit. */
-    private void write(Stream stream) {
+    /** Tells the writer that a stream may have something to send. */
+    private void schedule(Stream stream) {
         if (open.get(stream.id) != stream) {
             return;
         }
-        while (!stream.unsent.isEmpty() && window > 0 && stream.sendWindow > 0) {
-            var data = stream.unsent.remove();
-            int count = (int) Math.min(
-                    Math.min(window, stream.sendWindow), Math.min(data.length(), Frames.DEFAULT_FRAME_BYTES_MAX));
-            out.frame(count, Frames.DATA, 0, stream.id);
-            out.bytes(data.backingArray(), data.backingOffset(), count);
-            window -= count;
-            stream.sendWindow -= count;
-            if (count < data.length()) {
-                stream.unsent.addFirst(data.slice(count, data.length()));
-            }
+        var next = stream.unsent.peek();
+        if (stream.isUrgent) {
+            urgent.add(stream);
+        } else if (next != null && next.length() > Frames.DEFAULT_FRAME_BYTES_MAX) {
+            small.remove(stream);
+            large.add(stream);
+        } else if (!large.contains(stream)) {
+            small.add(stream);
         }
-        if (!stream.unsent.isEmpty()) {
-            blocked.add(stream);
-        } else {
-            blocked.remove(stream);
-            if (stream.halfClosed && !stream.endSent) {
+        notifyAll();
+    }
+
+    /** Frames one batch of data. Returns whether there are frames to write. */
+    private boolean fill() {
+        write(urgent);
+        write(small);
+        write(large);
+        return out.length() > 0;
+    }
+
+    /** Frames data of the streams in their order, as far as the windows permit. */
+    private void write(Set<Stream> streams) {
+        int end = out.length() + BATCH_BYTES;
+        for (var each = streams.iterator(); each.hasNext(); each.remove()) {
+            var stream = each.next();
+            while (!stream.unsent.isEmpty() && stream.sendWindow > 0) {
+                if (window <= 0 || out.length() >= end) {
+                    return;
+                }
+                var data = stream.unsent.remove();
+                int count = (int) Math.min(
+                        Math.min(window, stream.sendWindow), Math.min(data.length(), Frames.DEFAULT_FRAME_BYTES_MAX));
+                out.frame(count, Frames.DATA, 0, stream.id);
+                out.bytes(data.backingArray(), data.backingOffset(), count);
+                window -= count;
+                stream.sendWindow -= count;
+                if (count < data.length()) {
+                    stream.unsent.addFirst(data.slice(count, data.length()));
+                }
+            }
+            if (stream.unsent.isEmpty() && stream.halfClosed && !stream.endSent) {
                 stream.endSent = true;
                 out.frame(0, Frames.DATA, Frames.END_STREAM, stream.id);
             }
         }
-        notifyAll();
     }
 
     /**
@@ -196,9 +256,11 @@ final class Http2Streams {
     synchronized boolean remove(Stream stream, boolean early) {
         stream.halfClosed = true;
         stream.unsent.clear();
-        blocked.remove(stream);
+        urgent.remove(stream);
+        small.remove(stream);
+        large.remove(stream);
         if (!open.remove(stream.id, stream)) {
-            return queued.remove(stream);
+            return queued.remove(stream) || queuedUrgent.remove(stream);
         }
         watches -= stream.isWatch ? 1 : 0;
         if (early || !stream.endSent) {
@@ -209,9 +271,10 @@ final class Http2Streams {
         return true;
     }
 
-    /** Counts bytes that a stream has received. */
-    synchronized void received(Stream stream, int bytes) {
+    /** Counts bytes that a stream has received. Returns whether they are within its window. */
+    synchronized boolean received(Stream stream, int bytes) {
         stream.unacknowledged += bytes;
+        return stream.unacknowledged <= STREAM_WINDOW_BYTES;
     }
 
     /** Lets the server send more on a stream, if that is worth a frame. */
@@ -228,10 +291,10 @@ final class Http2Streams {
         var stream = open.get(id);
         if (id == 0) {
             window += bytes;
-            List.copyOf(blocked).forEach(this::write);
+            notifyAll();
         } else if (stream != null) {
             stream.sendWindow += bytes;
-            write(stream);
+            schedule(stream);
         }
     }
 
@@ -243,21 +306,29 @@ final class Http2Streams {
         } else if (id == Frames.SETTING_WINDOW_BYTES) {
             open.values().forEach(stream -> stream.sendWindow += value - initialWindow);
             initialWindow = value;
-            List.copyOf(blocked).forEach(this::write);
+            open.values().forEach(this::schedule);
         }
     }
 
     /** Writes a frame for the connection itself. */
     synchronized void control(int type, int flags, byte[] content) {
+        controlFrames++;
         out.frame(content.length, type, flags, 0);
         out.bytes(content, 0, content.length);
         notifyAll();
     }
 
+    /** Returns whether the server causes frames, such as the responses to its pings, but does not read them. */
+    synchronized boolean isFlooded() {
+        return controlFrames > CONTROL_FRAMES_MAX;
+    }
+
     /** Takes no new streams. Removes and returns those that the server has not seen, or that have a higher id. */
     synchronized List<Stream> drain(int lastId) {
         draining = true;
-        var refused = new ArrayList<>(queued);
+        var refused = new ArrayList<>(queuedUrgent);
+        refused.addAll(queued);
+        queuedUrgent.clear();
         queued.clear();
         for (var stream : List.copyOf(open.values())) {
             if (stream.id > lastId && remove(stream, true)) {
@@ -280,13 +351,14 @@ final class Http2Streams {
      * @param spare the result of the last call, to be filled next
      */
     synchronized @Nullable FrameOutput take(FrameOutput spare) throws InterruptedException {
-        while (!closed && out.length() == 0 && (isUsable() || !isIdle())) {
+        while (!closed && !fill() && (isUsable() || !isIdle())) {
             wait();
         }
         if (closed || out.length() == 0) {
             return null;
         }
         var full = out;
+        controlFrames = 0;
         spare.clear();
         out = spare.array().length > BUFFER_BYTES_MAX ? new FrameOutput(BUFFER_BYTES) : spare;
         return full;

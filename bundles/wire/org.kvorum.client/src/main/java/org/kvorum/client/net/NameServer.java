@@ -106,7 +106,11 @@ public final class NameServer {
                 }
             }
         }
-        return records.stream().map(SrvRecord::parse).toList();
+        try {
+            return records.stream().map(SrvRecord::parse).toList();
+        } catch (IllegalArgumentException e) {
+            throw new IOException("lookup of SRV " + name + " failed: " + e.getMessage(), e);
+        }
     }
 
     /**

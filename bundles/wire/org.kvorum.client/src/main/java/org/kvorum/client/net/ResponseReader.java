@@ -20,6 +20,7 @@ import org.kvorum.frames.HeaderField;
  */
 final class ResponseReader {
     private static final int PREFIX_BYTES = 5;
+    private static final int FIRST_BUFFER_BYTES_MAX = 1 << 17;
 
     private final ResponseStream responses;
     private final int messageBytesMax;
@@ -29,6 +30,7 @@ final class ResponseReader {
     private byte[] target = prefix;
 
     private int filled;
+    private int messageBytes;
     private boolean begun;
 
     ResponseReader(ResponseStream responses, int messageBytesMax) {
@@ -97,18 +99,25 @@ final class ResponseReader {
             in.read(target, filled, count);
             filled += count;
             rest -= count;
-            if (filled == target.length) {
-                var full = target;
+            if (filled < target.length) {
+                return;
+            }
+            if (target == prefix) {
                 filled = 0;
-                target = full == prefix ? allocate() : prefix;
-                if (full != prefix) {
-                    responses.send(Bytes.wrap(full));
-                }
+                messageBytes = announcedLength();
+                grow();
+            } else if (filled < messageBytes) {
+                grow();
+            } else {
+                var message = target;
+                filled = 0;
+                target = prefix;
+                responses.send(Bytes.wrap(message));
             }
         }
     }
 
-    private byte[] allocate() {
+    private int announcedLength() {
         long length = Integer.toUnsignedLong(ByteBuffer.wrap(prefix).getInt(1));
         if (prefix[0] != 0) {
             throw new RpcException(StatusCode.INTERNAL, "the server has sent a compressed message");
@@ -118,11 +127,22 @@ final class ResponseReader {
                     StatusCode.RESOURCE_EXHAUSTED,
                     "grpc: received message larger than max (" + length + " vs. " + messageBytesMax + ")");
         }
+        return (int) length;
+    }
+
+    /** The buffer grows by a factor of eight as data arrives, so a wrong length alone cannot fill the heap. */
+    private void grow() {
+        int size = messageBytes;
+        while (size > FIRST_BUFFER_BYTES_MAX && size / 8 > filled) {
+            size /= 8;
+        }
         try {
-            return new byte[(int) length];
+            var larger = new byte[size];
+            System.arraycopy(target, 0, larger, 0, filled);
+            target = larger;
         } catch (OutOfMemoryError e) {
             throw new RpcException(
-                    StatusCode.RESOURCE_EXHAUSTED, "not enough heap for a response of " + length + " bytes");
+                    StatusCode.RESOURCE_EXHAUSTED, "not enough heap for a response of " + messageBytes + " bytes");
         }
     }
 }

@@ -2,7 +2,9 @@
 package org.kvorum.client.recipe;
 
 import java.util.Optional;
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import org.kvorum.api.client.Get;
 import org.kvorum.api.client.KvClient;
@@ -36,48 +38,30 @@ public final class CompareAndSet {
      *     is indeterminate}, the change was made once or not at all
      */
     public static CompletableFuture<Bytes> update(KvClient keys, Bytes key, Function<Optional<Bytes>, Bytes> change) {
-        var result = new CompletableFuture<Bytes>();
-        attempt(keys, key, change, keys.get(key), result);
+        var abandoned = new AtomicBoolean();
+        var result = keys.get(key).thenCompose(old -> attempt(keys, key, change, old, abandoned));
+        var unused = result.whenComplete((written, failure) -> abandoned.set(true));
         return result;
     }
 
-    private static void attempt(
+    private static CompletableFuture<Bytes> attempt(
             KvClient keys,
             Bytes key,
             Function<Optional<Bytes>, Bytes> change,
-            CompletableFuture<Optional<KvEntry>> read,
-            CompletableFuture<Bytes> result) {
-        var unused = read.thenCompose(old -> {
-                    if (result.isDone()) {
-                        return CompletableFuture.<Void>completedFuture(null);
-                    }
-                    var value = change.apply(old.map(KvEntry::value));
-                    long revision = old.map(KvEntry::modRevision).orElse(0L);
-                    var txn = Txn.when(TxnCondition.number(
-                                    key, TxnCondition.Target.MOD_REVISION, TxnCondition.Relation.EQUAL, revision))
-                            .then(Put.of(key, value)
-                                    .lease(old.map(KvEntry::lease).orElse(0L)))
-                            .otherwise(Get.of(KeyRange.single(key)));
-                    var write = keys.txn(txn);
-                    var unusedEnd = result.whenComplete((written, failure) -> write.cancel(false));
-                    return write.thenAccept(done -> {
-                        if (done.succeeded()) {
-                            result.complete(value);
-                        } else {
-                            attempt(
-                                    keys,
-                                    key,
-                                    change,
-                                    CompletableFuture.completedFuture(
-                                            done.entries(0).stream().findFirst()),
-                                    result);
-                        }
-                    });
-                })
-                .whenComplete((done, failure) -> {
-                    if (failure != null) {
-                        result.completeExceptionally(Futures.unwrap(failure));
-                    }
-                });
+            Optional<KvEntry> old,
+            AtomicBoolean abandoned) {
+        var value = change.apply(old.map(KvEntry::value));
+        if (abandoned.get()) {
+            throw new CancellationException();
+        }
+        long revision = old.map(KvEntry::modRevision).orElse(0L);
+        var txn = Txn.when(TxnCondition.number(
+                        key, TxnCondition.Target.MOD_REVISION, TxnCondition.Relation.EQUAL, revision))
+                .then(Put.of(key, value).lease(old.map(KvEntry::lease).orElse(0L)))
+                .otherwise(Get.of(KeyRange.single(key)));
+        return keys.txn(txn)
+                .thenCompose(done -> done.succeeded()
+                        ? CompletableFuture.completedFuture(value)
+                        : attempt(keys, key, change, done.entries(0).stream().findFirst(), abandoned));
     }
 }

@@ -9,16 +9,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import org.kvorum.api.client.Client;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.GetResult;
 import org.kvorum.api.client.HeldLock;
 import org.kvorum.api.client.KeyEvent;
 import org.kvorum.api.client.KvEntry;
 import org.kvorum.api.client.KvorumException;
+import org.kvorum.api.client.LockRequest;
 import org.kvorum.api.client.Put;
 import org.kvorum.api.client.Txn;
 import org.kvorum.api.client.TxnResult;
 import org.kvorum.api.client.listener.WatchListener;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.client.rpc.Errors;
 import org.kvorum.client.spi.LockQueue;
 
 /**
@@ -41,14 +44,29 @@ public final class Election {
     }
 
     /**
-     * Completes when this client is the leader. Close the result to resign; cancel the future to withdraw. Stop acting
-     * as the leader when {@link HeldLock#lost()} completes, and guard writes with {@link HeldLock#isHeld()}.
+     * Campaigns once, and completes when this client is the leader. Close the result to resign; cancel the future to
+     * withdraw. Stop acting as the leader when {@link HeldLock#lost()} completes, and guard writes with
+     * {@link HeldLock#condition()}.
      *
      * @param value what others learn about the leader, such as its address
      * @param ttl the TTL of the lease: how long failover takes if this process dies
      */
     public CompletableFuture<HeldLock> campaign(String value, Duration ttl) {
-        return client.locks().lock(name, Bytes.utf8(value), ttl);
+        return client.locks().lock(request(value, ttl));
+    }
+
+    /**
+     * Campaigns until the result is closed: again after each loss of leadership, and after each transient error.
+     *
+     * @param value what others learn about the leader, such as its address
+     * @param ttl the TTL of the lease: how long failover takes if this process dies
+     */
+    public Candidacy campaign(String value, Duration ttl, Candidacy.Listener listener) {
+        return new Candidacy(client, request(value, ttl), listener).start();
+    }
+
+    private LockRequest request(String value, Duration ttl) {
+        return LockRequest.of(name).value(Bytes.utf8(value)).ttl(ttl);
     }
 
     /**
@@ -57,7 +75,7 @@ public final class Election {
      */
     public CompletableFuture<Boolean> proclaim(HeldLock leadership, String value) {
         var put = Put.of(leadership.key(), Bytes.utf8(value)).lease(leadership.lease());
-        return client.keyValue().txn(Txn.when(leadership.isHeld()).then(put)).thenApply(TxnResult::succeeded);
+        return client.keyValue().txn(Txn.when(leadership.condition()).then(put)).thenApply(TxnResult::succeeded);
     }
 
     /** Completes with the entry of the leader; empty if there is no candidate. */
@@ -70,26 +88,32 @@ public final class Election {
      * leader. Completes with a cache of the candidates; close it to stop.
      */
     public CompletableFuture<PrefixCache> observe(Consumer<Optional<KvEntry>> observer) {
-        return observe(observer, reason -> {});
+        return observe(observer, reason -> {
+            if (reason.code() != ErrorCode.CLIENT_CLOSED) {
+                Errors.log("cannot observe the election " + name.toStringUtf8() + " any more", reason);
+            }
+        });
     }
 
     /** As {@link #observe(Consumer)}; {@code ended} receives the reason if the election cannot be observed any more. */
     public CompletableFuture<PrefixCache> observe(
             Consumer<Optional<KvEntry>> observer, Consumer<KvorumException> ended) {
         var reported = new AtomicReference<Optional<KvEntry>>(Optional.empty());
-        return PrefixCache.open(client, LockQueue.keys(name), candidates -> new WatchListener() {
-            @Override
-            public void changed(long revision, List<KeyEvent> events) {
-                var leader = candidates.entries().stream().min(Comparator.comparingLong(KvEntry::createRevision));
-                if (!leader.equals(reported.getAndSet(leader))) {
-                    observer.accept(leader);
-                }
-            }
+        return PrefixCache.start(client, LockQueue.keys(name), candidates -> new WatchListener() {
+                    @Override
+                    public void changed(long revision, List<KeyEvent> events) {
+                        var leader = candidates.lastEntries().stream()
+                                .min(Comparator.comparingLong(KvEntry::createRevision));
+                        if (!leader.equals(reported.getAndSet(leader))) {
+                            observer.accept(leader);
+                        }
+                    }
 
-            @Override
-            public void ended(KvorumException reason) {
-                ended.accept(reason);
-            }
-        });
+                    @Override
+                    public void ended(KvorumException reason) {
+                        ended.accept(reason);
+                    }
+                })
+                .whenReady(cache -> cache);
     }
 }

@@ -7,8 +7,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.Client;
@@ -17,24 +15,28 @@ import org.kvorum.api.client.Get;
 import org.kvorum.api.client.KeyEvent;
 import org.kvorum.api.client.KvEntry;
 import org.kvorum.api.client.KvorumException;
+import org.kvorum.api.client.StatusCode;
 import org.kvorum.api.client.Watch;
 import org.kvorum.api.client.WatchRequest;
 import org.kvorum.api.client.listener.WatchListener;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.client.rpc.ClientFuture;
 import org.kvorum.client.rpc.Errors;
+import org.kvorum.client.spi.ClientRuntime;
 import org.kvorum.command.KeyRange;
-import org.slf4j.LoggerFactory;
 
 /**
- * An in-memory copy of all keys with a prefix, which a watch keeps current. It always shows the state of one revision,
- * and never goes back. While no member is reachable, that is the last one that it has seen. After a compaction, it
- * reads the keys again.
+ * An in-memory copy of all keys with a prefix, which a watch keeps current. It always shows the state of one revision.
+ * While no member is reachable, that is the last one that it has seen. After a compaction or a restore, it reads the
+ * keys again; only a restore can decrease its revision.
  */
 public final class PrefixCache implements AutoCloseable {
     private static final int PAGE_KEYS = 1000;
-    private static final Executor LATER = CompletableFuture.delayedExecutor(250, TimeUnit.MILLISECONDS);
+    private static final int PAGE_DIVISOR = 10;
+    private static final int FAILURES_BEFORE_WARNING = 3;
 
     private final Client client;
+    private final ClientRuntime runtime;
     private final KeyRange keys;
     private final WatchListener listener;
     private final CompletableFuture<PrefixCache> ready = new CompletableFuture<>();
@@ -44,11 +46,13 @@ public final class PrefixCache implements AutoCloseable {
     private SortedMap<Bytes, KvEntry> entries = new TreeMap<>();
 
     private long revision;
-    private Watch.@Nullable Watching watching;
+    private int failures;
+    private @Nullable Changes changes;
     private @Nullable KvorumException end;
 
     private PrefixCache(Client client, KeyRange keys, Function<PrefixCache, WatchListener> listener) {
         this.client = client;
+        this.runtime = ClientRuntime.of(client);
         this.keys = keys;
         this.listener = listener.apply(this);
     }
@@ -62,23 +66,29 @@ public final class PrefixCache implements AutoCloseable {
      * Completes with a cache when it has read the keys. Fails if the first read does; later ones are retried.
      *
      * @param listener is notified of each change after the cache has applied it, with the previous entries. The keys
-     *     that exist initially are reported as puts; after a compaction, the difference between the old and the new
-     *     state is reported. {@code ended} means that the cache is no longer updated
+     *     that exist initially are reported as puts; after a compaction or a restore, the difference between the old
+     *     and the new state is reported. {@code ended} means that the cache is no longer updated, because of a
+     *     permanent error or because the client was closed
      */
     public static CompletableFuture<PrefixCache> open(Client client, String prefix, WatchListener listener) {
-        return open(client, KeyRange.prefix(Bytes.utf8(prefix)), cache -> listener);
+        return start(client, KeyRange.prefix(Bytes.utf8(prefix)), cache -> listener)
+                .whenReady(cache -> cache);
+    }
+
+    /** Returns the future for the application. If it is abandoned, the cache is closed. */
+    <T> CompletableFuture<T> whenReady(Function<PrefixCache, T> conversion) {
+        return ClientFuture.acquiring(ready, conversion, PrefixCache::close, runtime.scheduler());
     }
 
     /** Opens a cache whose listener reads it. */
-    static CompletableFuture<PrefixCache> open(
-            Client client, KeyRange keys, Function<PrefixCache, WatchListener> listener) {
+    static PrefixCache start(Client client, KeyRange keys, Function<PrefixCache, WatchListener> listener) {
         var cache = new PrefixCache(client, keys, listener);
         var unused = cache.ready.exceptionally(failure -> {
             cache.close();
             return cache;
         });
         cache.load();
-        return cache.ready;
+        return cache;
     }
 
     /**
@@ -95,6 +105,11 @@ public final class PrefixCache implements AutoCloseable {
         return List.copyOf(current().values());
     }
 
+    /** Returns the entries, also if the cache has ended. */
+    synchronized List<KvEntry> lastEntries() {
+        return List.copyOf(entries.values());
+    }
+
     /** Returns the revision of the last read or change. */
     public synchronized long revision() {
         return revision;
@@ -102,12 +117,12 @@ public final class PrefixCache implements AutoCloseable {
 
     /** Returns a future that completes with the reason if the cache is no longer updated, unless it was closed. */
     public CompletableFuture<KvorumException> ended() {
-        return ended.copy();
+        return ClientFuture.of(ended.copy(), runtime.scheduler());
     }
 
     private SortedMap<Bytes, KvEntry> current() {
         if (end != null) {
-            throw end;
+            throw end.withStackTrace();
         }
         return entries;
     }
@@ -115,7 +130,7 @@ public final class PrefixCache implements AutoCloseable {
     /** Ends the watch. */
     @Override
     public void close() {
-        var unused = stop(new KvorumException(ErrorCode.CLIENT_CLOSED));
+        var unused = stop(new KvorumException(ErrorCode.CLIENT_CLOSED, "the cache is closed"));
     }
 
     private synchronized boolean stop(KvorumException reason) {
@@ -128,44 +143,86 @@ public final class PrefixCache implements AutoCloseable {
     }
 
     private synchronized void stopWatching() {
-        if (watching != null) {
-            watching.close();
+        if (changes != null) {
+            changes.watching.close();
+            changes = null;
         }
     }
 
     private void fail(KvorumException reason) {
         if (stop(reason) && !ready.completeExceptionally(reason)) {
             ended.complete(reason);
-            listener.ended(reason);
+            call(() -> listener.ended(reason));
         }
     }
 
-    private synchronized void load() {
-        if (end == null) {
-            read(keys, 0, new TreeMap<>());
+    private static void call(Runnable listening) {
+        try {
+            listening.run();
+        } catch (RuntimeException | Error e) {
+            Errors.log("the listener of a cache failed", e);
         }
     }
 
-    /** Reads the rest of the keys in pages, all at one revision. Listeners must not run on a loop of a member. */
-    private void read(KeyRange rest, long at, SortedMap<Bytes, KvEntry> found) {
-        var unused = client.keyValue().get(Get.of(rest).limit(PAGE_KEYS).at(at)).whenCompleteAsync((page, failure) -> {
-            if (failure == null) {
-                page.entries().forEach(entry -> found.put(entry.key(), entry));
-                long fixed = at == 0 ? page.revision() : at;
-                if (page.more()) {
-                    read(new KeyRange(found.lastKey().concat(Bytes.of((byte) 0)), keys.rangeEnd()), fixed, found);
-                } else {
-                    replace(found, fixed);
-                }
-            } else if (Errors.is(failure, ErrorCode.COMPACTED) || (ready.isDone() && Errors.isRetryable(failure))) {
-                LATER.execute(this::load);
-            } else {
-                fail(Errors.of(failure));
+    private void load() {
+        read(Get.of(keys).limit(PAGE_KEYS), new TreeMap<>(), generation());
+    }
+
+    private long generation() {
+        return runtime.history().position().generation();
+    }
+
+    private synchronized void reload() {
+        stopWatching();
+        runtime.afterBackoff(failures++, this::load);
+    }
+
+    private synchronized void logIfPersistent(Throwable failure) {
+        if (failures == FAILURES_BEFORE_WARNING) {
+            Errors.log("failed to read the keys of the cache " + keys.key().toStringUtf8() + "; retrying", failure);
+        }
+    }
+
+    /** Reads the rest of the keys in pages, all at one revision. After a timeout, the pages are smaller. */
+    private void read(Get request, SortedMap<Bytes, KvEntry> found, long generation) {
+        synchronized (this) {
+            if (end != null) {
+                return;
             }
-        });
+        }
+        var unused = client.keyValue()
+                .get(request)
+                .whenCompleteAsync(
+                        (page, failure) -> {
+                            if (failure != null) {
+                                boolean outdated = Errors.is(failure, ErrorCode.COMPACTED)
+                                        || Errors.is(failure, ErrorCode.FUTURE_REVISION);
+                                boolean tooLarge = Errors.is(failure, ErrorCode.DEADLINE_EXCEEDED)
+                                        || Errors.is(failure, ErrorCode.REQUEST_TOO_LARGE)
+                                        || Errors.of(failure).status() == StatusCode.RESOURCE_EXHAUSTED;
+                                if (tooLarge && request.limit() > 1) {
+                                    read(request.limit(request.limit() / PAGE_DIVISOR), found, generation);
+                                } else if (outdated || ready.isDone()) {
+                                    logIfPersistent(failure);
+                                    runtime.fatal(failure).ifPresentOrElse(this::fail, this::reload);
+                                } else {
+                                    fail(Errors.of(failure));
+                                }
+                            } else if (generation != generation()) {
+                                reload();
+                            } else {
+                                page.entries().forEach(entry -> found.put(entry.key(), entry));
+                                long at = request.revision() == 0 ? page.revision() : request.revision();
+                                request.nextPage(page)
+                                        .ifPresentOrElse(
+                                                next -> read(next, found, generation),
+                                                () -> replace(found, at, generation));
+                            }
+                        },
+                        runtime.scheduler().listeners());
     }
 
-    private void replace(SortedMap<Bytes, KvEntry> found, long at) {
+    private void replace(SortedMap<Bytes, KvEntry> found, long at, long generation) {
         var events = new ArrayList<KeyEvent>();
         synchronized (this) {
             if (end != null) {
@@ -186,45 +243,57 @@ public final class PrefixCache implements AutoCloseable {
             entries = found;
             revision = at;
         }
-        try {
-            if (!events.isEmpty()) {
-                listener.changed(at, events);
-            }
-        } catch (RuntimeException e) {
-            LoggerFactory.getLogger(PrefixCache.class).warn("the listener of a cache failed", e);
+        if (!events.isEmpty()) {
+            call(() -> listener.changed(at, events));
         }
         synchronized (this) {
             if (end == null) {
-                watching = client.watch().watch(WatchRequest.of(keys).from(at + 1), new Changes());
+                changes = new Changes(at + 1);
+                // A later change of the history ends the watch.
+                if (generation != generation()) {
+                    reload();
+                }
             }
         }
         ready.complete(this);
     }
 
+    /** One watch. It is ignored once it is replaced. */
     private final class Changes implements WatchListener {
+        private final Watch.Watching watching;
+
+        Changes(long from) {
+            watching = client.watch().watch(WatchRequest.of(keys).from(from), this);
+        }
+
         @Override
         public void changed(long changedRevision, List<KeyEvent> events) {
             var withPrevious = new ArrayList<KeyEvent>();
             synchronized (PrefixCache.this) {
+                if (changes != this) {
+                    return;
+                }
                 for (var event : events) {
                     var key = event.entry().key();
                     var old = event.isDelete() ? entries.remove(key) : entries.put(key, event.entry());
                     withPrevious.add(new KeyEvent(event.kind(), event.entry(), Optional.ofNullable(old)));
                 }
                 revision = changedRevision;
+                failures = 0;
             }
-            listener.changed(changedRevision, withPrevious);
+            call(() -> listener.changed(changedRevision, withPrevious));
         }
 
-        @Override
-        public void compacted(long fromRevision, long nextRevision) {
-            stopWatching();
-            load();
-        }
-
+        /** Also called after a compaction. */
         @Override
         public void ended(KvorumException reason) {
-            fail(reason);
+            runtime.fatal(reason).ifPresentOrElse(PrefixCache.this::fail, () -> {
+                synchronized (PrefixCache.this) {
+                    if (changes == this) {
+                        reload();
+                    }
+                }
+            });
         }
     }
 }

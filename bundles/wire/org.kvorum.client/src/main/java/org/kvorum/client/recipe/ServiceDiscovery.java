@@ -5,27 +5,29 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.kvorum.api.client.Client;
+import org.kvorum.api.client.KvEntry;
 import org.kvorum.api.client.KvorumException;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.KeyRange;
-import org.kvorum.concurrent.Futures;
 import org.kvorum.text.Json;
 
 /**
  * The live addresses of a service. An instance has the key {@code SERVICE/ADDRESS}, with a value as Go's package
- * {@code naming/endpoints} writes it, so etcd's resolver for gRPC finds it too. A value that is not a JSON object
- * counts as the address itself.
+ * {@code naming/endpoints} writes it, so etcd's resolver for gRPC finds it too. As in Go, any other value is skipped.
  */
 public final class ServiceDiscovery implements AutoCloseable {
-    /** A JSON string, with its colon if it is a name, or a brace. */
-    private static final Pattern TOKEN = Pattern.compile("\"((?:[^\"\\\\]++|\\\\.)*+)\"\\s*(:)?|[{}]");
-
-    private static final Pattern ESCAPE = Pattern.compile("\\\\(?:u(\\p{XDigit}{4})|(.))");
-
     private final PrefixCache instances;
+
+    /**
+     * An instance of a service.
+     *
+     * @param key its key
+     * @param address its address, usually {@code host:port}
+     * @param metadata its field {@code Metadata} as JSON; the text {@code null} if there is none
+     */
+    public record Instance(String key, String address, String metadata) {}
 
     private ServiceDiscovery(PrefixCache instances) {
         this.instances = instances;
@@ -54,16 +56,21 @@ public final class ServiceDiscovery implements AutoCloseable {
      */
     public static CompletableFuture<ServiceDiscovery> open(
             Client client, String service, Consumer<List<String>> listener) {
-        var opening = PrefixCache.open(
-                client,
-                KeyRange.prefix(Bytes.utf8(service + "/")),
-                cache -> (revision, events) -> listener.accept(addresses(cache)));
-        return Futures.map(opening, ServiceDiscovery::new);
+        return PrefixCache.start(
+                        client,
+                        KeyRange.prefix(Bytes.utf8(service + "/")),
+                        cache -> (revision, events) -> listener.accept(addresses(cache.lastEntries())))
+                .whenReady(ServiceDiscovery::new);
     }
 
     /** Returns the addresses, in the order of their keys. Makes no request; throws as {@link PrefixCache#get} does. */
     public List<String> addresses() {
-        return addresses(instances);
+        return addresses(instances.entries());
+    }
+
+    /** Returns the instances, in the order of their keys. Makes no request; throws as {@link PrefixCache#get} does. */
+    public List<Instance> instances() {
+        return parse(instances.entries()).toList();
     }
 
     /** Returns {@link PrefixCache#ended()}. */
@@ -71,35 +78,16 @@ public final class ServiceDiscovery implements AutoCloseable {
         return instances.ended();
     }
 
-    private static List<String> addresses(PrefixCache cache) {
-        return cache.entries().stream()
-                .map(entry -> address(entry.text().strip()))
+    private static List<String> addresses(List<KvEntry> entries) {
+        return parse(entries)
+                .map(Instance::address)
                 .filter(address -> !address.isEmpty())
                 .distinct()
                 .toList();
     }
 
-    /** Returns the field {@code Addr} of the outermost object; empty if there is none. */
-    private static String address(String value) {
-        if (!value.startsWith("{")) {
-            return value;
-        }
-        int depth = 0;
-        var name = "";
-        for (var token = TOKEN.matcher(value); token.find(); ) {
-            if (token.group(1) == null) {
-                depth += token.group().equals("{") ? 1 : -1;
-            } else if (token.group(2) != null) {
-                name = token.group(1);
-            } else if (depth == 1 && name.equals("Addr")) {
-                return ESCAPE.matcher(token.group(1))
-                        .replaceAll(escape -> Matcher.quoteReplacement(
-                                escape.group(1) == null
-                                        ? escape.group(2)
-                                        : Character.toString(Integer.parseInt(escape.group(1), 16))));
-            }
-        }
-        return "";
+    private static Stream<Instance> parse(List<KvEntry> entries) {
+        return entries.stream().flatMap(entry -> InstanceParser.parse(entry).stream());
     }
 
     /** Stops watching. */

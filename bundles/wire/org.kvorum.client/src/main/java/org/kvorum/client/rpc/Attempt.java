@@ -50,6 +50,7 @@ final class Attempt implements RequestStream, ResponseStream {
         var unused = channel.thenCompose(connected -> {
                     // not the equals of the record, whose first call takes a tenth of the time of a short command
                     if (!method.path().equals(ApiMethod.AUTHENTICATE.path())) {
+                        tokens.countOutages(channels.outages());
                         token = tokens.token();
                     }
                     return token;
@@ -101,6 +102,15 @@ final class Attempt implements RequestStream, ResponseStream {
         });
     }
 
+    synchronized boolean isSent() {
+        return sent;
+    }
+
+    /** Returns whether the stream was opened with a token that is not used any more. */
+    boolean hasOldToken() {
+        return isSent() && !tokens.isCurrent(token);
+    }
+
     /** Ends the attempt. Returns whether it may have reached a member; if not, it never will. */
     boolean cancel() {
         boolean reached;
@@ -111,6 +121,12 @@ final class Attempt implements RequestStream, ResponseStream {
         channel.cancel(false);
         request(RequestStream::cancelled);
         return reached;
+    }
+
+    /** Records that the member has not responded in time. The cause may be the member, or the token. */
+    void timedOut() {
+        avoidMember();
+        tokens.doubt(token);
     }
 
     /** Makes the next attempts prefer another member. */

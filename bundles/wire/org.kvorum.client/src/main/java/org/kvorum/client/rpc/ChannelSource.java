@@ -29,6 +29,11 @@ public interface ChannelSource {
         return 1;
     }
 
+    /** Returns how often the last connection was lost, as it is when a cluster is restored. */
+    default long outages() {
+        return 0;
+    }
+
     /** Returns why there is no channel now, for the user; empty if there is one. */
     default String problem() {
         return "";

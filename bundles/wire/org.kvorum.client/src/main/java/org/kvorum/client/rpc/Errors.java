@@ -22,6 +22,46 @@ public final class Errors {
         return Futures.unwrap(failure) instanceof KvorumException error && error.isRetryable();
     }
 
+    /** Returns whether a failure lasts until somebody changes the request, the credentials or the permissions. */
+    public static boolean isPermanent(Throwable failure) {
+        var error = of(failure);
+        return switch (error.status()) {
+            case INVALID_ARGUMENT -> error.code() != ErrorCode.AUTH_OLD_REVISION;
+            case PERMISSION_DENIED, UNAUTHENTICATED, UNIMPLEMENTED -> true;
+            default -> error.code() == ErrorCode.CLIENT_CLOSED || error.code() == ErrorCode.LEASE_TTL_TOO_LARGE;
+        };
+    }
+
+    /** Returns the error for a response with another cluster ID than earlier ones. */
+    public static KvorumException otherCluster() {
+        return new KvorumException(ErrorCode.HISTORY_CHANGED, "the endpoint now belongs to another cluster");
+    }
+
+    /** Returns the error for a linearizable read with a lower revision than an earlier response. */
+    public static KvorumException revisionDecreased(long before, long now) {
+        return new KvorumException(ErrorCode.HISTORY_CHANGED, "its revision decreased from " + before + " to " + now);
+    }
+
+    /**
+     * Logs a warning about a failure that no caller receives. Uses the {@link System.Logger} of the client. If that
+     * throws, both errors go to the thread's handler for uncaught exceptions, and the caller continues.
+     */
+    public static void log(String message, Throwable failure) {
+        var cause = Futures.unwrap(failure);
+        try {
+            var log = System.getLogger("org.kvorum.client");
+            if (cause instanceof KvorumException && cause.getStackTrace().length == 0) {
+                log.log(System.Logger.Level.WARNING, message + ": " + cause.getMessage());
+            } else {
+                log.log(System.Logger.Level.WARNING, message, cause);
+            }
+        } catch (RuntimeException | Error loggerFailure) {
+            var report = new IllegalStateException("cannot log the warning: " + message, loggerFailure);
+            report.addSuppressed(cause);
+            Thread.currentThread().getUncaughtExceptionHandler().uncaughtException(Thread.currentThread(), report);
+        }
+    }
+
     /** Returns the failure of a future or of a stream as an error of the client. */
     public static KvorumException of(Throwable failure) {
         var cause = Futures.unwrap(failure);

@@ -34,6 +34,11 @@ public final class Messages {
         return values;
     }
 
+    /** Returns all values of a repeated field of strings. */
+    public static List<String> strings(int field, Bytes message) {
+        return repeated(field, message).stream().map(Bytes::toStringUtf8).toList();
+    }
+
     /** Decodes a {@code mvccpb.KeyValue}. */
     public static KvEntry entry(Bytes encoded) {
         var pair = org.kvorum.command.KeyValue.decode(encoded);

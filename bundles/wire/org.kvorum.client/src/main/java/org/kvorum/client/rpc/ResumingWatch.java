@@ -19,8 +19,7 @@ import org.osgi.annotation.versioning.ConsumerType;
 
 /**
  * A watch that survives its stream: it continues on another one with the next revision, so nothing is missed and
- * nothing is duplicated. It never ends without notifying its listener. Each watch has its own stream, so a slow
- * listener delays no other one. Thread-safe.
+ * nothing is duplicated. It never ends without notifying its listener. Thread-safe.
  */
 public final class ResumingWatch implements AutoCloseable {
     /** If more than this waits for the listener, the server has to wait. */
@@ -84,6 +83,7 @@ public final class ResumingWatch implements AutoCloseable {
         this.serial = serial;
         this.listener = listener;
         this.next = WireReader.findNumber(START_REVISION, request);
+        this.newestRevision = Math.min(next - 1, source.knownRevision());
     }
 
     /** Returns a {@code WatchCreateRequest} for the keys. Further fields can be added. */
@@ -160,7 +160,7 @@ public final class ResumingWatch implements AutoCloseable {
 
     private void received(Call from, WatchResponse response) {
         if (clusterId != 0 && response.clusterId() != 0 && response.clusterId() != clusterId) {
-            endForAnotherHistory("its endpoint now belongs to another cluster");
+            endForAnotherHistory(Errors.otherCluster());
             return;
         }
         clusterId = response.clusterId() == 0 ? clusterId : response.clusterId();
@@ -201,18 +201,15 @@ public final class ResumingWatch implements AutoCloseable {
                                         Errors.of(failure).getMessage())
                                 : Errors.status(failure));
             } else if (revision < seen) {
-                serial.execute(() -> endForAnotherHistory("the cluster's revision decreased from " + seen + " to "
-                        + revision + ", for example after a restore"));
+                serial.execute(() -> endForAnotherHistory(Errors.revisionDecreased(seen, revision)));
             }
         });
     }
 
-    private void endForAnotherHistory(String reason) {
+    private void endForAnotherHistory(KvorumException reason) {
         if (!over) {
             close();
-            listener.ended(new KvorumException(
-                    StatusCode.FAILED_PRECONDITION,
-                    "the watch cannot continue, because " + reason + "; read the keys again"));
+            listener.ended(reason);
         }
     }
 

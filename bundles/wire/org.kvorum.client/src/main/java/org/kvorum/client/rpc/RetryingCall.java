@@ -2,6 +2,8 @@
 package org.kvorum.client.rpc;
 
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
@@ -16,14 +18,17 @@ import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.api.client.rpc.ResponseStream;
 import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.concurrent.Backoff;
 import org.kvorum.concurrent.Cancellable;
 
 /** A unary call with its attempts and its deadline. Thread-safe. */
-final class RetryingCall implements ResponseStream {
+final class RetryingCall {
     /** Limits the attempts that members have taken. The wait for a connection or a leader ends only at the deadline. */
     private static final int ATTEMPTS_MAX = 100;
 
     private static final int LOGINS_MAX = 3;
+    private static final int HEDGED_MAX = 3;
+    private static final Duration HEDGING_DELAY_MAX = Duration.ofSeconds(4);
     private static final Duration BACKOFF_MAX = Duration.ofMillis(250);
 
     /** The header {@code grpc-timeout} has at most eight digits. */
@@ -49,8 +54,12 @@ final class RetryingCall implements ResponseStream {
     /** Orders all events. The fields below belong to it. */
     private final Executor serial = new SerialExecutor(Runnable::run);
 
+    /** The attempts without a response that a later one has replaced. They continue. */
+    private final Deque<Attempt> hedged = new ArrayDeque<>(0);
+
+    private Cancellable hedgingTimer = () -> {};
+    private int hedges;
     private @Nullable Attempt attempt;
-    private @Nullable Bytes response;
     private @Nullable KvorumException lastError;
     private int failures;
     private int logins;
@@ -71,20 +80,22 @@ final class RetryingCall implements ResponseStream {
         this.startNanos = scheduler.nanos();
     }
 
-    /** Starts the deadline now, and the first attempt when {@code after} is done. */
-    CompletableFuture<Bytes> start(CompletableFuture<?> after) {
+    /** Starts the deadline and the first attempt. */
+    CompletableFuture<Bytes> start() {
         Cancellable timer = options.timeout().isZero()
                 ? () -> {}
                 : scheduler.schedule(options.timeout(), () -> serial.execute(this::expire));
         var unused = result.whenComplete((reply, failure) -> {
             timer.cancel();
             serial.execute(() -> {
+                hedgingTimer.cancel();
+                hedged.forEach(Attempt::cancelled);
                 if (attempt != null) {
                     attempt.cancelled();
                 }
             });
         });
-        var unusedStart = after.whenComplete((done, failure) -> serial.execute(this::send));
+        serial.execute(this::send);
         return result;
     }
 
@@ -97,12 +108,46 @@ final class RetryingCall implements ResponseStream {
         if (!options.timeout().isZero() && millis < TIMEOUT_MILLIS_MAX) {
             metadata = Attempt.with(metadata, "grpc-timeout", Math.max(1, millis + 1) + "m");
         }
-        response = null;
-        var next = new Attempt(channels, tokens, this);
+        var next = new Responses().own;
         attempt = next;
         next.next(request);
-        next.halfClosed();
+        if (!isRenewal()) {
+            next.halfClosed();
+        }
         var unused = next.start(method, metadata);
+        scheduleHedging(next);
+    }
+
+    /** etcd's gRPC proxy cancels a renewal whose stream is half-closed before the response. */
+    private boolean isRenewal() {
+        return method.path().equals(ApiMethod.LEASE_KEEP_ALIVE.path());
+    }
+
+    private void scheduleHedging(Attempt running) {
+        if (!options.hedgingDelay().isZero()) {
+            hedgingTimer.cancel();
+            hedgingTimer = scheduler.schedule(
+                    new Backoff(options.hedgingDelay(), HEDGING_DELAY_MAX).delay(hedges),
+                    () -> serial.execute(() -> hedge(running)));
+        }
+    }
+
+    private void hedge(Attempt slow) {
+        if (attempt != slow || result.isDone()) {
+            return;
+        }
+        if (!slow.isSent()) {
+            scheduleHedging(slow);
+            return;
+        }
+        slow.avoidMember();
+        hedged.add(slow);
+        if (hedged.size() > HEDGED_MAX) {
+            hedged.remove().cancelled();
+        }
+        hedges++;
+        lastError = new KvorumException(ErrorCode.DEADLINE_EXCEEDED);
+        send();
     }
 
     private void expire() {
@@ -112,7 +157,7 @@ final class RetryingCall implements ResponseStream {
         var running = attempt;
         var error = lastError;
         if (running != null && running.cancel()) {
-            running.avoidMember();
+            running.timedOut();
             error = new KvorumException(ErrorCode.DEADLINE_EXCEEDED);
         } else if (error == null || !error.isIndeterminate()) {
             var problem = channels.problem();
@@ -125,14 +170,14 @@ final class RetryingCall implements ResponseStream {
         result.completeExceptionally(error);
     }
 
-    private void failed(KvorumException error) {
-        var ended = attempt;
-        attempt = null;
-        if (result.isDone()) {
+    private void failed(Attempt ended, KvorumException error) {
+        if (ended != attempt || result.isDone()) {
+            hedged.remove(ended);
             return;
         }
-        if (ended != null && error.status() == StatusCode.DEADLINE_EXCEEDED) {
-            ended.avoidMember();
+        attempt = null;
+        if (error.status() == StatusCode.DEADLINE_EXCEEDED) {
+            ended.timedOut();
         }
         options.attempts().accept(error);
         boolean again = isRepeatable(error);
@@ -162,30 +207,43 @@ final class RetryingCall implements ResponseStream {
                         && (!method.writes() || options.idempotent() || IDEMPOTENT.contains(method)));
     }
 
-    @Override
-    public boolean isReady() {
-        return true;
-    }
+    /** Receives the response to one attempt. */
+    private final class Responses implements ResponseStream {
+        private final Attempt own = new Attempt(channels, tokens, this);
+        private @Nullable Bytes response;
 
-    @Override
-    public void send(Bytes message) {
-        serial.execute(() -> response = message);
-    }
+        @Override
+        public boolean isReady() {
+            return true;
+        }
 
-    @Override
-    public void complete() {
-        serial.execute(() -> {
-            if (response == null) {
-                failed(new KvorumException(StatusCode.INTERNAL, "the server ended the call without a response"));
-            } else {
-                attempt = null;
-                result.complete(response);
+        @Override
+        public void send(Bytes message) {
+            serial.execute(() -> response = message);
+            if (isRenewal()) {
+                own.halfClosed();
+                complete();
             }
-        });
-    }
+        }
 
-    @Override
-    public void fail(RpcException error) {
-        serial.execute(() -> failed(Errors.of(error)));
+        @Override
+        public void complete() {
+            serial.execute(() -> {
+                if (response == null) {
+                    failed(
+                            own,
+                            new KvorumException(StatusCode.INTERNAL, "the server ended the call without a response"));
+                } else {
+                    attempt = attempt == own ? null : attempt;
+                    hedged.remove(own);
+                    result.complete(response);
+                }
+            });
+        }
+
+        @Override
+        public void fail(RpcException error) {
+            serial.execute(() -> failed(own, Errors.of(error)));
+        }
     }
 }

@@ -27,6 +27,9 @@ import org.kvorum.bytes.WireWriter;
 public final class RpcClient {
     private static final Duration WATCH_BACKOFF_MAX = Duration.ofSeconds(1);
 
+    /** Behind a load balancer, the next connection may reach a voting member. */
+    private static final int LEARNER_ATTEMPTS_MAX = 12;
+
     private final ChannelSource channels;
     private final Scheduler scheduler;
     private final TokenCache tokens;
@@ -36,6 +39,11 @@ public final class RpcClient {
         this.channels = channels;
         this.scheduler = scheduler;
         this.tokens = new TokenCache(credentials, this);
+    }
+
+    /** Returns a client with the same credentials for other channels, which use the same scheduler. */
+    public RpcClient with(ChannelSource others) {
+        return new RpcClient(others, tokens.credentials(), scheduler);
     }
 
     /** Returns the scheduler. */
@@ -62,18 +70,37 @@ public final class RpcClient {
      *     reason if none could be reached, or else the error of the last attempt
      */
     public CompletableFuture<Bytes> call(ApiMethod method, Bytes request, CallOptions options) {
-        return callAfter(CompletableFuture.completedFuture(null), method, request, options);
-    }
-
-    /** Makes a call when a future is done. The timeout includes the wait for it. */
-    public CompletableFuture<Bytes> callAfter(
-            CompletableFuture<?> first, ApiMethod method, Bytes request, CallOptions options) {
-        return new RetryingCall(channels, tokens, scheduler, method, request, options).start(first);
+        return new RetryingCall(channels, tokens, scheduler, method, request, options).start();
     }
 
     /** Opens a stream, as {@link RpcChannel#open} does. It is never retried, and has no deadline. */
     public RequestStream open(ApiMethod method, Map<String, String> metadata, ResponseStream responses) {
+        return attempt(method, metadata, responses);
+    }
+
+    Attempt attempt(ApiMethod method, Map<String, String> metadata, ResponseStream responses) {
         return new Attempt(channels, tokens, responses).start(method, metadata);
+    }
+
+    /** Makes a linearizable read that returns no entries. */
+    CompletableFuture<Bytes> count(Bytes key, Map<String, String> metadata) {
+        var count = new WireWriter(16)
+                .bytes(1, key.isEmpty() ? Bytes.of((byte) 0) : key)
+                .bool(9, true);
+        return call(
+                ApiMethod.RANGE,
+                count.toBytes(),
+                CallOptions.within(Duration.ofSeconds(10)).with(metadata).hedged(Duration.ofSeconds(1)));
+    }
+
+    /**
+     * Returns streams for watches that share a few gRPC streams. They require a leader, and do not support progress
+     * requests.
+     *
+     * @param history examines all responses
+     */
+    public WatchSource sharedWatches(ClusterHistory history) {
+        return new SharedWatchStreams(this, history);
     }
 
     /** Completes with the client URLs of all voting members, sorted. */
@@ -107,7 +134,8 @@ public final class RpcClient {
                 boolean passes = ((Attempt) ended).refused(reason)
                         || reason.code() == StatusCode.UNAVAILABLE
                         || reason.code() == StatusCode.INTERNAL
-                        || (reason.text().equals(ErrorCode.LEARNER_UNSUPPORTED.text()) && channels.size() > 1);
+                        || (reason.text().equals(ErrorCode.LEARNER_UNSUPPORTED.text())
+                                && (channels.size() > 1 || failures < LEARNER_ATTEMPTS_MAX));
                 if (passes) {
                     scheduler.schedule(scheduler.backoff(failures, WATCH_BACKOFF_MAX), reopen);
                 }
@@ -116,14 +144,7 @@ public final class RpcClient {
 
             @Override
             public CompletableFuture<Long> revision(Bytes key) {
-                var count = new WireWriter(16)
-                        .bytes(1, key.isEmpty() ? Bytes.of((byte) 0) : key)
-                        .bool(9, true);
-                return call(
-                                ApiMethod.RANGE,
-                                count.toBytes(),
-                                CallOptions.within(Duration.ofSeconds(10)).with(metadata))
-                        .thenApply(Messages::revision);
+                return count(key, metadata).thenApply(Messages::revision);
             }
         };
     }

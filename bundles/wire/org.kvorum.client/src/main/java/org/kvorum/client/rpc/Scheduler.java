@@ -15,7 +15,12 @@ import org.osgi.annotation.versioning.ConsumerType;
 public interface Scheduler extends Executor, Ticker, AutoCloseable {
     /** Returns a scheduler with the system's clock. It starts daemon threads when they are needed. */
     static Scheduler system() {
-        return new SystemScheduler();
+        return new SystemScheduler(null);
+    }
+
+    /** Returns a scheduler with the system's clock that runs all code of the application on an executor. */
+    static Scheduler system(Executor application) {
+        return new SystemScheduler(application);
     }
 
     /** Returns a scheduler that runs all tasks on a loop, so they must not block. Closing it leaves the loop open. */
@@ -23,9 +28,19 @@ public interface Scheduler extends Executor, Ticker, AutoCloseable {
         return new LoopScheduler(loop, ticker, random);
     }
 
-    /** Runs a task with code of the application, in no particular order. */
+    /** Runs a task that completes a future of the application, in no particular order. The task may block. */
     @Override
     void execute(Runnable task);
+
+    /** Returns the executor for listeners of the application. They may block without delaying any future. */
+    default Executor listeners() {
+        return this;
+    }
+
+    /** Returns the executor for the client's own tasks, which must not block. The application cannot delay them. */
+    default Executor internal() {
+        return this;
+    }
 
     /** Runs a task after the delay. It must not block. */
     Cancellable schedule(Duration delay, Runnable task);

@@ -5,7 +5,6 @@ import java.util.ArrayDeque;
 import java.util.Queue;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs tasks one at a time and in order, on the threads of another executor. State that only these tasks use needs no
@@ -50,7 +49,7 @@ public final class SerialExecutor implements Executor {
         try {
             task.run();
         } catch (RuntimeException | Error failure) {
-            LoggerFactory.getLogger(SerialExecutor.class).error("a task of the client has failed", failure);
+            Errors.log("a task of the client has failed", failure);
         }
     }
 }

@@ -3,46 +3,121 @@ package org.kvorum.client.rpc;
 
 import java.time.Duration;
 import java.util.Random;
+import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.LinkedTransferQueue;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
-import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.random.RandomGenerator;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.client.KvorumException;
+import org.kvorum.api.client.StatusCode;
 import org.kvorum.concurrent.Cancellable;
 
-/** One thread for timers, and as many as needed for code of the application, which therefore may block. */
+/**
+ * One thread for the client's own tasks, and two bounded pools for code of the application. All threads end when they
+ * are idle.
+ */
 final class SystemScheduler implements Scheduler {
     private static final long IDLE_SECONDS = 10;
+    private static final int POOL_THREADS_MAX = 64;
+    private static final Duration STALL_TIME = Duration.ofSeconds(5);
 
     private final Random random = new Random();
+    private final @Nullable Executor application;
+    private final ExecutorService futures = pool("kvorum-client-future");
+    private final ExecutorService listeners = pool("kvorum-client-listener");
     private final ScheduledThreadPoolExecutor timers =
-            new ScheduledThreadPoolExecutor(1, SystemScheduler::thread, new ThreadPoolExecutor.DiscardPolicy());
+            new ScheduledThreadPoolExecutor(1, threads("kvorum-client-timer"), new ThreadPoolExecutor.DiscardPolicy());
 
-    /** After the end, tasks run on the calling thread, so that every future still completes. */
-    private final ExecutorService callbacks = new ThreadPoolExecutor(
-            0,
-            Integer.MAX_VALUE,
-            IDLE_SECONDS,
-            TimeUnit.SECONDS,
-            new SynchronousQueue<>(),
-            SystemScheduler::thread,
-            (task, closed) -> task.run());
-
-    SystemScheduler() {
+    /** Creates a scheduler. If there is an executor of the application, it replaces both pools. */
+    SystemScheduler(@Nullable Executor application) {
+        this.application = application;
         timers.setRemoveOnCancelPolicy(true);
         timers.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
+        timers.setKeepAliveTime(IDLE_SECONDS, TimeUnit.SECONDS);
+        timers.allowCoreThreadTimeOut(true);
     }
 
-    private static Thread thread(Runnable body) {
-        var thread = new Thread(body, "kvorum-client");
-        thread.setDaemon(true);
-        return thread;
+    /** Accepts a task only for an idle thread, so that the pool starts another thread instead of queueing it. */
+    @SuppressWarnings("serial") // never serialized
+    private static final class HandOffQueue extends LinkedTransferQueue<Runnable> {
+        @Override
+        public boolean offer(Runnable task) {
+            return tryTransfer(task);
+        }
+    }
+
+    /** After the shutdown, tasks run on the calling thread, so that every future still completes. */
+    private ExecutorService pool(String name) {
+        var queue = new HandOffQueue();
+        var checking = new AtomicBoolean();
+        return new ThreadPoolExecutor(
+                0, POOL_THREADS_MAX, IDLE_SECONDS, TimeUnit.SECONDS, queue, threads(name), (task, pool) -> {
+                    queue.put(task);
+                    if (pool.isShutdown() && queue.remove(task)) {
+                        task.run();
+                    } else if (!checking.getAndSet(true)) {
+                        long completed = pool.getCompletedTaskCount();
+                        schedule(STALL_TIME, () -> {
+                            // After a warning, the flag stays set, so that there is only one.
+                            if (pool.getCompletedTaskCount() != completed) {
+                                checking.set(false);
+                            } else {
+                                Errors.log(
+                                        "futures or listeners are delayed",
+                                        new KvorumException(
+                                                StatusCode.RESOURCE_EXHAUSTED,
+                                                "the application blocks all " + POOL_THREADS_MAX + " threads named "
+                                                        + name));
+                            }
+                        });
+                    }
+                });
+    }
+
+    private static ThreadFactory threads(String name) {
+        return body -> {
+            var thread = new Thread(body, name);
+            thread.setDaemon(true);
+            return thread;
+        };
     }
 
     @Override
     public void execute(Runnable task) {
-        callbacks.execute(() -> SerialExecutor.run(task));
+        submit(task, futures);
+    }
+
+    @Override
+    public Executor listeners() {
+        return task -> submit(task, listeners);
+    }
+
+    private void submit(Runnable task, Executor pool) {
+        Runnable logged = () -> SerialExecutor.run(task);
+        try {
+            (application == null ? pool : application).execute(logged);
+        } catch (RejectedExecutionException e) {
+            // A lost task would leave a future or a watch waiting forever.
+            pool.execute(logged);
+        }
+    }
+
+    @Override
+    public Executor internal() {
+        return task -> {
+            var once = new FutureTask<Void>(() -> SerialExecutor.run(task), null);
+            timers.execute(once);
+            if (timers.isShutdown()) {
+                once.run();
+            }
+        };
     }
 
     @Override
@@ -65,6 +140,7 @@ final class SystemScheduler implements Scheduler {
     @Override
     public void close() {
         timers.shutdown();
-        callbacks.shutdown();
+        futures.shutdown();
+        listeners.shutdown();
     }
 }

@@ -4,6 +4,7 @@ package org.kvorum.client.rpc;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.ErrorCode;
@@ -15,7 +16,7 @@ import org.kvorum.bytes.WireWriter;
 final class TokenCache {
     private static final CallOptions LOGIN = CallOptions.within(Duration.ofSeconds(10))
             .with(CallOptions.REQUIRE_LEADER)
-            .idempotent(true);
+            .hedged(Duration.ofSeconds(2));
 
     /** The last one comes after authentication was enabled, while the client had no token. */
     private static final List<ErrorCode> STALE =
@@ -23,11 +24,16 @@ final class TokenCache {
 
     private final Credentials credentials;
     private final RpcClient client;
+    private final AtomicLong outages = new AtomicLong();
     private final AtomicReference<@Nullable CompletableFuture<String>> latest = new AtomicReference<>();
 
     TokenCache(Credentials credentials, RpcClient client) {
         this.credentials = credentials;
         this.client = client;
+    }
+
+    Credentials credentials() {
+        return credentials;
     }
 
     /** Completes with the token; with an empty string if none is needed. */
@@ -59,6 +65,29 @@ final class TokenCache {
     /** Returns whether the text of an error says that a new login would help. */
     boolean isStale(String error) {
         return !credentials.user().isEmpty() && STALE.stream().anyMatch(stale -> error.endsWith(stale.text()));
+    }
+
+    /** Returns whether a token is neither rejected nor replaced. */
+    boolean isCurrent(CompletableFuture<String> token) {
+        return credentials.user().isEmpty() || latest.get() == token;
+    }
+
+    /**
+     * Forgets a simple token if the cluster may have been restored. Such a token ends with a Raft index, and etcd does
+     * not reject it, but waits until it has applied that index.
+     */
+    void doubt(CompletableFuture<String> token) {
+        if (token.isDone() && !token.isCompletedExceptionally() && token.join().matches("\\w+\\.\\d+")) {
+            forget(token);
+        }
+    }
+
+    /** Doubts the token after each outage. */
+    void countOutages(long total) {
+        var known = latest.get();
+        if (outages.get() < total && outages.getAndSet(total) < total && known != null) {
+            doubt(known);
+        }
     }
 
     /** Forgets a token that a member has rejected, unless it is already replaced. */

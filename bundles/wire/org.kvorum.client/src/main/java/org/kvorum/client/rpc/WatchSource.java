@@ -32,4 +32,9 @@ public interface WatchSource {
     default CompletableFuture<Long> revision(Bytes key) {
         return CompletableFuture.completedFuture(Long.MAX_VALUE);
     }
+
+    /** Returns a revision that the cluster is known to have reached; 0 if there is none. */
+    default long knownRevision() {
+        return 0;
+    }
 }

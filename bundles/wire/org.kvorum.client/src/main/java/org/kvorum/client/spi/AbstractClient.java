@@ -2,27 +2,41 @@
 package org.kvorum.client.spi;
 
 import org.kvorum.api.client.Client;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.KvClient;
 import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.client.Leases;
 import org.kvorum.api.client.Locks;
 import org.kvorum.api.client.Watch;
-import org.kvorum.client.rpc.Scheduler;
+import org.kvorum.bytes.Bytes;
 
-/** A client that is made of its basic services. It adds the locks. */
-public abstract class AbstractClient implements Client {
+/** A client that is made of its basic services. It adds locks and namespaces. */
+public abstract class AbstractClient implements Client, ClientRuntime.Source {
     private final KvClient keyValue;
     private final Watches watches;
     private final AbstractLeases leases;
+    private final Contenders contenders;
     private final Locks locks;
+    private final ClientRuntime runtime;
 
-    /** Creates a client. The subclass closes the scheduler. */
-    protected AbstractClient(KvClient keyValue, Watches watches, AbstractLeases leases, Scheduler scheduler) {
+    /**
+     * Creates a client. The subclass closes the scheduler of the runtime.
+     *
+     * @param internal makes the requests for locks. The application must not be able to delay its futures
+     */
+    protected AbstractClient(
+            KvClient keyValue, KvClient internal, Watches watches, AbstractLeases leases, ClientRuntime runtime) {
         this.keyValue = keyValue;
         this.watches = watches;
         this.leases = leases;
-        this.locks = new QueueLocks(
-                leases, new Contenders(new LockQueue(keyValue, watches.source(), scheduler), watches, scheduler));
+        this.runtime = runtime;
+        this.contenders = new Contenders(
+                new LockQueue(internal, watches.source(), runtime.scheduler().internal()), leases, watches, runtime);
+        this.locks = new QueueLocks(leases, contenders, Bytes.EMPTY);
+        runtime.history().onChange(reason -> {
+            leases.abandonAll(reason);
+            watches.historyChanged(reason);
+        });
     }
 
     @Override
@@ -45,9 +59,24 @@ public abstract class AbstractClient implements Client {
         return locks;
     }
 
+    final Locks locks(Bytes namespace) {
+        return new QueueLocks(leases, contenders, namespace);
+    }
+
+    @Override
+    public final Client namespace(String prefix) {
+        return new NamespacedClient(this, Bytes.utf8(prefix));
+    }
+
+    @Override
+    public final ClientRuntime runtime() {
+        return runtime;
+    }
+
     /** Ends all watches with this reason, and stops renewing all leases. */
     protected final void stop(KvorumException reason) {
-        leases.close();
-        watches.close(reason);
+        runtime.close(reason);
+        leases.abandonAll(new KvorumException(ErrorCode.CLIENT_CLOSED).beforeSending());
+        watches.endAll(reason);
     }
 }

@@ -16,7 +16,10 @@ import org.osgi.framework.ServiceRegistration;
 public final class ClientServices {
     private ClientServices() {}
 
-    /** Registers the client and each of its services. The caller unregisters them, and then closes the client. */
+    /**
+     * Registers a view of the client, which its users cannot close, and each of its services. The caller unregisters
+     * them, and then closes the client.
+     */
     public static List<ServiceRegistration<?>> register(
             BundleContext context, Client client, Map<String, Object> properties) {
         var dictionary = FrameworkUtil.asDictionary(properties);
@@ -25,17 +28,6 @@ public final class ClientServices {
                 context.registerService(Watch.class, client.watch(), dictionary),
                 context.registerService(Leases.class, client.leases(), dictionary),
                 context.registerService(Locks.class, client.locks(), dictionary),
-                context.registerService(
-                        Client.class,
-                        new Shared(client.keyValue(), client.watch(), client.leases(), client.locks()),
-                        dictionary));
-    }
-
-    /** The client as a service, which none of its users may close for the others. */
-    private record Shared(KvClient keyValue, Watch watch, Leases leases, Locks locks) implements Client {
-        @Override
-        public void close() {
-            // The owner closes it.
-        }
+                context.registerService(Client.class, client.namespace(""), dictionary));
     }
 }

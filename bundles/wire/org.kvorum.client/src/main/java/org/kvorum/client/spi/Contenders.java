@@ -3,6 +3,7 @@ package org.kvorum.client.spi;
 
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -11,31 +12,35 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.ErrorCode;
-import org.kvorum.api.client.HeldLease;
+import org.kvorum.api.client.Leases;
 import org.kvorum.api.client.Watch;
 import org.kvorum.api.client.WatchRequest;
 import org.kvorum.api.client.listener.WatchListener;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.client.rpc.Errors;
-import org.kvorum.client.rpc.Scheduler;
-import org.kvorum.command.KeyRange;
 
 /**
  * The keys of one client in the queues of all locks. Attempts with one lease share a key, which is deleted when the
  * last of them gives up. Requests whose failure would block a queue are retried here.
  */
 final class Contenders {
-    private static final Duration BACKOFF_MAX = Duration.ofSeconds(1);
+
+    private static final Duration SWEEP_INTERVAL = Duration.ofSeconds(5);
+    private static final int SWEPT_KEYS_MAX = 4096;
 
     private final LockQueue queue;
-    private final Watch watch;
-    private final Scheduler scheduler;
+    private final Leases leases;
+    private final Watches watches;
+    private final ClientRuntime runtime;
 
     /** The attempts that share a key or request it. Guarded by itself. */
     private final Map<Bytes, Shared> shared = new HashMap<>();
 
     /** The keys that are being deleted. A lease may enter again only afterwards, or the delete would remove its key. */
     private final Map<Bytes, CompletableFuture<Void>> deletions = new ConcurrentHashMap<>();
+
+    /** The sweepers of the application's leases, by lease ID. */
+    private final Map<Long, Sweeper> sweepers = new ConcurrentHashMap<>();
 
     /** The attempts that share one key. */
     private static final class Shared {
@@ -45,30 +50,98 @@ final class Contenders {
         private @Nullable Contender givenUp;
     }
 
-    Contenders(LockQueue queue, Watch watch, Scheduler scheduler) {
+    Contenders(LockQueue queue, Leases leases, Watches watches, ClientRuntime runtime) {
+        this.leases = leases;
         this.queue = queue;
-        this.watch = watch;
-        this.scheduler = scheduler;
+        this.watches = watches;
+        this.runtime = runtime;
+    }
+
+    ClientRuntime runtime() {
+        return runtime;
     }
 
     /**
      * Enters a queue. After an unknown outcome it retries until the outcome is known, so that no key stays there
      * without an owner.
      */
-    CompletableFuture<Contender> enter(Bytes name, HeldLease lease, Bytes value) {
+    CompletableFuture<Contender> enter(Bytes name, LeaseKeeper lease, Bytes value, boolean ownsLease) {
         Supplier<CompletableFuture<Contender>> entering = () -> queue.enter(name, lease.id(), value);
+        var key = LockQueue.key(name, lease.id());
+        if (!ownsLease) {
+            var created = new Sweeper(lease.id());
+            var known = sweepers.putIfAbsent(lease.id(), created);
+            (known == null ? created.start(lease) : known).add(key, name);
+        }
         return deletions
-                .getOrDefault(LockQueue.key(name, lease.id()), CompletableFuture.completedFuture(null))
+                .getOrDefault(key, CompletableFuture.completedFuture(null))
                 .thenCompose(gone -> entering.get())
                 .exceptionallyCompose(failure ->
                         Errors.isRetryable(failure) && Errors.of(failure).isIndeterminate()
-                                ? retry(entering)
+                                ? runtime.retry(entering)
                                 : CompletableFuture.failedFuture(failure));
+    }
+
+    /**
+     * A deleted key can come back: by a request with an unknown outcome that is applied late, or by a restore. On a
+     * lease that lives on, it would block its queue for ever. So the keys of such a lease are listed at intervals. One
+     * is deleted if this client has used it for a lock, and no attempt uses it now.
+     */
+    private final class Sweeper {
+        private final long lease;
+
+        /** The names of the locks by their keys, the least recently used first. Guarded by this. */
+        private final Map<Bytes, Bytes> names = new LinkedHashMap<>(4, 0.75f, true);
+
+        Sweeper(long lease) {
+            this.lease = lease;
+        }
+
+        Sweeper start(LeaseKeeper keeper) {
+            keeper.whenOver(() -> sweepers.remove(lease));
+            runtime.scheduler().schedule(SWEEP_INTERVAL, this::list);
+            return this;
+        }
+
+        synchronized void add(Bytes key, Bytes name) {
+            names.put(key, name);
+            if (names.size() > SWEPT_KEYS_MAX) {
+                names.remove(names.keySet().iterator().next());
+            }
+        }
+
+        private synchronized Optional<Bytes> name(Bytes key) {
+            return Optional.ofNullable(names.get(key));
+        }
+
+        /** After an error, the next round tries again. */
+        private void list() {
+            if (sweepers.containsKey(lease)) {
+                var unused = leases.state(lease, true).thenAccept(state -> state.keys()
+                        .forEach(key -> name(key).ifPresent(name -> sweep(name, key))));
+                runtime.scheduler().schedule(SWEEP_INTERVAL, this::list);
+            }
+        }
+
+        private void sweep(Bytes name, Bytes key) {
+            synchronized (shared) {
+                if (shared.containsKey(key)) {
+                    return;
+                }
+            }
+            var unused = queue.read(key).thenAccept(found -> found.first().ifPresent(entry -> {
+                retain(key);
+                var unusedDeletion = release(
+                        key,
+                        new Contender(
+                                name, key, lease, entry.createRevision(), found.revision(), entry.value(), false));
+            }));
+        }
     }
 
     /** Completes when no other contender is before this one. Gives up as soon as {@code result} is done. */
     CompletableFuture<Void> awaitTurn(Contender contender, CompletableFuture<?> result) {
-        return retry(() -> {
+        return runtime.retry(() -> {
                     var turn = queue.awaitTurn(contender);
                     var unused = result.whenComplete((lock, failure) -> turn.cancel(false));
                     return turn;
@@ -80,11 +153,11 @@ final class Contenders {
 
     /** Returns whether the key is still there, and retries until a member responds. */
     CompletableFuture<Boolean> isThere(Contender contender) {
-        return retry(() -> queue.find(contender)).thenApply(Optional::isPresent);
+        return runtime.retry(() -> queue.find(contender)).thenApply(Optional::isPresent);
     }
 
     /** Deletes the key, in one attempt. */
-    CompletableFuture<Void> leave(Contender contender) {
+    private CompletableFuture<Void> leave(Contender contender) {
         return queue.leave(contender.key(), contender.createRevision()).thenApply(left -> null);
     }
 
@@ -99,8 +172,9 @@ final class Contenders {
      * Ends an attempt that was counted. The last attempt deletes the key if one of them has given it up.
      *
      * @param givenUp the contender, if it has entered and has to be deleted
+     * @return completes after the first attempt to delete the key, if there is one
      */
-    void release(Bytes key, @Nullable Contender givenUp) {
+    CompletableFuture<Void> release(Bytes key, @Nullable Contender givenUp) {
         Contender left;
         var deletion = new CompletableFuture<Void>();
         synchronized (shared) {
@@ -111,55 +185,47 @@ final class Contenders {
             }
             left = users.givenUp;
             if (--users.attempts > 0) {
-                return;
+                return CompletableFuture.completedFuture(null);
             }
             shared.remove(key);
             if (left == null) {
-                return;
+                return CompletableFuture.completedFuture(null);
             }
             deletions.put(key, deletion);
         }
-        delete(left, deletion);
+        return delete(left, deletion);
     }
 
-    /** Deletes the key, and tries until it is gone: the contenders behind it would wait as long as its lease lives. */
-    void delete(Contender contender) {
+    /**
+     * Deletes the key, and tries until it is gone: the contenders behind it would wait as long as its lease lives.
+     * Completes with the outcome of the first attempt.
+     */
+    CompletableFuture<Void> delete(Contender contender) {
         var deletion = new CompletableFuture<Void>();
         deletions.put(contender.key(), deletion);
-        delete(contender, deletion);
+        return delete(contender, deletion);
     }
 
-    private void delete(Contender contender, CompletableFuture<Void> deletion) {
-        var unused = retry(() -> leave(contender)).whenComplete((left, failure) -> {
-            deletions.remove(contender.key(), deletion);
-            deletion.complete(null);
-        });
+    private CompletableFuture<Void> delete(Contender contender, CompletableFuture<Void> deletion) {
+        var first = leave(contender);
+        var unused = first.exceptionallyCompose(failure -> Errors.isPermanent(failure)
+                        ? first
+                        : runtime.retry(() -> leave(contender), again -> !Errors.isPermanent(again)))
+                .whenComplete((left, failure) -> {
+                    deletions.remove(contender.key(), deletion);
+                    deletion.complete(null);
+                    if (failure != null && runtime.closed().isEmpty()) {
+                        Errors.log(
+                                "failed to delete the lock key "
+                                        + contender.key().toStringUtf8(),
+                                failure);
+                    }
+                });
+        return first;
     }
 
-    /** Retries an idempotent request, with a backoff, while its errors are transient. */
-    private <T> CompletableFuture<T> retry(Supplier<CompletableFuture<T>> request) {
-        var result = new CompletableFuture<T>();
-        retry(request, 0, result);
-        return result;
-    }
-
-    private <T> void retry(Supplier<CompletableFuture<T>> request, int failures, CompletableFuture<T> result) {
-        var unused = request.get().whenComplete((response, failure) -> {
-            if (failure == null) {
-                result.complete(response);
-            } else if (Errors.isRetryable(failure)) {
-                scheduler.schedule(
-                        scheduler.backoff(failures, BACKOFF_MAX), () -> retry(request, failures + 1, result));
-            } else {
-                result.completeExceptionally(failure);
-            }
-        });
-    }
-
-    /** Begins to watch for the deletion of a contender's key. */
-    Watch.Watching watchDeletion(Contender contender, WatchListener listener) {
-        return watch.watch(
-                WatchRequest.of(KeyRange.single(contender.key())).deletesOnly().from(contender.revision() + 1),
-                listener);
+    /** Starts a watch whose listener does not block. The application cannot delay it. */
+    Watch.Watching watch(WatchRequest request, WatchListener listener) {
+        return watches.watch(request, listener, runtime.scheduler().internal());
     }
 }

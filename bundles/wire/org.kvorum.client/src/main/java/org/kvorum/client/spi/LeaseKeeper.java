@@ -2,14 +2,19 @@
 package org.kvorum.client.spi;
 
 import java.time.Duration;
+import java.util.Collections;
+import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.HeldLease;
 import org.kvorum.api.client.KvorumException;
+import org.kvorum.client.rpc.CallOptions;
+import org.kvorum.client.rpc.ClientFuture;
 import org.kvorum.client.rpc.Errors;
 import org.kvorum.client.rpc.Scheduler;
 import org.kvorum.concurrent.Cancellable;
@@ -21,7 +26,9 @@ import org.kvorum.concurrent.Cancellable;
  */
 public final class LeaseKeeper implements HeldLease {
     private static final int TRUSTED_PERCENT = 95;
+    private static final long HEDGING_MILLIS_MAX = 1000;
     private static final Duration BACKOFF_MAX = Duration.ofMillis(200);
+    private static final Duration REVOCATION_BACKOFF_MAX = Duration.ofSeconds(1);
 
     private final long id;
     private final Duration ttl;
@@ -34,7 +41,9 @@ public final class LeaseKeeper implements HeldLease {
     private final CompletableFuture<Boolean> over = new CompletableFuture<>();
 
     private volatile KvorumException lossReason = new KvorumException(ErrorCode.LEASE_NOT_FOUND);
-    private final Set<Runnable> listeners = ConcurrentHashMap.newKeySet();
+    private final Set<Runnable> listeners = Collections.synchronizedSet(new LinkedHashSet<>());
+
+    private final AtomicBoolean retryingRevocation = new AtomicBoolean();
 
     /** When the last successful renewal was requested. */
     private volatile long renewedNanos;
@@ -49,8 +58,8 @@ public final class LeaseKeeper implements HeldLease {
      *
      * @param ttl the TTL that the cluster has granted
      * @param askedNanos when the grant or the last renewal was requested, by the clock of the scheduler
-     * @param renewal renews the lease once, within the given time; must fail with {@link ErrorCode#LEASE_NOT_FOUND} if
-     *     the lease is gone
+     * @param renewal renews the lease within the given time, see {@link #renewalOptions}; must fail with
+     *     {@link ErrorCode#LEASE_NOT_FOUND} if the lease is gone
      * @param revocation revokes the lease
      */
     public LeaseKeeper(
@@ -67,6 +76,11 @@ public final class LeaseKeeper implements HeldLease {
         this.scheduler = scheduler;
         var unused = over.thenAccept(this::stop);
         renewed(askedNanos);
+    }
+
+    /** Returns the options of a renewal: it is also sent to other members if the first one is slow. */
+    public static CallOptions renewalOptions(Duration ttl, Duration timeout) {
+        return CallOptions.within(timeout).hedged(Duration.ofMillis(Math.min(ttl.toMillis() / 8, HEDGING_MILLIS_MAX)));
     }
 
     @Override
@@ -91,12 +105,40 @@ public final class LeaseKeeper implements HeldLease {
 
     @Override
     public CompletableFuture<Void> release() {
+        return ClientFuture.of(revoke().copy(), scheduler);
+    }
+
+    /** Stops the renewals and revokes the lease. Unless an error is permanent, it keeps trying in the background. */
+    CompletableFuture<Void> revoke() {
         over.complete(false);
+        long startNanos = scheduler.nanos();
+        return revokeOnce().whenComplete((revoked, failure) -> {
+            if (failure != null && !retryingRevocation.getAndSet(true)) {
+                revokeAgain(failure, 0, startNanos);
+            }
+        });
+    }
+
+    private CompletableFuture<Void> revokeOnce() {
         return revocation
                 .get()
                 .exceptionallyCompose(failure -> Errors.is(failure, ErrorCode.LEASE_NOT_FOUND)
                         ? CompletableFuture.completedFuture(null)
                         : CompletableFuture.failedFuture(failure));
+    }
+
+    private void revokeAgain(Throwable failure, int failures, long startNanos) {
+        if (!Errors.isPermanent(failure) && !rest(100, startNanos).isNegative()) {
+            scheduler.schedule(scheduler.backoff(failures, REVOCATION_BACKOFF_MAX), () -> {
+                var unused = revokeOnce().whenComplete((revoked, again) -> {
+                    if (again != null) {
+                        revokeAgain(again, failures + 1, startNanos);
+                    }
+                });
+            });
+        } else if (!Errors.is(failure, ErrorCode.CLIENT_CLOSED)) {
+            Errors.log("failed to revoke lease " + Long.toHexString(id) + "; it expires after its TTL", failure);
+        }
     }
 
     /** Stops the renewals. The lease counts as lost, but its keys stay until it expires. */
@@ -111,43 +153,33 @@ public final class LeaseKeeper implements HeldLease {
         abandon();
     }
 
-    /** Returns why a lease is lost. */
-    static KvorumException lossReason(HeldLease lease) {
-        return lease instanceof LeaseKeeper kept ? kept.lossReason : new KvorumException(ErrorCode.LEASE_NOT_FOUND);
+    /** Returns why the lease is lost or over. */
+    KvorumException lossReason() {
+        return lossReason;
     }
 
-    /** Returns the number of listeners for the loss of the lease. */
+    /** Returns the number of listeners for the end of the lease. */
     public int listeners() {
         return listeners.size() + lost.getNumberOfDependents();
     }
 
-    /** Runs the action when the lease is lost or released. */
-    void whenOver(Runnable action) {
-        var unused = over.thenRun(action);
-    }
-
     /**
-     * Runs the action when a lease is lost, or immediately if it already is. Unlike the callback of a future, the
-     * action can be removed: a lease may live long, and the future would keep all callbacks in memory.
+     * Runs the action when the lease is lost or released, or immediately if it already is. It must not block. Unlike
+     * the callback of a future, it can be removed: a lease may live long.
      *
      * @return removes the action
      */
-    static Runnable whenLost(HeldLease lease, Runnable action) {
-        if (!(lease instanceof LeaseKeeper kept)) {
-            var unused = lease.lost().thenRun(action);
-            return () -> {};
+    Runnable whenOver(Runnable action) {
+        listeners.add(action);
+        if (over.isDone()) {
+            tell(action);
         }
-        kept.listeners.add(action);
-        if (kept.over.getNow(false)) {
-            kept.tell(action);
-        }
-        return () -> kept.listeners.remove(action);
+        return () -> listeners.remove(action);
     }
 
-    /** Each listener gets its own task, so that one that blocks does not keep the loss from the others. */
     private void tell(Runnable listener) {
         if (listeners.remove(listener)) {
-            scheduler.execute(listener);
+            listener.run();
         }
     }
 
@@ -176,13 +208,16 @@ public final class LeaseKeeper implements HeldLease {
 
     private void renew(int failures) {
         long askedNanos = scheduler.nanos();
-        // A member that does not respond must leave time to try two others.
-        var unused = renewal.apply(rest(25, askedNanos)).whenComplete((response, failure) -> {
+        var timeout = Collections.max(List.of(rest(TRUSTED_PERCENT, renewedNanos), Duration.ofMillis(1)));
+        var unused = renewal.apply(timeout).whenComplete((response, failure) -> {
             if (failure == null) {
                 renewed(askedNanos);
             } else if (Errors.is(failure, ErrorCode.LEASE_NOT_FOUND)) {
                 abandon();
             } else {
+                if (failures == 0 && !Errors.isRetryable(failure) && !over.isDone()) {
+                    Errors.log("failed to renew lease " + Long.toHexString(id) + "; retrying", failure);
+                }
                 renewAfter(scheduler.backoff(failures, BACKOFF_MAX), failures + 1);
             }
         });
@@ -193,8 +228,8 @@ public final class LeaseKeeper implements HeldLease {
             nextRenewal.cancel();
             expiry.cancel();
         }
+        List.copyOf(listeners).forEach(this::tell);
         if (isLost) {
-            listeners.forEach(this::tell);
             scheduler.execute(() -> lost.complete(null));
         }
     }

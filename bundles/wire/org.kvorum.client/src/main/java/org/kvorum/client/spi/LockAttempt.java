@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.client.spi;
 
+import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.kvorum.api.client.ErrorCode;
-import org.kvorum.api.client.HeldLease;
 import org.kvorum.api.client.HeldLock;
 import org.kvorum.api.client.KvorumException;
+import org.kvorum.api.client.LockRequest;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.concurrent.Futures;
 
@@ -14,56 +15,80 @@ import org.kvorum.concurrent.Futures;
  * One attempt to get a lock. Attempts on one lease share a key: an attempt that is given up leaves it to the others.
  */
 final class LockAttempt {
-    private final Contenders contenders;
-    private final Bytes name;
-    private final Bytes key;
-    private final HeldLease lease;
-    private final boolean ownsLease;
-    private final CompletableFuture<HeldLock> result;
+    /** Completing it exceptionally gives up the attempt. */
+    final CompletableFuture<HeldLock> result = new CompletableFuture<>();
 
-    LockAttempt(
-            Contenders contenders, Bytes name, HeldLease lease, boolean ownsLease, CompletableFuture<HeldLock> result) {
+    /** Completes if the attempt has to wait for another contender. */
+    final CompletableFuture<Void> queued = new CompletableFuture<>();
+
+    /** Completes after an attempt that has failed has tried to leave the queue. */
+    final CompletableFuture<Void> left = new CompletableFuture<>();
+
+    private final Contenders contenders;
+    private final LockRequest request;
+    private final Bytes namespace;
+    private final boolean ownsLease;
+
+    LockAttempt(Contenders contenders, LockRequest request, Bytes namespace) {
         this.contenders = contenders;
-        this.name = name;
-        this.key = LockQueue.key(name, lease.id());
-        this.lease = lease;
-        this.ownsLease = ownsLease;
-        this.result = result;
+        this.request = request;
+        this.namespace = namespace;
+        this.ownsLease = request.lease().isEmpty();
     }
 
-    void start(Bytes value) {
+    LockAttempt start(AbstractLeases leases) {
+        if (ownsLease) {
+            var holding = leases.keep(request.ttl());
+            var unusedEnd = result.whenComplete((lock, failure) -> holding.cancel(false));
+            var unused = holding.whenComplete((lease, failure) -> {
+                if (failure == null) {
+                    enter(lease);
+                } else {
+                    fail(failure);
+                    left.complete(null);
+                }
+            });
+        } else if (request.lease().orElseThrow() instanceof LeaseKeeper lease) {
+            enter(lease);
+        } else {
+            throw new IllegalArgumentException("the lease of a lock must be a result of Leases.hold");
+        }
+        return this;
+    }
+
+    private void enter(LeaseKeeper lease) {
+        var name = namespace.concat(request.name());
+        var key = LockQueue.key(name, lease.id());
         contenders.retain(key);
-        var entering = contenders.enter(name, lease, value);
-        then(entering, this::entered);
-        var unsubscribe = LeaseKeeper.whenLost(lease, () -> fail(LeaseKeeper.lossReason(lease)));
-        var unusedEnd = result.whenComplete((lock, failure) -> {
+        var unsubscribe = lease.whenOver(() -> fail(lease.lossReason()));
+        var entering = result.isDone()
+                ? CompletableFuture.<Contender>failedFuture(new CancellationException())
+                : contenders.enter(name, lease, request.value(), ownsLease);
+        then(entering, entered -> entered(entered, lease));
+        var unused = result.whenComplete((lock, failure) -> {
             unsubscribe.run();
             if (failure != null) {
-                giveUp(entering);
+                giveUp(key, lease, entering);
             }
         });
     }
 
-    private void entered(Contender entered) {
-        if (result.isDone()) {
+    private void entered(Contender own, LeaseKeeper lease) {
+        if (own.first()) {
+            hold(own, lease);
             return;
         }
-        if (entered.first()) {
-            hold(entered);
-            return;
+        queued.complete(null);
+        if (!result.isDone()) {
+            // The key may have been deleted while it waited.
+            then(contenders.awaitTurn(own, result).thenCompose(come -> contenders.isThere(own)), there -> {
+                if (there) {
+                    hold(own, lease);
+                } else {
+                    fail(new KvorumException(ErrorCode.LEASE_NOT_FOUND));
+                }
+            });
         }
-        then(contenders.awaitTurn(entered, result), come -> confirm(entered));
-    }
-
-    /** Checks that the key still exists: its lease may have ended while it waited. */
-    private void confirm(Contender own) {
-        then(contenders.isThere(own), there -> {
-            if (there) {
-                hold(own);
-            } else {
-                fail(new KvorumException(ErrorCode.LEASE_NOT_FOUND));
-            }
-        });
     }
 
     /** Continues with the result of a step, or ends the attempt if one of them fails. */
@@ -75,12 +100,10 @@ final class LockAttempt {
         });
     }
 
-    private void hold(Contender own) {
-        var lock = OwnedLock.of(contenders, own, lease, ownsLease);
+    private void hold(Contender own, LeaseKeeper lease) {
+        var lock = new OwnedLock(contenders, own, lease, ownsLease, namespace.length());
         if (result.complete(lock)) {
-            lock.whenOver(() -> contenders.release(key, null));
-        } else {
-            lock.forget();
+            lock.guard();
         }
     }
 
@@ -89,10 +112,9 @@ final class LockAttempt {
     }
 
     /** Called only once. If the key is still being created, deletes it as soon as it is known. */
-    private void giveUp(CompletableFuture<Contender> entering) {
-        if (ownsLease) {
-            lease.close();
-        }
-        var unused = entering.whenComplete((entered, failure) -> contenders.release(key, ownsLease ? null : entered));
+    private void giveUp(Bytes key, LeaseKeeper lease, CompletableFuture<Contender> entering) {
+        var released = entering.handle((entered, failure) -> ownsLease ? null : entered)
+                .thenCompose(entered -> contenders.release(key, entered));
+        var unused = (ownsLease ? lease.revoke() : released).whenComplete((done, loggedFailure) -> left.complete(null));
     }
 }

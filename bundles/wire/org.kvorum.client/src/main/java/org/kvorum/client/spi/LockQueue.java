@@ -8,9 +8,11 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.Delete;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.Get;
+import org.kvorum.api.client.GetResult;
 import org.kvorum.api.client.KvClient;
 import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.client.Put;
+import org.kvorum.api.client.StatusCode;
 import org.kvorum.api.client.Txn;
 import org.kvorum.api.client.TxnCondition;
 import org.kvorum.api.client.TxnResult;
@@ -67,6 +69,9 @@ public final class LockQueue {
                 .then(Put.of(key, value).lease(lease), first(name))
                 .otherwise(Get.of(KeyRange.single(key)), first(name));
         return keyValue.txn(request).thenApply(done -> {
+            if (!done.succeeded() && done.entries(0).isEmpty()) {
+                throw new KvorumException(StatusCode.INTERNAL, "the server has not returned the key of the lock");
+            }
             var existing = done.succeeded() ? null : done.entries(0).get(0);
             long created = existing == null ? done.revision() : existing.createRevision();
             boolean isFirst = done.entries(1).stream().allMatch(owner -> owner.createRevision() == created);
@@ -86,9 +91,13 @@ public final class LockQueue {
 
     /** Completes with the revision at which the key of a contender was found; empty if it is gone. */
     public CompletableFuture<Optional<Long>> find(Contender contender) {
-        return keyValue.get(Get.of(KeyRange.single(contender.key()))).thenApply(found -> found.first()
+        return read(contender.key()).thenApply(found -> found.first()
                 .filter(entry -> entry.createRevision() == contender.createRevision())
                 .map(entry -> found.revision()));
+    }
+
+    CompletableFuture<GetResult> read(Bytes key) {
+        return keyValue.get(Get.of(KeyRange.single(key)));
     }
 
     /** Writes a new value to the key of a contender, unless it is gone; the outcome says which. */

@@ -3,60 +3,56 @@ package org.kvorum.client.spi;
 
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import org.kvorum.api.client.HeldLease;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.kvorum.api.client.HeldLock;
 import org.kvorum.api.client.KeyEvent;
 import org.kvorum.api.client.KvorumException;
+import org.kvorum.api.client.WatchRequest;
 import org.kvorum.api.client.listener.WatchListener;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.client.rpc.ClientFuture;
+import org.kvorum.command.KeyRange;
 
 /** A held lock. It is lost with its lease, or when another client deletes its key. */
 final class OwnedLock implements HeldLock, WatchListener {
     private final Contenders contenders;
+    private final ClientRuntime runtime;
     private final Contender contender;
-    private final HeldLease lease;
+    private final LeaseKeeper lease;
     private final boolean ownsLease;
+    private final int namespaceBytes;
     private final CompletableFuture<Void> lost = new CompletableFuture<>();
-    private final CompletableFuture<Void> released = new CompletableFuture<>();
 
-    private OwnedLock(Contenders contenders, Contender contender, HeldLease lease, boolean ownsLease) {
+    /** Completes with {@code true} if the lock is lost, and with {@code false} if it is released. */
+    private final CompletableFuture<Boolean> over = new CompletableFuture<>();
+
+    private final AtomicBoolean freeing = new AtomicBoolean();
+    private final CompletableFuture<Void> freed = new CompletableFuture<>();
+
+    /** Takes over the key from its attempt, which has retained it. */
+    OwnedLock(Contenders contenders, Contender contender, LeaseKeeper lease, boolean ownsLease, int namespaceBytes) {
         this.contenders = contenders;
+        this.runtime = contenders.runtime();
         this.contender = contender;
         this.lease = lease;
         this.ownsLease = ownsLease;
+        this.namespaceBytes = namespaceBytes;
     }
 
-    static OwnedLock of(Contenders contenders, Contender contender, HeldLease lease, boolean ownsLease) {
-        var lock = new OwnedLock(contenders, contender, lease, ownsLease);
-        lock.guard();
-        return lock;
-    }
-
-    private void guard() {
-        var watching = contenders.watchDeletion(contender, this);
-        var unsubscribe = LeaseKeeper.whenLost(lease, this::lose);
-        whenOver(() -> {
+    /** Starts to watch for the loss of the lock. */
+    void guard() {
+        var unsubscribe = lease.whenOver(this::lose);
+        var watching = contenders.watch(
+                WatchRequest.of(KeyRange.single(contender.key())).deletesOnly().from(contender.revision() + 1), this);
+        var unused = over.thenRun(() -> {
             watching.close();
             unsubscribe.run();
         });
     }
 
-    /** Runs the action when the lock is lost or released. */
-    void whenOver(Runnable action) {
-        var unused = CompletableFuture.anyOf(lost, released).thenRun(action);
-    }
-
-    /**
-     * Stops watching the lock, because its caller has canceled the request. Does not delete the key, which other
-     * attempts may still want.
-     */
-    void forget() {
-        released.complete(null);
-    }
-
     @Override
     public Bytes key() {
-        return contender.key();
+        return contender.key().slice(namespaceBytes, contender.key().length());
     }
 
     @Override
@@ -70,25 +66,37 @@ final class OwnedLock implements HeldLock, WatchListener {
     }
 
     @Override
+    public boolean isHeld() {
+        return !over.isDone() && lease.isHeld();
+    }
+
+    @Override
     public CompletableFuture<Void> lost() {
         return lost.copy();
     }
 
     @Override
     public CompletableFuture<Void> release() {
-        released.complete(null);
-        return ownsLease ? lease.release() : contenders.leave(contender);
+        over.complete(false);
+        free();
+        return ClientFuture.of(freed.copy(), runtime.scheduler());
     }
 
-    /** Releases the lock in the background, with retries, because the caller cannot see a failure. */
-    @Override
-    public void close() {
-        released.complete(null);
-        if (ownsLease) {
-            lease.close();
-        } else {
-            contenders.delete(contender);
+    private void free() {
+        if (freeing.getAndSet(true)) {
+            return;
         }
+        // After a loss, another attempt with the same lease may already use the key.
+        boolean isLost = over.join();
+        var released = contenders.release(contender.key(), isLost && !ownsLease ? contender : null);
+        var unused = (ownsLease ? lease.revoke() : isLost ? released : contenders.delete(contender))
+                .whenComplete((done, failure) -> {
+                    if (failure == null) {
+                        freed.complete(null);
+                    } else {
+                        freed.completeExceptionally(failure);
+                    }
+                });
     }
 
     @Override
@@ -111,9 +119,27 @@ final class OwnedLock implements HeldLock, WatchListener {
         lose();
     }
 
+    /**
+     * The holder is notified before the key is deleted, but cannot delay that for longer than the TTL. The lock of a
+     * closed client expires instead, because its holder may still be working.
+     */
     private void lose() {
-        if (!released.isDone()) {
-            lost.complete(null);
+        if (!over.complete(true)) {
+            return;
         }
+        if (ownsLease) {
+            lease.abandon();
+        }
+        var scheduler = runtime.scheduler();
+        if (runtime.closed().isPresent()) {
+            scheduler.execute(() -> lost.complete(null));
+            return;
+        }
+        var limit = scheduler.schedule(lease.ttl(), this::free);
+        scheduler.execute(() -> {
+            lost.complete(null);
+            limit.cancel();
+            free();
+        });
     }
 }

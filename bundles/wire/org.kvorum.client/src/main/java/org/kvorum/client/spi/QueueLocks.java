@@ -2,69 +2,72 @@
 package org.kvorum.client.spi;
 
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import org.kvorum.api.client.HeldLease;
 import org.kvorum.api.client.HeldLock;
-import org.kvorum.api.client.Leases;
+import org.kvorum.api.client.LockRequest;
 import org.kvorum.api.client.Locks;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.concurrent.Futures;
+import org.kvorum.client.rpc.ClientFuture;
 
 /** Locks in a {@link LockQueue}. */
 final class QueueLocks implements Locks {
-    private final Leases leases;
-    private final Contenders contenders;
+    /** The time for a member to respond when a caller with a time limit enters or leaves the queue. */
+    private static final Duration RESPONSE_TIME = Duration.ofSeconds(1);
 
-    QueueLocks(Leases leases, Contenders contenders) {
+    private final AbstractLeases leases;
+    private final Contenders contenders;
+    private final ClientRuntime runtime;
+    private final Bytes namespace;
+
+    QueueLocks(AbstractLeases leases, Contenders contenders, Bytes namespace) {
         this.leases = leases;
         this.contenders = contenders;
+        this.runtime = contenders.runtime();
+        this.namespace = namespace;
     }
 
     @Override
-    public CompletableFuture<HeldLock> lock(Bytes name, Bytes value, Duration ttl) {
-        var result = new CompletableFuture<HeldLock>();
-        var unused = leases.hold(ttl).whenComplete((lease, failure) -> {
-            if (failure != null) {
-                result.completeExceptionally(Futures.unwrap(failure));
-            } else {
-                new LockAttempt(contenders, name, lease, true, result).start(value);
-            }
-        });
-        return result;
+    public CompletableFuture<HeldLock> lock(LockRequest request) {
+        var attempt = new LockAttempt(contenders, request, namespace).start(leases);
+        return ClientFuture.acquiring(attempt.result, HeldLock::close, runtime.scheduler());
     }
 
     @Override
-    public CompletableFuture<HeldLock> lock(Bytes name, HeldLease lease) {
-        var result = new CompletableFuture<HeldLock>();
-        new LockAttempt(contenders, name, lease, false, result).start(Bytes.EMPTY);
-        return result;
-    }
-
-    @Override
-    public CompletableFuture<Optional<HeldLock>> tryLock(Bytes name, Duration ttl) {
+    public CompletableFuture<Optional<HeldLock>> tryLock(LockRequest request, Duration wait) {
+        var attempt = new LockAttempt(contenders, request, namespace);
+        Runnable expire = () -> runtime.closed()
+                .ifPresentOrElse(attempt.result::completeExceptionally, () -> attempt.result.cancel(false));
+        if (wait.compareTo(Duration.ZERO) <= 0) {
+            var unused = attempt.queued.thenRun(expire);
+        } else {
+            limit(attempt.result, wait, () -> {
+                var unused = attempt.queued.thenRun(expire);
+            });
+            limit(attempt.result, Collections.max(List.of(wait, RESPONSE_TIME)), expire);
+        }
         var result = new CompletableFuture<Optional<HeldLock>>();
-        var unused = leases.hold(ttl).thenCompose(lease -> tryLock(name, lease)).whenComplete((lock, failure) -> {
-            if (failure != null) {
-                result.completeExceptionally(Futures.unwrap(failure));
-            } else if (!result.complete(lock)) {
-                lock.ifPresent(HeldLock::close);
+        var unused = attempt.start(leases).result.whenComplete((lock, failure) -> {
+            if (attempt.result.isCancelled()) {
+                // The next attempt of the caller must not find this one in the queue.
+                Runnable notAcquired = () -> result.complete(Optional.empty());
+                limit(result, RESPONSE_TIME, notAcquired);
+                var unusedLeft = attempt.left.thenRun(notAcquired);
+            } else if (failure != null) {
+                result.completeExceptionally(failure);
+            } else if (!result.complete(Optional.of(lock))) {
+                lock.close();
             }
         });
-        return result;
+        var unusedEnd = result.whenComplete((lock, failure) -> expire.run());
+        return ClientFuture.acquiring(result, lock -> lock.ifPresent(HeldLock::close), runtime.scheduler());
     }
 
-    private CompletableFuture<Optional<HeldLock>> tryLock(Bytes name, HeldLease lease) {
-        return contenders
-                .enter(name, lease, Bytes.EMPTY)
-                .thenCompose(contender -> contender.first()
-                        ? CompletableFuture.completedFuture(
-                                Optional.<HeldLock>of(OwnedLock.of(contenders, contender, lease, true)))
-                        : lease.release().thenApply(released -> Optional.<HeldLock>empty()))
-                .whenComplete((lock, failure) -> {
-                    if (failure != null) {
-                        lease.close();
-                    }
-                });
+    /** Runs an action unless a future is done within the time. */
+    private void limit(CompletableFuture<?> future, Duration time, Runnable action) {
+        var timer = runtime.schedule(time, action);
+        var unused = future.whenComplete((value, failure) -> timer.cancel());
     }
 }

@@ -5,21 +5,24 @@ import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.KeyEvent;
 import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.client.Watch;
 import org.kvorum.api.client.WatchRequest;
 import org.kvorum.api.client.listener.WatchListener;
+import org.kvorum.client.rpc.ClientFuture;
+import org.kvorum.client.rpc.Errors;
 import org.kvorum.client.rpc.ResumingWatch;
 import org.kvorum.client.rpc.SerialExecutor;
 import org.kvorum.client.rpc.WatchResponse;
 import org.kvorum.client.rpc.WatchSource;
-import org.slf4j.LoggerFactory;
 
 /**
  * A watch with a {@link WatchListener}. It notifies the listener of one revision at a time, and continues after a
- * compaction.
+ * compaction if the listener permits it.
  */
 public final class WatchSession implements Watch.Watching {
     private final WatchSource source;
@@ -27,16 +30,24 @@ public final class WatchSession implements Watch.Watching {
     private final WatchedKeys keys;
     private final WatchListener listener;
     private final SerialExecutor serial;
+    private final Executor futures;
+    private final CompletableFuture<KvorumException> ended = new CompletableFuture<>();
     private final CompletableFuture<Void> created = new CompletableFuture<>();
     private final CompletableFuture<Void> over = new CompletableFuture<>();
     private volatile long next;
 
-    /** Belongs to {@link #serial}. */
+    /** These belong to {@link #serial}. */
     private @Nullable ResumingWatch stream;
 
+    /** The client's writes since the call of {@code watch}; {@code null} once the first revision is known. */
+    private @Nullable Supplier<CompletableFuture<Long>> earlyWrites;
+
     /** Creates a watch that is not started yet. The listener runs on the threads. */
-    WatchSession(WatchSource source, WatchRequest request, WatchListener listener, Executor threads) {
+    WatchSession(
+            WatchSource source, WatchRequest request, WatchListener listener, Executor threads, ClientRuntime runtime) {
         this.source = source;
+        this.futures = runtime.scheduler();
+        this.earlyWrites = request.startRevision() == 0 ? runtime.history().laterWrites() : null;
         this.request = request;
         this.keys = WatchedKeys.of(request);
         this.listener = Objects.requireNonNull(listener, "listener");
@@ -55,7 +66,12 @@ public final class WatchSession implements Watch.Watching {
 
     @Override
     public CompletableFuture<Void> created() {
-        return created.copy();
+        return ClientFuture.of(created.copy(), futures);
+    }
+
+    @Override
+    public CompletableFuture<KvorumException> ended() {
+        return ClientFuture.of(ended.copy(), futures);
     }
 
     /** Runs the action when the watch is closed or has ended. */
@@ -68,6 +84,7 @@ public final class WatchSession implements Watch.Watching {
         over.complete(null);
         created.cancel(false);
         serial.execute(() -> {
+            earlyWrites = null;
             if (stream != null) {
                 stream.close();
             }
@@ -79,10 +96,20 @@ public final class WatchSession implements Watch.Watching {
         serial.execute(() -> endNow(reason));
     }
 
+    /** Ends the watch, unless it does not depend on any revision yet. */
+    void historyChanged(KvorumException reason) {
+        serial.execute(() -> {
+            if (earlyWrites == null) {
+                endNow(reason);
+            }
+        });
+    }
+
     private void endNow(KvorumException reason) {
         if (!over.isDone()) {
             created.completeExceptionally(reason);
             close();
+            ended.complete(reason);
             call(() -> listener.ended(reason));
         }
     }
@@ -107,7 +134,9 @@ public final class WatchSession implements Watch.Watching {
                 ended(response.error());
             } else if (!response.events().isEmpty()) {
                 changed(response.events());
-            } else if (!response.created() || next == 0) {
+            } else if (earlyWrites != null) {
+                begin(earlyWrites.get(), response.revision() + 1);
+            } else if (!response.created()) {
                 next = Math.max(next, response.revision() + 1);
             }
             created.complete(null);
@@ -115,17 +144,44 @@ public final class WatchSession implements Watch.Watching {
 
         @Override
         public void ended(KvorumException reason) {
-            warn().addKeyValue("error", reason.getMessage()).log("a watch has ended");
+
             endNow(reason);
         }
     }
 
+    /**
+     * Writes do not wait for a watch, so some may have overtaken its creation. Then the watch starts again, at the
+     * first of them.
+     */
+    private void begin(CompletableFuture<Long> firstWrite, long afterCreation) {
+        earlyWrites = null;
+        if (firstWrite.getNow(0L) >= afterCreation) {
+            next = afterCreation;
+            return;
+        }
+        Objects.requireNonNull(stream).close();
+        var unused = firstWrite.thenAcceptAsync(
+                revision -> {
+                    next = Math.min(revision, afterCreation);
+                    open();
+                },
+                serial);
+    }
+
     private void compacted(long compactRevision) {
         long from = next;
-        warn().addKeyValue("compact-revision", compactRevision)
-                .log("a compaction has removed revisions that a watch had not seen");
+        try {
+            listener.compacted(from, compactRevision);
+        } catch (RuntimeException | Error failure) {
+            if (failure instanceof KvorumException error && error.code() == ErrorCode.COMPACTED) {
+                endNow(error);
+            } else {
+                log(failure);
+                endNow(new KvorumException(ErrorCode.COMPACTED, "the listener failed with " + failure));
+            }
+            return;
+        }
         next = Math.max(next, compactRevision);
-        call(() -> listener.compacted(from, compactRevision));
         open();
     }
 
@@ -145,14 +201,11 @@ public final class WatchSession implements Watch.Watching {
         try {
             listening.run();
         } catch (RuntimeException | Error failure) {
-            warn().setCause(failure).log("a watch listener failed; it continues with the next revision");
+            log(failure);
         }
     }
 
-    private org.slf4j.spi.LoggingEventBuilder warn() {
-        return LoggerFactory.getLogger(WatchSession.class)
-                .atWarn()
-                .addKeyValue("listener", listener)
-                .addKeyValue("revision", next);
+    private void log(Throwable failure) {
+        Errors.log("the watch listener " + listener + " failed at revision " + next, failure);
     }
 }

@@ -10,8 +10,10 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -20,6 +22,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.client.rpc.ApiMethod;
+import org.kvorum.api.client.rpc.ResponseStream;
+import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.client.rpc.CallOptions;
 import org.kvorum.client.rpc.Credentials;
@@ -181,6 +185,52 @@ final class ConnectionTest {
             peer.headers(3, Frames.END_STREAM, ":status", "200", "grpc-status", "3", "grpc-message", "%C3%A4 100%");
             assertThat(failure(next)).hasMessage("\u00e4 100%").matches(error -> !Errors.of(error)
                     .isIndeterminate());
+        }
+    }
+
+    @Test
+    void leavesAServerThatSendsPingsButDoesNotRead() throws Exception {
+        var call = client.call(ApiMethod.PUT, REQUEST, PATIENT);
+        try (var peer = new Peer("")) {
+            peer.next(Frames.HEADERS);
+            var pings = HexFormat.of().parseHex(("000008060000000000" + "00".repeat(8)).repeat(1000));
+            assertThat(catchThrowable(() -> {
+                        while (true) {
+                            peer.socket.getOutputStream().write(pings);
+                        }
+                    }))
+                    .isInstanceOf(IOException.class);
+            assertThat(failure(call)).hasMessageContaining("does not read");
+        }
+    }
+
+    @Test
+    void endsAStreamWhoseServerIgnoresItsWindow() throws Exception {
+        var end = new CompletableFuture<String>();
+        client.open(ApiMethod.SNAPSHOT, Map.of(), new ResponseStream() {
+            @Override
+            public boolean isReady() {
+                return false;
+            }
+
+            @Override
+            public void send(Bytes response) {}
+
+            @Override
+            public void complete() {
+                end.complete("complete");
+            }
+
+            @Override
+            public void fail(RpcException error) {
+                end.complete(error.text());
+            }
+        });
+        try (var peer = new Peer("")) {
+            peer.next(Frames.HEADERS);
+            var messages = ("000000005f" + "00".repeat(95)).repeat(100);
+            peer.respond(1, Collections.nCopies(110, messages).toArray(String[]::new));
+            assertThat(end.get()).contains("flow control window");
         }
     }
 

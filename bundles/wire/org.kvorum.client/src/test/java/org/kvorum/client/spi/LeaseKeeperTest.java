@@ -36,14 +36,22 @@ final class LeaseKeeperTest {
     }
 
     @Test
-    void asksThreeTimesAndReportsTheLossBeforeTheExpiry() {
+    void reportsTheLossBeforeTheExpiry() {
         time.runUntil(94);
-        assertThat(askedAt).containsExactly(33L, 58L, 83L);
+        assertThat(askedAt).containsExactly(33L);
         assertThat(lease.lost()).isNotDone();
         time.runUntil(96);
         assertThat(lease.lost()).isDone();
         time.runUntil(500);
-        assertThat(askedAt).hasSize(3);
+        assertThat(askedAt).hasSize(1);
+    }
+
+    @Test
+    void retriesAFailedRenewal() {
+        time.runUntil(40);
+        answers.get(0).completeExceptionally(new KvorumException(ErrorCode.NO_LEADER));
+        time.runUntil(41);
+        assertThat(askedAt).containsExactly(33L, 40L);
     }
 
     @Test

@@ -2,6 +2,7 @@
 package org.kvorum.api.client.listener;
 
 import java.util.List;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.KeyEvent;
 import org.kvorum.api.client.KvorumException;
 import org.osgi.annotation.versioning.ConsumerType;
@@ -10,7 +11,7 @@ import org.osgi.annotation.versioning.ConsumerType;
  * Receives changes of keys in the order of their revisions, each revision once and in full, one call at a time. A slow
  * listener does not delay others; unread changes stay in the store.
  *
- * <p>If a listener throws, the exception is logged and the listener is not called again for that revision.
+ * <p>If {@link #changed} throws, the exception is logged and the listener is not called again for that revision.
  *
  * <p>A listener can also be registered as a service with {@link #KEY} or {@link #KEY_PREFIX}; then no call of
  * {@code watch} is needed. It receives the changes from one member. If that member becomes unavailable, another member
@@ -46,19 +47,32 @@ public interface WatchListener {
     void changed(long revision, List<KeyEvent> events);
 
     /**
-     * Called when a compaction removed revisions that were not reported yet. The watch continues without them; read the
-     * keys to learn their current state.
+     * Called when a compaction removed revisions that were not reported yet. If this method returns, the watch
+     * continues without them; read the keys to learn their current state. If it throws, as it does by default, the
+     * watch ends with {@link ErrorCode#COMPACTED}, so that no change is skipped unnoticed.
      *
      * @param fromRevision the first revision that may have been missed
      * @param nextRevision the revision at which the watch continues
      */
-    default void compacted(long fromRevision, long nextRevision) {}
+    default void compacted(long fromRevision, long nextRevision) {
+        throw new KvorumException(
+                ErrorCode.COMPACTED,
+                "the watch needs revision " + fromRevision + ", but the oldest one is " + nextRevision);
+    }
 
     /**
      * Called at most once, as the last call, if the watch ends without {@code close}: its client was closed, its member
-     * stopped, or the watch was rejected. The reason is also logged.
+     * stopped, the watch was rejected, its revisions were compacted, or the cluster was restored. By default, it logs a
+     * warning to the {@link System.Logger} {@code org.kvorum.client}, unless the client was closed.
      */
-    default void ended(KvorumException reason) {}
+    default void ended(KvorumException reason) {
+        if (reason.code() != ErrorCode.CLIENT_CLOSED && reason.code() != ErrorCode.STOPPED) {
+            System.getLogger("org.kvorum.client")
+                    .log(
+                            System.Logger.Level.WARNING,
+                            "the watch of " + getClass().getName() + " has ended: " + reason.getMessage());
+        }
+    }
 
     /** Returns the first revision to report to a listener that is a service; 0 to use {@link #START_REVISION}. */
     default long startRevision() {

@@ -5,6 +5,7 @@ import com.google.protobuf.ByteString;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.kvorum.api.client.Client;
 import org.kvorum.api.client.HeldLease;
 import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.client.rpc.ApiMethod;
@@ -27,7 +28,7 @@ import org.kvorum.proto.etcdserverpb.RangeResponse;
  */
 final class QueueEntry implements AutoCloseable {
     private final Invocation call;
-    private final KvorumClient services;
+    private final Client services;
     private final LockQueue queue;
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
     private final HeldLease lease;

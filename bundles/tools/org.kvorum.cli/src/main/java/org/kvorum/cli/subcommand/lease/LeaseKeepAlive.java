@@ -48,16 +48,19 @@ final class LeaseKeepAlive implements CommandHandler {
         try (renewals) {
             long asked = rpc.scheduler().nanos();
             var first = BlockingRpc.parse(
-                    LeaseKeepAliveResponse.parser(), client.await(renew(rpc, id, BlockingClient.PATIENT)));
+                    LeaseKeepAliveResponse.parser(),
+                    client.await(renew(rpc, id, CallOptions.within(BlockingClient.PATIENT))));
             call.show(LeaseGrantReply.of(first));
             if (call.values().is("once")) {
                 return 0;
             }
+            var ttl = Duration.ofSeconds(first.getTTL());
             var lease = new LeaseKeeper(
                     id,
-                    Duration.ofSeconds(first.getTTL()),
+                    ttl,
                     asked,
-                    time -> renew(rpc, id, time).thenAccept(renewals::send),
+                    time -> renew(rpc, id, LeaseKeeper.renewalOptions(ttl, time))
+                            .thenAccept(renewals::send),
                     () -> CompletableFuture.completedFuture(null),
                     rpc.scheduler());
             renewals.from(() -> {}, lease::abandon);
@@ -81,17 +84,14 @@ final class LeaseKeepAlive implements CommandHandler {
         return 0;
     }
 
-    private static CompletableFuture<Bytes> renew(RpcClient rpc, long id, Duration time) {
+    private static CompletableFuture<Bytes> renew(RpcClient rpc, long id, CallOptions options) {
         var request =
                 BlockingRpc.encode(LeaseKeepAliveRequest.newBuilder().setID(id).build());
-        return rpc.call(ApiMethod.LEASE_KEEP_ALIVE, request, CallOptions.within(time))
-                .thenApply(response -> {
-                    if (BlockingRpc.parse(LeaseKeepAliveResponse.parser(), response)
-                                    .getTTL()
-                            <= 0) {
-                        throw new KvorumException(ErrorCode.LEASE_NOT_FOUND);
-                    }
-                    return response;
-                });
+        return rpc.call(ApiMethod.LEASE_KEEP_ALIVE, request, options).thenApply(response -> {
+            if (BlockingRpc.parse(LeaseKeepAliveResponse.parser(), response).getTTL() <= 0) {
+                throw new KvorumException(ErrorCode.LEASE_NOT_FOUND);
+            }
+            return response;
+        });
     }
 }
