@@ -10,6 +10,8 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.client.net.ClientFramesTarget;
+import org.kvorum.client.recipe.InstanceTarget;
 import org.kvorum.http.http2.HpackTarget;
 import org.kvorum.rpc.gateway.JsonTarget;
 
@@ -19,25 +21,20 @@ public final class Fuzzer {
             (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
 
     /** The targets by their names, which are also the names of their files in {@code corpus}. */
-    static final Map<String, Supplier<FuzzTarget>> TARGETS = new TreeMap<>(Map.of(
-            "log",
-            LogTarget::new,
-            "database",
-            DatabaseTarget::new,
-            "peer",
-            PeerTarget::new,
-            "frames",
-            FramesTarget::new,
-            "hpack",
-            HpackTarget::new,
-            "websocket",
-            WebSocketTarget::new,
-            "pem",
-            PemTarget::new,
-            "grpc",
-            GrpcTarget::new,
-            "json",
-            JsonTarget::new));
+    static final Map<String, Supplier<FuzzTarget>> TARGETS = new TreeMap<>(Map.ofEntries(
+            Map.entry("log", LogTarget::new),
+            Map.entry("database", DatabaseTarget::new),
+            Map.entry("peer", PeerTarget::new),
+            Map.entry("frames", FramesTarget::new),
+            Map.entry("hpack", HpackTarget::new),
+            Map.entry("websocket", WebSocketTarget::new),
+            Map.entry("pem", PemTarget::new),
+            Map.entry("grpc", GrpcTarget::new),
+            Map.entry("json", JsonTarget::new),
+            Map.entry("client-frames", ClientFramesTarget::new),
+            Map.entry("client-responses", ResponsesTarget::new),
+            Map.entry("dns", DnsTarget::new),
+            Map.entry("instance", InstanceTarget::new)));
 
     /**
      * Jazzer allocates kilobytes for each comparison of strings that it observes. So the exact bound is checked after
