@@ -34,6 +34,7 @@ import picocli.CommandLine.HelpCommand;
             "  bench kubernetes --nodes 1000 --etcd /usr/bin/etcd",
             "  bench large --gigabytes 1,5 --engines bbolt --etcd /usr/bin/etcd --temp DIRECTORY-ON-DISK",
             "  bench engines --temp DIRECTORY-ON-DISK      the storage engines by themselves",
+            "  bench clients --endpoint http://127.0.0.1:2379      Kvorum's Java client and jetcd",
             "",
             "Reading the numbers: on a machine where other things run, throughput and latency are theirs as much as"
                     + " the server's; CPU per operation is the sound column. Each client has one request in flight: 1 client"
@@ -63,6 +64,7 @@ import picocli.CommandLine.HelpCommand;
             KubernetesCommand.class,
             LargeCommand.class,
             EnginesCommand.class,
+            ClientsCommand.class,
             HelpCommand.class
         })
 public final class Bench {

@@ -47,6 +47,27 @@ class BenchTest {
     }
 
     @Test
+    void comparesTheClientLibraries() throws Exception {
+        try (FakeEtcd server = new FakeEtcd()
+                .unary(Method.PUT.path(), request -> new byte[] {10, 0})
+                .unary(Method.RANGE.path(), request -> new byte[] {10, 0})
+                .streaming(Method.WATCH.path(), responses -> {
+                    // a header with revision 1, and "created"
+                    responses.onNext(new byte[] {10, 2, 24, 1, 24, 1});
+                    return FakeEtcd.silence(responses);
+                })) {
+            String endpoint = "http://127.0.0.1:" + server.start().address().getPort();
+
+            assertThat(run("clients", "--endpoint", endpoint, "--duration=1ms", "--watches=1", "--rounds=1"))
+                    .as(err::toString)
+                    .isZero();
+            assertThat(out.toString())
+                    .contains("| Kvorum | jetcd |")
+                    .containsPattern("heap per watch, bytes( \\| [-0-9,]+){2}");
+        }
+    }
+
+    @Test
     void anUnreachableServerIsReportedInOneLine() {
         assertThat(run("compare", "--kvorum", "/nowhere/kvorum")).isOne();
         assertThat(err.toString()).isEqualTo("bench: /nowhere/kvorum is no program" + System.lineSeparator());
