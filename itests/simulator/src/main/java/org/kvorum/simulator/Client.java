@@ -124,7 +124,7 @@ final class Client {
             new Exchange(put(0)).begin(member.get());
         } else if (dice.chance(0.02)) {
             aside(member.get());
-        } else if (!member.get().maintenance().alarms(0).isEmpty() && dice.chance(0.5)) {
+        } else if (!member.get().maintenance().alarms(0).isEmpty() && !scenario.hasApplications() && dice.chance(0.5)) {
             new Exchange(dice.chance(0.5) ? new Request.Delete(keys(), false) : compact()).begin(member.get());
         } else {
             new Exchange(request()).begin(member.get());

@@ -20,6 +20,7 @@ public final class Run {
     final Trace trace;
     final Clock clock;
     final SimTarget target;
+    final ClientApps applications = new ClientApps(this);
 
     /** All machines that the run has had. */
     final List<Machine> machines = new ArrayList<>();

@@ -89,6 +89,9 @@ public final class Scenario {
     /** Whether an operator makes the {@link BackupMistakes}. */
     static final Choice<Boolean> BACKUP_MISTAKES = chance("mistakes with the backup", 0);
 
+    /** The number of applications that use the Java client. See {@link #ofClient}. */
+    static final Choice<Integer> APPLICATIONS = oneOf("applications", 0);
+
     /** The quota; 0 for the default, which no run reaches. */
     static final Choice<Integer> QUOTA_BYTES = oneOf("quota bytes", 0, 0, 0, 0, 0, 0, 96 << 10, 400 << 10);
 
@@ -157,6 +160,7 @@ public final class Scenario {
             AUTO_REPAIR,
             BACKUP,
             BACKUP_MISTAKES,
+            APPLICATIONS,
             QUOTA_BYTES,
             LITTLE_MEMORY,
             SMALL_HEAP,
@@ -227,6 +231,33 @@ public final class Scenario {
                 .with(BACKUP, dice.oneOf(List.of(Backup.RELIABLE, Backup.FAULTY, Backup.FAULTY, Backup.LOCKED)))
                 .with(DATA, dice.chance(0.2) ? of(seed).get(DATA) : Data.SMALL)
                 .with(BACKUP_MISTAKES, dice.chance(0.4));
+    }
+
+    /**
+     * Returns the scenario of the seed for applications that use the Java client. One other client compacts. The clocks
+     * drift no more than a lease tolerates.
+     */
+    public static Scenario ofClient(long seed) {
+        var dice = new Dice(seed, "client");
+        var usual = dice.chance(0.1) ? ofRepair(seed) : of(seed).with(DISASTER, dice.oneOf(List.of(Disaster.values())));
+        var asks = new LinkedHashMap<Ask, Integer>();
+        asks.put(Ask.PUT, 3);
+        asks.put(Ask.COMPACT, dice.oneOf(List.of(0, 1, 3)));
+        return usual.with(APPLICATIONS, 3)
+                .with(CLIENTS, 1)
+                .with(WATCHERS, 0)
+                .with(USERS, false)
+                .with(ASKS, asks)
+                .with(THINK, Duration.ofSeconds(1))
+                .with(PROBE_INTERVAL, Duration.ofSeconds(5))
+                .with(DATA, Data.SMALL)
+                .with(SMALL_HEAP, false)
+                .with(FAULTY, Duration.ofSeconds(dice.between(10, 40)))
+                .with(CLOCK_DRIFT, Math.min(usual.get(CLOCK_DRIFT), 0.02));
+    }
+
+    boolean hasApplications() {
+        return get(APPLICATIONS) > 0;
     }
 
     boolean hasBackup() {

@@ -55,6 +55,9 @@ public final class Simulate implements Callable<Integer> {
             description = "Members back up to a faulty target, and random points in time are restored.")
     private boolean backup;
 
+    @Option(names = "--client", description = "Applications use the Java client, over connections with faults.")
+    private boolean client;
+
     private final Environment environment = new SystemEnvironment();
 
     private Simulate() {}
@@ -77,6 +80,9 @@ public final class Simulate implements Callable<Integer> {
     }
 
     private Scenario scenario(long number) {
+        if (client) {
+            return Scenario.ofClient(number);
+        }
         if (backup) {
             return Scenario.ofBackup(number);
         }
@@ -151,7 +157,7 @@ public final class Simulate implements Callable<Integer> {
             }
         }
         out.println("replay: itests/simulator/simulate" + (repair ? " --repair" : "") + (backup ? " --backup" : "")
-                + " --seed " + report.scenario().seed());
+                + (client ? " --client" : "") + " --seed " + report.scenario().seed());
         out.flush();
     }
 }

@@ -157,6 +157,7 @@ final class World {
         }
         clients.forEach(Client::start);
         watchers.forEach(Watching::start);
+        run.applications.start(this);
         freshness.start();
         if (scenario.hasBackup()) {
             restores.start();
@@ -193,6 +194,10 @@ final class World {
     /** Waits until all members and watchers have caught up, and checks the history. */
     private void end() {
         if (!run.isClean()) {
+            return;
+        }
+        if (scenario.hasApplications()) {
+            run.applications.finish();
             return;
         }
         clients.forEach(Client::stop);
@@ -311,7 +316,7 @@ final class World {
         if (source == null || !run.isClean()) {
             return this;
         }
-        perish();
+        perish(false);
         trace.count("restores");
         var heir = new World(run, generation + 1);
         heir.addInitialMembers("restored");
@@ -328,7 +333,7 @@ final class World {
         if (plan.isEmpty() || !run.isClean()) {
             return this;
         }
-        perish();
+        perish(true);
         trace.count("restores from the continuous backup");
         var heir = new World(run, generation + 1);
         heir.addInitialMembers("etcd-cluster");
@@ -363,7 +368,7 @@ final class World {
             least = survivor.member().orElseThrow().keys().revision();
             survivor.stop();
         }
-        perish();
+        perish(true);
         trace.count("forced clusters");
         var heir = new World(run, generation + 1);
         heir.reshaping.continueAfter(reshaping);
@@ -372,16 +377,18 @@ final class World {
         return heir;
     }
 
-    private void perish() {
+    private void perish(boolean keepsClusterId) {
         trace.add(() -> "the cluster is lost");
         machines.forEach(dice.chance(0.5) ? this::kill : this::crash);
         outside.kill();
+        run.applications.clusterLost(keepsClusterId);
         run.target.nextGeneration();
     }
 
     /** Starts the members. Their first state must be one that the lost cluster has had, at this revision or later. */
     private void inherit(World lost, long least) {
         long begun = run.clock.now();
+        run.applications.moveTo(this);
         startMembers();
         if (!goUntil(this::isConverged, HEALING_MAX)) {
             violation("convergence", "the members do not come together after the disaster: " + statuses());
@@ -396,6 +403,7 @@ final class World {
                 new Response.Ranged(first.revision(), first.kvs(), first.kvs().size()));
         lost.judge(List.of());
         startRevision = first.revision();
+        run.applications.restored();
         recorder = new HistoryRecorder(startRevision, first.kvs());
         startClients();
     }
@@ -406,7 +414,7 @@ final class World {
         goUntil(() -> false, duration);
     }
 
-    private boolean goUntil(BooleanSupplier condition, Duration timeout) {
+    boolean goUntil(BooleanSupplier condition, Duration timeout) {
         return run.isClean()
                 && run.simulation.runUntil(() -> afterStep() || condition.getAsBoolean(), timeout)
                 && run.isClean();
@@ -458,7 +466,7 @@ final class World {
         machines.forEach(machine -> invariants.hash(machine, revision));
     }
 
-    private boolean isConverged() {
+    boolean isConverged() {
         long applied = -1;
         for (var machine : machines) {
             var member = machine.member();
@@ -519,6 +527,10 @@ final class World {
     }
 
     private void judge(List<FinalState> ends) {
+        if (scenario.hasApplications()) {
+            // The history lacks their requests.
+            return;
+        }
         statusSource.testify(recorder, startRevision);
         // A leader with a fast clock ends a lease early.
         double drift = scenario.get(Scenario.CLOCK_DRIFT);
