@@ -96,6 +96,7 @@
 
     <felix.framework.version>7.0.5</felix.framework.version>
     <equinox.version>3.24.300</equinox.version>
+    <aries.rsa.version>1.16.1</aries.rsa.version>
     <felix.scr.version>2.2.18</felix.scr.version>
     <felix.configadmin.version>1.9.26</felix.configadmin.version>
     <felix.fileinstall.version>3.7.4</felix.fileinstall.version>
@@ -500,6 +501,27 @@
         <groupId>org.apache.felix</groupId>
         <artifactId>org.apache.felix.scr</artifactId>
         <version>${felix.scr.version}</version>
+      </dependency>
+      <!-- The JSON format of the Configurator, in the versions that Karaf has; then the API of Remote Service Admin. -->
+      <dependency>
+        <groupId>org.apache.felix</groupId>
+        <artifactId>org.apache.felix.cm.json</artifactId>
+        <version>1.0.8</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.felix</groupId>
+        <artifactId>org.apache.felix.converter</artifactId>
+        <version>1.0.14</version>
+      </dependency>
+      <dependency>
+        <groupId>org.apache.sling</groupId>
+        <artifactId>org.apache.sling.commons.johnzon</artifactId>
+        <version>1.2.16</version>
+      </dependency>
+      <dependency>
+        <groupId>org.osgi</groupId>
+        <artifactId>org.osgi.service.remoteserviceadmin</artifactId>
+        <version>1.1.0</version>
       </dependency>
       <dependency>
         <groupId>org.apache.felix</groupId>

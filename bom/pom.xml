@@ -211,6 +211,11 @@
       </dependency>
       <dependency>
         <groupId>org.kvorum</groupId>
+        <artifactId>org.kvorum.leader</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.kvorum</groupId>
         <artifactId>org.kvorum.lease</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -261,6 +266,11 @@
       </dependency>
       <dependency>
         <groupId>org.kvorum</groupId>
+        <artifactId>org.kvorum.remoteservices</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.kvorum</groupId>
         <artifactId>org.kvorum.repair</artifactId>
         <version>${project.version}</version>
       </dependency>
@@ -277,6 +287,11 @@
       <dependency>
         <groupId>org.kvorum</groupId>
         <artifactId>org.kvorum.settings</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>org.kvorum</groupId>
+        <artifactId>org.kvorum.sharedconfig</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

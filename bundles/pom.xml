@@ -70,6 +70,9 @@
     <module>testing/org.kvorum.env.sim</module>
     <module>parts/org.kvorum.config</module>
     <module>edge/org.kvorum.configadmin</module>
+    <module>features/org.kvorum.leader</module>
+    <module>features/org.kvorum.sharedconfig</module>
+    <module>features/org.kvorum.remoteservices</module>
     <module>edge/org.kvorum.console</module>
     <module>tools/org.kvorum.shell</module>
     <module>parts/org.kvorum.logging</module>

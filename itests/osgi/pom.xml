@@ -144,6 +144,43 @@
         <artifactId>maven-dependency-plugin</artifactId>
         <executions>
           <execution>
+            <id>aries</id>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <phase>generate-test-resources</phase>
+            <configuration>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>org.apache.aries.rsa</groupId>
+                  <artifactId>org.apache.aries.rsa.spi</artifactId>
+                  <version>${aries.rsa.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.aries.rsa</groupId>
+                  <artifactId>org.apache.aries.rsa.core</artifactId>
+                  <version>${aries.rsa.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.aries.rsa</groupId>
+                  <artifactId>org.apache.aries.rsa.topology-manager</artifactId>
+                  <version>${aries.rsa.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.aries.rsa.provider</groupId>
+                  <artifactId>org.apache.aries.rsa.provider.tcp</artifactId>
+                  <version>${aries.rsa.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.osgi</groupId>
+                  <artifactId>org.osgi.service.event</artifactId>
+                  <version>1.4.1</version>
+                </artifactItem>
+              </artifactItems>
+              <outputDirectory>${project.build.directory}/aries</outputDirectory>
+            </configuration>
+          </execution>
+          <execution>
             <id>equinox</id>
             <goals>
               <goal>copy</goal>

@@ -12,9 +12,13 @@
   <artifactId>org.kvorum.itests.support</artifactId>
 
   <name>org.kvorum.itests.support</name>
-  <description>What several of the tests need to set a member up: free ports, a name server. A library for tests, no bundle.</description>
+  <description>What several of the tests need to set a member up: free ports, a name server, a proxy. A library for tests, no bundle.</description>
 
   <dependencies>
+    <dependency>
+      <groupId>org.kvorum</groupId>
+      <artifactId>org.kvorum.frames</artifactId>
+    </dependency>
     <dependency>
       <groupId>dnsjava</groupId>
       <artifactId>dnsjava</artifactId>

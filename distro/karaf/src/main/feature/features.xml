@@ -92,6 +92,25 @@
     <bundle>mvn:org.kvorum/org.kvorum.text/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.tls/${project.version}</bundle>
   </feature>
+  <feature name="kvorum-leader" version="${project.version}" description="Cluster singletons, and the live frameworks">
+    <feature version="${project.version}">kvorum-client</feature>
+    <bundle>mvn:org.kvorum/org.kvorum.leader/${project.version}</bundle>
+  </feature>
+  <feature name="kvorum-sharedconfig" version="${project.version}" description="Configurations from keys">
+    <feature version="${project.version}">kvorum-client</feature>
+    <bundle dependency="true">mvn:org.apache.felix/org.apache.felix.cm.json/1.0.8</bundle>
+    <bundle dependency="true">mvn:org.apache.felix/org.apache.felix.converter/1.0.14</bundle>
+    <bundle dependency="true">mvn:org.apache.sling/org.apache.sling.commons.johnzon/1.2.16</bundle>
+    <bundle>mvn:org.kvorum/org.kvorum.sharedconfig/${project.version}</bundle>
+  </feature>
+  <feature name="kvorum-remoteservices" version="${project.version}" description="Discovery for Remote Service Admin">
+    <feature version="${project.version}">kvorum-client</feature>
+    <bundle dependency="true">mvn:org.apache.felix/org.apache.felix.cm.json/1.0.8</bundle>
+    <bundle dependency="true">mvn:org.apache.felix/org.apache.felix.converter/1.0.14</bundle>
+    <bundle dependency="true">mvn:org.apache.sling/org.apache.sling.commons.johnzon/1.2.16</bundle>
+    <bundle dependency="true">mvn:org.osgi/org.osgi.service.remoteserviceadmin/1.1.0</bundle>
+    <bundle>mvn:org.kvorum/org.kvorum.remoteservices/${project.version}</bundle>
+  </feature>
   <feature name="kvorum-boringssl" version="${project.version}" description="Faster TLS, only for Linux on x86-64">
     <!-- Elsewhere the fragment does not attach, and Karaf would refresh Netty at each later installation. -->
     <bundle>mvn:io.netty/netty-tcnative-boringssl-static/2.0.86.Final/jar/linux-x86_64</bundle>

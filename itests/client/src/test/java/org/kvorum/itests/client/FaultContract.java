@@ -48,6 +48,7 @@ import org.kvorum.client.recipe.Election;
 import org.kvorum.client.recipe.PrefixCache;
 import org.kvorum.client.recipe.ServiceDiscovery;
 import org.kvorum.itests.support.FreePorts;
+import org.kvorum.itests.support.Relay;
 
 /**
  * After a fault, the client works again, holds nothing that was abandoned, and lets nothing slow block the rest. Each
@@ -95,7 +96,7 @@ abstract class FaultContract {
     }
 
     private Relay relay() throws IOException {
-        return closing(new Relay(server));
+        return closing(new Relay(server.url()));
     }
 
     private static KvorumClient.Builder builder(String... endpoints) {
@@ -149,7 +150,7 @@ abstract class FaultContract {
         await(() -> discovery.addresses().size() == 3);
         relay.cut();
         var restored = closing(Server.restored(isEtcd(), directory.resolve("restored"), snapshot));
-        relay.leadTo(restored);
+        relay.leadTo(restored.url());
         relay.heal();
 
         lock.lost().get();
@@ -236,7 +237,7 @@ abstract class FaultContract {
         int port = FreePorts.of("127.0.0.11", 1)[0];
         var members = new ArrayList<Relay>();
         for (var address : List.of("127.0.0.11", "127.0.0.12", "127.0.0.13")) {
-            members.add(closing(new Relay(server, address, port)));
+            members.add(closing(new Relay(server.url(), address, port)));
         }
         // The name is in src/test/hosts.
         var far = connect("members.test:" + port);
@@ -263,7 +264,7 @@ abstract class FaultContract {
                 "http://127.0.0.1:PORT",
                 "advertise-client-urls",
                 "http://member.invalid:2379"));
-        var relay = closing(new Relay(hidden));
+        var relay = closing(new Relay(hidden.url()));
         var far = closing(
                 builder(relay.url()).syncEndpoints(Duration.ofMillis(20)).connect());
         await(() -> relay.calls() > 10);

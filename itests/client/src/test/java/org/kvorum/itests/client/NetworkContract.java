@@ -46,6 +46,7 @@ import org.kvorum.client.rpc.Credentials;
 import org.kvorum.client.rpc.RpcClient;
 import org.kvorum.client.rpc.Scheduler;
 import org.kvorum.client.spi.ClientRuntime;
+import org.kvorum.itests.support.Relay;
 import org.kvorum.tls.TestCertificates;
 import org.kvorum.tls.TlsFiles;
 
@@ -78,7 +79,7 @@ abstract class NetworkContract extends ClientContract {
 
     @Test
     void aWriteWithALostAnswerIsUnknownAndNotRepeated() throws Exception {
-        try (var relay = new Relay(server);
+        try (var relay = new Relay(server.url());
                 var far = patient(relay.url()).connect()) {
             far.keyValue().get(p).join();
             relay.loseAnswers();
@@ -102,7 +103,7 @@ abstract class NetworkContract extends ClientContract {
 
     @Test
     void aLockWithALostAnswerIsStillTaken() throws Exception {
-        try (var relay = new Relay(server);
+        try (var relay = new Relay(server.url());
                 var far = patient(relay.url()).connect()) {
             var lease = far.leases().hold(TTL).join();
             relay.loseAnswers();
@@ -117,8 +118,8 @@ abstract class NetworkContract extends ClientContract {
 
     @Test
     void leavesAMemberThatIsSilent() throws Exception {
-        try (var one = new Relay(server);
-                var two = new Relay(server)) {
+        try (var one = new Relay(server.url());
+                var two = new Relay(server.url())) {
             two.cut();
             try (var far = patient(one.url(), two.url(), "127.0.0.1:1").connect()) {
                 var lease = far.leases().hold(Duration.ofSeconds(12)).join();
@@ -136,7 +137,7 @@ abstract class NetworkContract extends ClientContract {
 
     @Test
     void watchesAndCachesContinueAfterABreak() throws Exception {
-        try (var relay = new Relay(server);
+        try (var relay = new Relay(server.url());
                 var far = patient(relay.url()).connect()) {
             var changes = new Heard();
             PrefixCache.open(far, p, changes).join();
@@ -158,7 +159,7 @@ abstract class NetworkContract extends ClientContract {
 
     @Test
     void aLeaseIsReportedLostAndARegistrationComesBack() throws Exception {
-        try (var relay = new Relay(server);
+        try (var relay = new Relay(server.url());
                 var far = patient(relay.url()).connect()) {
             var lock = far.locks()
                     .lock(LockRequest.of(p + "l").ttl(Duration.ofSeconds(4)))
@@ -176,10 +177,10 @@ abstract class NetworkContract extends ClientContract {
     @Test
     void aWatchEndsAtAnotherCluster(@TempDir Path directory) throws Exception {
         try (var other = new Server(isEtcd(), directory, "http://127.0.0.1:PORT");
-                var relay = new Relay(server);
+                var relay = new Relay(server.url());
                 var far = patient(relay.url()).connect()) {
             far.watch().watch(WatchRequest.prefix(p), heard).created().join();
-            relay.leadTo(other);
+            relay.leadTo(other.url());
             relay.cut();
             relay.heal();
             assertThat(heard.next()).contains("another cluster");
@@ -211,7 +212,7 @@ abstract class NetworkContract extends ClientContract {
 
     @Test
     void aWriteThatWasGivenUpIsNotSentLater() throws Exception {
-        try (var relay = new Relay(server);
+        try (var relay = new Relay(server.url());
                 var far = patient(relay.url()).connect()) {
             relay.cut();
             far.keyValue().put(p + "cancelled", "v").cancel(false);
@@ -229,7 +230,7 @@ abstract class NetworkContract extends ClientContract {
 
     @Test
     void learnsTheEndpointsFromTheCluster() throws Exception {
-        try (var relay = new Relay(server);
+        try (var relay = new Relay(server.url());
                 var far = patient(relay.url())
                         .syncEndpoints(Duration.ofMillis(50))
                         .timeout(SHORT)
@@ -402,7 +403,7 @@ abstract class NetworkContract extends ClientContract {
     @Test
     void logsInAgainAfterARestore(@TempDir Path directory) throws Exception {
         try (var guarded = new Server(isEtcd(), directory, "http://127.0.0.1:PORT");
-                var relay = new Relay(guarded);
+                var relay = new Relay(guarded.url());
                 var early = patient(guarded.url()).user("root", "secret").connect();
                 var root = patient(relay.url()).user("root", "secret").connect()) {
             enableAuthentication(guarded);
@@ -418,7 +419,7 @@ abstract class NetworkContract extends ClientContract {
             assertThat(root.keyValue().get(p).join()).isPresent();
 
             try (var restored = Server.restored(isEtcd(), directory.resolve("restored"), snapshot)) {
-                relay.leadTo(restored);
+                relay.leadTo(restored.url());
                 relay.cut();
                 relay.heal();
                 assertThat(root.keyValue().get(p).get()).isEmpty();

@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.client.Get;
+import org.kvorum.itests.support.Relay;
 
 /**
  * Injects faults for {@code -Dkvorum.soak.seconds} between a server and a {@link SoakClient}, which has its own JVM.
@@ -43,9 +44,9 @@ final class SoakTest {
     @Timeout(value = 1, unit = TimeUnit.DAYS)
     void endsAsItBegan(@TempDir Path directory) throws Exception {
         try (var server = new Server(false, directory, "http://127.0.0.1:PORT");
-                var one = new Relay(server);
-                var two = new Relay(server);
-                var three = new Relay(server)) {
+                var one = new Relay(server.url());
+                var two = new Relay(server.url());
+                var three = new Relay(server.url())) {
             var relays = List.of(one, two, three);
             var client = ClientJvm.command(
                             List.of("-Xmx64m", "-XX:MarkSweepDeadRatio=0"),

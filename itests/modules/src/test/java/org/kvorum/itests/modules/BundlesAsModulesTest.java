@@ -25,8 +25,14 @@ class BundlesAsModulesTest {
      * The bundles with only tests, and those that only work in a framework, because they need libraries that are not
      * modules.
      */
-    private static final Set<String> NO_MODULES =
-            Set.of("org.kvorum.arch", "org.kvorum.configadmin", "org.kvorum.health", "org.kvorum.shell");
+    private static final Set<String> NO_MODULES = Set.of(
+            "org.kvorum.arch",
+            "org.kvorum.configadmin",
+            "org.kvorum.health",
+            "org.kvorum.leader",
+            "org.kvorum.remoteservices",
+            "org.kvorum.sharedconfig",
+            "org.kvorum.shell");
 
     /** Bundles must offer these to frameworks and to ServiceLoader. */
     private static final Set<String> CHOSEN_BY_NAME = Set.of(

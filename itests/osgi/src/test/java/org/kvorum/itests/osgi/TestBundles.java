@@ -49,6 +49,14 @@ final class TestBundles {
                 builder.addClasspath(Distribution.bundle("org.kvorum." + api).toFile());
             }
             builder.addClasspath(Distribution.bundle("org.kvorum.bytes").toFile());
+            builder.addClasspath(
+                    Distribution.bundle("org.osgi.service.component").toFile());
+            builder.addClasspath(Path.of(Constants.class
+                            .getProtectionDomain()
+                            .getCodeSource()
+                            .getLocation()
+                            .toURI())
+                    .toFile());
             builder.setProperty(Constants.BUNDLE_SYMBOLICNAME, symbolicName);
             builder.setProperty(Constants.IMPORT_PACKAGE, "org.jspecify.annotations;resolution:=optional,*");
             instructions.forEach(builder::setProperty);

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.itests.client;
+package org.kvorum.itests.support;
 
 import java.io.BufferedInputStream;
 import java.io.DataInputStream;
@@ -20,7 +20,7 @@ import org.kvorum.frames.Frames;
 import org.kvorum.frames.Http2Error;
 
 /** A proxy for HTTP/2 without TLS that injects faults. Thread-safe. */
-final class Relay implements AutoCloseable {
+public final class Relay implements AutoCloseable {
     private final ServerSocket listener = new ServerSocket();
     private final Set<Link> links = ConcurrentHashMap.newKeySet();
     private final AtomicInteger accepted = new AtomicInteger();
@@ -37,12 +37,12 @@ final class Relay implements AutoCloseable {
     private volatile long bytesPerSecond;
     private volatile int streamsMax;
 
-    Relay(Server server) throws IOException {
-        this(server, "127.0.0.1", 0);
+    public Relay(String serverUrl) throws IOException {
+        this(serverUrl, "127.0.0.1", 0);
     }
 
-    Relay(Server server, String host, int ownPort) throws IOException {
-        leadTo(server);
+    public Relay(String serverUrl, String host, int ownPort) throws IOException {
+        leadTo(serverUrl);
         // A slow link must slow down the sender, and not hide its data in a large buffer.
         listener.setReceiveBufferSize(1 << 17);
         listener.bind(new InetSocketAddress(host, ownPort));
@@ -57,53 +57,53 @@ final class Relay implements AutoCloseable {
         });
     }
 
-    String url() {
+    public String url() {
         return "http://" + listener.getInetAddress().getHostAddress() + ":" + listener.getLocalPort();
     }
 
-    void leadTo(Server server) {
-        port = Integer.parseInt(server.url().substring(server.url().lastIndexOf(':') + 1));
+    public void leadTo(String serverUrl) {
+        port = Integer.parseInt(serverUrl.substring(serverUrl.lastIndexOf(':') + 1));
     }
 
     /** Drops all that the server sends. */
-    void loseAnswers() {
+    public void loseAnswers() {
         deaf = true;
     }
 
     /** Closes all connections, and new ones too. */
-    void cut() {
+    public void cut() {
         refusing = true;
         links.forEach(Link::close);
     }
 
     /** Makes the open connections half-open, as a NAT that forgets them: nothing passes again, not even their end. */
-    void forget() {
+    public void forget() {
         links.forEach(link -> link.silent = true);
     }
 
     /** Makes all connections half-open, and new ones too. */
-    void freeze() {
+    public void freeze() {
         frozen = true;
         forget();
     }
 
     /** Limits the rate from the clients to the server. */
-    void throttle(long rate) {
+    public void throttle(long rate) {
         bytesPerSecond = rate;
     }
 
     /** Announces a limit of concurrent streams on new connections, and rejects further streams, as nginx does. */
-    void limitStreams(int limit) {
+    public void limitStreams(int limit) {
         streamsMax = limit;
     }
 
     /** Sends GOAWAY on all connections. Their streams continue, and later ones are ignored. */
-    void goAway() {
+    public void goAway() {
         links.forEach(Link::goAway);
     }
 
     /** Ends all faults for new connections. */
-    void heal() {
+    public void heal() {
         deaf = false;
         frozen = false;
         bytesPerSecond = 0;
@@ -112,22 +112,22 @@ final class Relay implements AutoCloseable {
     }
 
     /** Returns the number of connections that their client has not closed. */
-    int connections() {
+    public int connections() {
         return links.size();
     }
 
     /** Returns the number of all connections so far. */
-    int accepted() {
+    public int accepted() {
         return accepted.get();
     }
 
     /** Returns the number of calls that have reached the server. */
-    int calls() {
+    public int calls() {
         return calls.get();
     }
 
     /** Returns the number of calls that were above the limit of streams. */
-    int excessCalls() {
+    public int excessCalls() {
         return excessCalls.get();
     }
 

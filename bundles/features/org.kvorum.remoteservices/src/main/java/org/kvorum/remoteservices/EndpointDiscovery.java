@@ -1,0 +1,129 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.remoteservices;
+
+import java.io.IOException;
+import java.io.StringReader;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import org.apache.felix.cm.json.Configurations;
+import org.kvorum.api.client.Client;
+import org.kvorum.api.client.KvEntry;
+import org.kvorum.client.recipe.RecipeSupervisor;
+import org.kvorum.client.rpc.SerialExecutor;
+import org.kvorum.client.spi.ClientRuntime;
+import org.osgi.annotation.bundle.Capability;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.Constants;
+import org.osgi.framework.FrameworkUtil;
+import org.osgi.framework.ServiceRegistration;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.metatype.annotations.AttributeDefinition;
+import org.osgi.service.metatype.annotations.Designate;
+import org.osgi.service.metatype.annotations.ObjectClassDefinition;
+import org.osgi.service.remoteserviceadmin.EndpointDescription;
+import org.osgi.service.remoteserviceadmin.EndpointEventListener;
+import org.osgi.service.remoteserviceadmin.RemoteConstants;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Publishes the endpoints of this framework as keys, and reports those of other frameworks. */
+@Component(
+        name = "org.kvorum.remoteservices",
+        service = {},
+        configurationPolicy = ConfigurationPolicy.REQUIRE)
+@Designate(ocd = EndpointDiscovery.Config.class)
+@Capability(
+        namespace = "osgi.remoteserviceadmin.discovery",
+        version = "1.1.0",
+        attribute = "protocols:List<String>=etcd")
+public final class EndpointDiscovery {
+    private static final Logger LOG = LoggerFactory.getLogger(EndpointDiscovery.class);
+
+    private final String frameworkId;
+    private final EndpointPublisher publisher;
+    private final EndpointNotifier notifier;
+    private final ServiceRegistration<?> registration;
+    private final RecipeSupervisor<?> cache;
+
+    /** The result of decoding each key. Only the listener of the cache uses it. */
+    private Map<KvEntry, Optional<EndpointDescription>> decoded = Map.of();
+
+    /** The properties of the configuration. */
+    @ObjectClassDefinition(name = "Kvorum discovery for Remote Services")
+    public @interface Config {
+        @AttributeDefinition(
+                description = "The prefix of the keys; whoever can write there offers services to this framework")
+        String prefix() default "osgi/endpoints/";
+
+        @AttributeDefinition(min = "1", description = "How many seconds the endpoints of a crashed framework stay")
+        int ttl() default 10;
+    }
+
+    /** Starts to publish and to watch. */
+    @Activate
+    public EndpointDiscovery(BundleContext context, Config config, @Reference(name = "client") Client client) {
+        if (config.prefix().isEmpty() || config.ttl() < 1) {
+            throw new IllegalArgumentException(
+                    "org.kvorum.remoteservices needs a prefix, and a ttl of at least 1 second");
+        }
+        this.frameworkId = context.getProperty(Constants.FRAMEWORK_UUID);
+        this.publisher =
+                new EndpointPublisher(client, config.prefix() + frameworkId + "/", Duration.ofSeconds(config.ttl()));
+        this.notifier = new EndpointNotifier(
+                context, new SerialExecutor(ClientRuntime.of(client).scheduler().listeners()));
+        context.addBundleListener(publisher);
+        var scope = "(" + RemoteConstants.ENDPOINT_FRAMEWORK_UUID + "=" + frameworkId + ")";
+        this.registration = context.registerService(
+                EndpointEventListener.class,
+                publisher,
+                FrameworkUtil.asDictionary(Map.of(EndpointEventListener.ENDPOINT_LISTENER_SCOPE, scope)));
+        this.cache = RecipeSupervisor.follow(client, config.prefix(), this::changed, error -> LOG.atWarn()
+                .addKeyValue("error", error.getMessage())
+                .log("cannot read the remote endpoints; retrying"));
+    }
+
+    private void changed(List<KvEntry> entries) {
+        var now = new LinkedHashMap<KvEntry, Optional<EndpointDescription>>();
+        // A restarted framework may export an endpoint ID again before its old key has expired. The newer key counts.
+        entries.stream()
+                .sorted(Comparator.comparingLong(KvEntry::modRevision))
+                .forEach(entry -> now.put(entry, decoded.containsKey(entry) ? decoded.get(entry) : decode(entry)));
+        decoded = now;
+        var endpoints = new LinkedHashMap<String, EndpointDescription>();
+        now.values().forEach(found -> found.ifPresent(endpoint -> endpoints.put(endpoint.getId(), endpoint)));
+        endpoints.values().removeIf(endpoint -> frameworkId.equals(endpoint.getFrameworkUUID()));
+        notifier.update(endpoints);
+    }
+
+    private static Optional<EndpointDescription> decode(KvEntry entry) {
+        try {
+            return Optional.of(new EndpointDescription(Configurations.buildReader()
+                    .withIdentifier(entry.keyText())
+                    .build(new StringReader(entry.text()))
+                    .readConfiguration()));
+        } catch (IOException | RuntimeException | StackOverflowError e) {
+            LOG.atWarn()
+                    .addKeyValue("key", entry.keyText())
+                    .addKeyValue("error", e.toString())
+                    .log("ignored an invalid endpoint");
+            return Optional.empty();
+        }
+    }
+
+    @Deactivate
+    void close(BundleContext context) {
+        registration.unregister();
+        context.removeBundleListener(publisher);
+        publisher.close();
+        cache.close();
+        notifier.close();
+    }
+}

@@ -1,0 +1,300 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.sharedconfig;
+
+import java.io.IOException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Collections;
+import java.util.Dictionary;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.client.Client;
+import org.kvorum.api.client.ErrorCode;
+import org.kvorum.api.client.Get;
+import org.kvorum.api.client.KvEntry;
+import org.kvorum.api.client.KvorumException;
+import org.kvorum.client.recipe.RecipeSupervisor;
+import org.kvorum.client.rpc.SerialExecutor;
+import org.kvorum.client.spi.ClientRuntime;
+import org.osgi.framework.BundleContext;
+import org.osgi.framework.FrameworkUtil;
+import org.osgi.framework.InvalidSyntaxException;
+import org.osgi.framework.ServiceRegistration;
+import org.osgi.service.cm.Configuration;
+import org.osgi.service.cm.ConfigurationAdmin;
+import org.osgi.service.cm.ConfigurationListener;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.ConfigurationPolicy;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.metatype.annotations.AttributeDefinition;
+import org.osgi.service.metatype.annotations.Designate;
+import org.osgi.service.metatype.annotations.ObjectClassDefinition;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * One subscription: makes the configurations of this framework follow the keys below a prefix. It changes and deletes
+ * only configurations that it has created. They stay when the subscription or the cluster is gone.
+ */
+@Component(
+        name = SharedConfigurations.PID,
+        service = {},
+        configurationPolicy = ConfigurationPolicy.REQUIRE)
+@Designate(ocd = SharedConfigurations.Config.class, factory = true)
+public final class SharedConfigurations {
+    static final String PID = "org.kvorum.sharedconfig";
+
+    private static final Logger LOG = LoggerFactory.getLogger(SharedConfigurations.class);
+    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+
+    /** Private properties: the prefix of the subscription, and a key that has defined the configuration. */
+    private static final String OWNER = ".kvorum.prefix", KEY = ".kvorum.key", CREATED = ".kvorum.create.revision";
+
+    private static final String ALL = "*";
+
+    private final Client client;
+    private final ClientRuntime runtime;
+    private final ConfigurationAdmin admin;
+    private final ConfigurationKeys keys;
+    private final RecipeSupervisor<?> cache;
+    private final ServiceRegistration<?> localChanges;
+    private final AtomicBoolean scheduled = new AtomicBoolean();
+
+    /** The keys; {@code null} until they were read. */
+    private volatile @Nullable List<KvEntry> entries;
+
+    private volatile boolean closed;
+
+    /** Applies the keys. The fields below belong to it. */
+    private final Executor serial;
+
+    private Map<String, String> reported = Map.of();
+
+    private Set<Long> knownInvalid = Set.of();
+    private @Nullable Set<String> knownKeys;
+
+    /** The PIDs whose deleted keys are not applied yet, with the invalid revisions that hold them back. */
+    private final Map<String, Set<Long>> held = new HashMap<>();
+
+    /** The properties of a subscription. */
+    @ObjectClassDefinition(name = "Kvorum shared configuration")
+    public @interface Config {
+        @AttributeDefinition(description = "The prefix of the keys; whoever can write there configures this framework")
+        String prefix() default "";
+
+        @AttributeDefinition(
+                description = "The PIDs and factory PIDs that may be configured; * at the end matches any rest")
+        String[] pids() default {};
+
+        @AttributeDefinition(required = false, description = "The groups whose overrides apply; a later one wins")
+        String[] groups() default {};
+
+        @AttributeDefinition(
+                required = false,
+                description = "The node whose overrides apply; by default, the name of the member")
+        String node() default "";
+    }
+
+    /** Starts to follow the keys. */
+    @Activate
+    public SharedConfigurations(
+            BundleContext context,
+            Config config,
+            @Reference(name = "client") Client client,
+            @Reference(name = "admin") ConfigurationAdmin admin) {
+        var node = config.node().isEmpty()
+                ? Objects.requireNonNullElse(context.getProperty("kvorum.config.name"), "")
+                : config.node();
+        this.keys = new ConfigurationKeys(config.prefix(), split(config.pids()), split(config.groups()), node);
+        if (!keys.prefix().endsWith("/") || keys.allowed().isEmpty()) {
+            throw new IllegalArgumentException(PID + " needs a prefix that ends with a slash, and the allow list pids");
+        }
+        this.client = client;
+        this.admin = admin;
+        this.runtime = ClientRuntime.of(client);
+        this.serial = new SerialExecutor(runtime.scheduler().listeners());
+        // A local edit is reverted, and the deletion of a local configuration makes room for the shared one.
+        ConfigurationListener listener = event -> {
+            if (keys.allows(event.getPid())) {
+                schedule();
+            }
+        };
+        this.localChanges = context.registerService(ConfigurationListener.class, listener, null);
+        this.cache = RecipeSupervisor.follow(
+                client,
+                keys.prefix(),
+                now -> {
+                    entries = now;
+                    schedule();
+                },
+                error -> LOG.atWarn()
+                        .addKeyValue("prefix", keys.prefix())
+                        .addKeyValue("error", error.getMessage())
+                        .log("cannot read the shared configurations; keeping the last ones"));
+    }
+
+    /** A {@code .cfg} file has only strings, so a list may be separated by commas. */
+    private static List<String> split(String @Nullable [] values) {
+        return Stream.ofNullable(values)
+                .flatMap(Stream::of)
+                .flatMap(value -> Stream.of(value.split(",", -1)))
+                .map(String::strip)
+                .filter(value -> !value.isEmpty())
+                .toList();
+    }
+
+    private void schedule() {
+        if (!scheduled.getAndSet(true)) {
+            serial.execute(() -> {
+                scheduled.set(false);
+                var now = entries;
+                if (now != null && !closed) {
+                    apply(now);
+                }
+            });
+        }
+    }
+
+    private void apply(List<KvEntry> now) {
+        var desired = keys.read(now);
+        holdBack(desired, now);
+        var problems = new TreeMap<>(desired.problems());
+        try {
+            var existing = new HashMap<String, Configuration>();
+            Stream.ofNullable(admin.listConfigurations(null))
+                    .flatMap(Stream::of)
+                    .forEach(each -> existing.put(each.getPid(), each));
+            var obsolete = obsolete(existing.values(), desired, problems);
+            for (var wanted : desired.configurations().entrySet()) {
+                var old = existing.get(wanted.getKey());
+                if (old != null && !isOwn(old)) {
+                    problems.put(
+                            wanted.getKey(),
+                            "a local configuration has this PID, and is kept; delete it to use the shared one");
+                } else if (!held.containsKey(wanted.getKey())) {
+                    update(wanted.getKey(), wanted.getValue());
+                }
+            }
+            for (var old : obsolete) {
+                var pid = old.getPid();
+                old.delete();
+                LOG.atInfo().addKeyValue("pid", pid).log("deleted a shared configuration");
+            }
+        } catch (IOException | InvalidSyntaxException | RuntimeException e) {
+            problems.put(keys.prefix(), "retrying after " + e);
+            if (runtime.closed().isEmpty()) {
+                runtime.schedule(RETRY_DELAY, this::schedule);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+        problems.forEach((name, problem) -> {
+            if (!problem.equals(reported.get(name)) && !closed) {
+                LOG.atWarn()
+                        .addKeyValue("name", name)
+                        .addKeyValue("reason", problem)
+                        .log("a shared configuration is not applied");
+            }
+        });
+        reported = problems;
+    }
+
+    /**
+     * A deletion has no key that shows its revision. So if a key has disappeared while an invalid one has appeared,
+     * they count as one transaction. At the first pass, that applies to every missing key.
+     */
+    private void holdBack(ConfigurationKeys.Desired desired, List<KvEntry> now) {
+        var fresh = new HashSet<>(desired.invalidRevisions());
+        fresh.removeAll(knownInvalid);
+        knownInvalid = desired.invalidRevisions();
+        var present = now.stream().map(KvEntry::keyText).collect(Collectors.toSet());
+        for (var key : Objects.requireNonNullElseGet(knownKeys, () -> Set.of(keys.prefix() + ALL))) {
+            if (!present.contains(key)) {
+                held.computeIfAbsent(key.substring(key.lastIndexOf('/') + 1), pid -> new HashSet<>())
+                        .addAll(fresh);
+            }
+        }
+        knownKeys = present;
+        held.values().removeIf(revisions -> Collections.disjoint(revisions, knownInvalid));
+    }
+
+    private boolean isOwn(Configuration configuration) {
+        var properties = configuration.getProperties();
+        return properties != null && keys.prefix().equals(properties.get(OWNER));
+    }
+
+    private List<Configuration> obsolete(
+            Collection<Configuration> existing, ConfigurationKeys.Desired desired, Map<String, String> problems)
+            throws InterruptedException {
+        var obsolete = new ArrayList<Configuration>();
+        for (var old : existing) {
+            var pid = old.getPid();
+            if (keys.allows(pid)
+                    && isOwn(old)
+                    && !desired.configurations().containsKey(pid)
+                    && !desired.blocked().contains(pid)
+                    && !held.containsKey(pid)
+                    && !held.containsKey(ALL)) {
+                if (wasDeleted(old.getProperties())) {
+                    obsolete.add(old);
+                } else {
+                    problems.put(
+                            pid,
+                            "this cluster never had its key, so the configuration is kept; delete it locally if it is obsolete");
+                }
+            }
+        }
+        return obsolete;
+    }
+
+    /** A key is also missing in an empty, restored or wrong cluster. But there it is missing in the history too. */
+    private boolean wasDeleted(Dictionary<String, Object> properties) throws InterruptedException {
+        long created = Long.parseLong(String.valueOf(properties.get(CREATED)));
+        try {
+            return client.sync()
+                    .get(Get.key(String.valueOf(properties.get(KEY))).keysOnly().at(created))
+                    .first()
+                    .filter(entry -> entry.createRevision() == created)
+                    .isPresent();
+        } catch (KvorumException e) {
+            if (e.code() != ErrorCode.COMPACTED && e.code() != ErrorCode.FUTURE_REVISION) {
+                throw e;
+            }
+            return e.code() == ErrorCode.COMPACTED;
+        }
+    }
+
+    private void update(String pid, ConfigurationKeys.Definition definition) throws IOException {
+        var properties = new HashMap<>(definition.properties());
+        properties.put(OWNER, keys.prefix());
+        properties.put(KEY, definition.source().keyText());
+        properties.put(CREATED, definition.source().createRevision());
+        int tilde = pid.indexOf('~');
+        var configuration = tilde < 0
+                ? admin.getConfiguration(pid, "?")
+                : admin.getFactoryConfiguration(pid.substring(0, tilde), pid.substring(tilde + 1), "?");
+        if (configuration.updateIfDifferent(FrameworkUtil.asDictionary(properties))) {
+            LOG.atInfo().addKeyValue("pid", pid).log("applied a shared configuration");
+        }
+    }
+
+    @Deactivate
+    void close() {
+        closed = true;
+        localChanges.unregister();
+        cache.close();
+    }
+}

@@ -1,0 +1,461 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.itests.osgi;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.etcd.jetcd.op.Op;
+import io.etcd.jetcd.options.DeleteOption;
+import io.etcd.jetcd.options.PutOption;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Proxy;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.time.Instant;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.Deque;
+import java.util.Dictionary;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Queue;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.kvorum.itests.osgi.brought.singleton.NightlyJob;
+import org.kvorum.itests.support.FreePorts;
+import org.kvorum.itests.support.Relay;
+import org.osgi.framework.FrameworkUtil;
+
+/**
+ * The features of docs/extend/cluster-services.md in two frameworks. With Kvorum, the first one has the member; with
+ * etcd, both are clients. The second one can be cut off.
+ */
+final class ClusterServicesTest {
+    private static final String CLIENT =
+            "org.kvorum.(api.client|bytes|client|command|concurrent|frames|text|tls|logging)|slf4j.api|org.apache.felix.scr|org.osgi..*";
+    private static final String SERVICES =
+            "org.kvorum.(leader|sharedconfig|remoteservices)|org.apache.felix.(configadmin|fileinstall|cm.json|converter)|.*johnzon|org.osgi..*";
+
+    /** The types of an {@code EndpointEvent}. */
+    private static final int ADDED = 1, REMOVED = 2, MODIFIED = 4, MODIFIED_ENDMATCH = 8;
+
+    @TempDir
+    private Path directory;
+
+    private final Deque<AutoCloseable> opened = new ArrayDeque<>();
+
+    @SuppressWarnings("NullAway.Init")
+    private KvorumFramework first, second;
+
+    @SuppressWarnings("NullAway.Init")
+    private Relay relay;
+
+    @SuppressWarnings("NullAway.Init")
+    private EtcdClient keys;
+
+    static Stream<Boolean> isEtcd() {
+        return System.getenv("KVORUM_ETCDS") == null ? Stream.of(false) : Stream.of(false, true);
+    }
+
+    private <T extends AutoCloseable> T own(T resource) {
+        opened.push(resource);
+        return resource;
+    }
+
+    @AfterEach
+    void close() throws Exception {
+        for (var resource : opened) {
+            resource.close();
+        }
+    }
+
+    private void start(boolean etcd) throws Exception {
+        var seat = Seat.at("127.0.0.1", directory, "a");
+        if (etcd) {
+            startEtcd(seat);
+            first = client("a", seat.clientUrl());
+        } else {
+            first = withServices(own(KvorumFramework.start(seat)).awaitReady());
+        }
+        keys = own(new EtcdClient(seat.clientUrl()));
+        relay = own(new Relay(seat.clientUrl()));
+        second = client("b", relay.url());
+    }
+
+    private void startEtcd(Seat seat) throws Exception {
+        var command = new ArrayList<>(
+                List.of(Path.of(System.getenv("KVORUM_ETCDS"), "3.7.5", "etcd").toString()));
+        seat.properties().forEach((name, value) -> command.add(name.replace("kvorum.config.", "--") + "=" + value));
+        var log = Files.createTempFile(directory, "etcd", ".log");
+        var process = new ProcessBuilder(command)
+                .redirectErrorStream(true)
+                .redirectOutput(log.toFile())
+                .start();
+        opened.push(() -> process.destroyForcibly().waitFor());
+        await("etcd serves", () -> Files.readString(log).contains("serving client traffic"));
+    }
+
+    private KvorumFramework client(String name, String url) throws Exception {
+        var others = Distribution.bundles().stream()
+                .map(Distribution::symbolicName)
+                .filter(bundle -> !bundle.matches(CLIENT));
+        var framework =
+                withServices(own(KvorumFramework.start(Seat.free(directory, name), others.toArray(String[]::new))));
+        configure(framework, "org.kvorum.client-cluster", "endpoints=" + url);
+        return framework;
+    }
+
+    private static KvorumFramework withServices(KvorumFramework framework) throws Exception {
+        Files.createDirectories(framework.configurations());
+        install(
+                framework,
+                Distribution.platform().stream()
+                        .filter(jar -> Distribution.symbolicName(jar).matches(SERVICES))
+                        .toList());
+        return framework;
+    }
+
+    private static void install(KvorumFramework framework, List<Path> jars) throws Exception {
+        var bundles = new ArrayList<org.osgi.framework.Bundle>();
+        for (var jar : jars) {
+            bundles.add(framework.install(jar));
+        }
+        for (var bundle : bundles) {
+            bundle.start();
+        }
+    }
+
+    private static Path configure(KvorumFramework framework, String name, String... lines) throws IOException {
+        var whole = Files.write(framework.seat().directory().resolve("next"), List.of(lines));
+        return Files.move(whole, framework.configurations().resolve(name + ".cfg"), StandardCopyOption.ATOMIC_MOVE);
+    }
+
+    private void await(String what, Callable<Boolean> condition) throws Exception {
+        var deadline = Instant.now().plus(KvorumFramework.TIMEOUT);
+        while (!condition.call()) {
+            assertThat(Instant.now()).as(() -> what + "\n" + log()).isBefore(deadline);
+            Thread.sleep(20);
+        }
+    }
+
+    /** A framework may write to the file of one that has started later. */
+    private String log() {
+        try {
+            return first == null || second == null
+                    ? ""
+                    : String.join("\n", first.log()) + String.join("\n", second.log());
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    private static boolean has(KvorumFramework framework, String filter) throws Exception {
+        return framework.context().getAllServiceReferences(null, filter) != null;
+    }
+
+    @ParameterizedTest(name = "etcd: {0}")
+    @MethodSource("isEtcd")
+    void frameworksCooperate(boolean etcd) throws Exception {
+        start(etcd);
+        aSingletonRunsOnce();
+        frameworksAreListed();
+        configurationsAreShared();
+        aServiceIsCalledRemotely();
+        configurationsSurviveAnEmptyCluster(etcd);
+    }
+
+    private void aSingletonRunsOnce() throws Exception {
+        // The tokens of the active singletons, and all tokens in the order of their activation.
+        var active = new ConcurrentHashMap<KvorumFramework, Long>();
+        var tokens = new CopyOnWriteArrayList<Long>();
+        var twice = new AtomicBoolean();
+        var application = TestBundles.makeOf(directory, "jobs", NightlyJob.class);
+        for (var framework : List.of(first, second)) {
+            LongConsumer reporter = token -> {
+                if (token == 0) {
+                    LockSupport.parkNanos(framework == first ? 300_000_000 : 0);
+                    active.remove(framework);
+                } else {
+                    twice.compareAndSet(false, !active.isEmpty());
+                    tokens.add(token);
+                    active.put(framework, token);
+                }
+            };
+            framework.context().registerService(LongConsumer.class, reporter, null);
+            framework.install(application).start();
+        }
+
+        var file = configure(first, "org.kvorum.leader-jobs", "ttl=3600");
+        await("the first leads", () -> active.containsKey(first));
+        configure(second, "org.kvorum.leader-jobs", "ttl=10");
+        await("the second waits", () -> keys.range("jobs/").size() == 2);
+        Files.delete(file);
+        await("the second leads, long before the TTL", () -> active.containsKey(second));
+
+        configure(first, "org.kvorum.leader-jobs", "ttl=3600");
+        await("the first waits", () -> keys.range("jobs/").size() == 2);
+        relay.cut();
+        await("the first leads again", () -> active.containsKey(first));
+        relay.heal();
+        await("the second campaigns again", () -> keys.range("jobs/").size() == 2);
+        assertThat(twice).isFalse();
+        assertThat(tokens).hasSizeGreaterThanOrEqualTo(3).isSorted().doesNotHaveDuplicates();
+    }
+
+    private void frameworksAreListed() throws Exception {
+        var connected = "(osgi.condition.id=kvorum.connected)";
+        configure(first, "org.kvorum.frameworks");
+        configure(second, "org.kvorum.frameworks", "ttl=3");
+        await(
+                "both are listed",
+                () -> has(first, "(&(kvorum.frameworks=a)(kvorum.frameworks=b))") && has(second, connected));
+        relay.cut();
+        await("the second is gone", () -> has(first, "(kvorum.frameworks.count=1)") && !has(second, connected));
+        var list = first.context()
+                .getServiceReferences(Supplier.class, "(kvorum.frameworks.count=*)")
+                .iterator()
+                .next();
+        assertThat(first.context().getService(list).get()).isIn(List.of("a"), List.of("a", "b"));
+        relay.heal();
+        await("the second is back", () -> has(first, "(kvorum.frameworks.count=2)") && has(second, connected));
+    }
+
+    /** Returns the properties of a configuration, without the private and the automatic ones. */
+    private static Map<String, Object> configuration(KvorumFramework framework, String pid) throws Exception {
+        var api = framework.bundle("org.apache.felix.configadmin");
+        var type = "org.osgi.service.cm.ConfigurationAdmin";
+        var admin = framework.context().getService(framework.context().getAllServiceReferences(type, null)[0]);
+        var found = (Object[]) api.loadClass(type)
+                .getMethod("listConfigurations", String.class)
+                .invoke(admin, "(service.pid=" + pid + ")");
+        var values = new TreeMap<String, Object>();
+        try {
+            if (found != null
+                    && api.loadClass("org.osgi.service.cm.Configuration")
+                                    .getMethod("getProperties")
+                                    .invoke(found[0])
+                            instanceof Dictionary<?, ?> properties) {
+                Collections.list(properties.keys()).forEach(name -> values.put(name.toString(), properties.get(name)));
+            }
+        } catch (InvocationTargetException e) {
+            assertThat(e).as("it was deleted meanwhile").hasCauseInstanceOf(IllegalStateException.class);
+        }
+        values.keySet().removeIf(name -> name.matches("(\\.|service\\.|felix\\.).*"));
+        return values;
+    }
+
+    private void expect(KvorumFramework framework, String pid, Map<String, Object> properties) throws Exception {
+        await(pid + " is " + properties, () -> configuration(framework, pid).equals(properties));
+    }
+
+    /** Returns when a framework has processed all earlier writes. */
+    private void awaitApplied(KvorumFramework framework) throws Exception {
+        for (int pass = 0; pass < 2; pass++) {
+            long mark = System.nanoTime();
+            keys.put("conf/app.mark", "{\"mark\": " + mark + "}");
+            expect(framework, "app.mark", Map.of("mark", mark));
+        }
+    }
+
+    /** Puts keys in one transaction; an empty value deletes its key. */
+    private void commit(String... keysAndValues) throws Exception {
+        var operations = new ArrayList<Op>();
+        for (int i = 0; i < keysAndValues.length; i += 2) {
+            var key = EtcdClient.bytes("conf/" + keysAndValues[i]);
+            var value = keysAndValues[i + 1];
+            operations.add(
+                    value.isEmpty()
+                            ? Op.delete(key, DeleteOption.DEFAULT)
+                            : Op.put(key, EtcdClient.bytes(value), PutOption.DEFAULT));
+        }
+        keys.jetcd()
+                .getKVClient()
+                .txn()
+                .Then(operations.toArray(Op[]::new))
+                .commit()
+                .get();
+    }
+
+    private void configurationsAreShared() throws Exception {
+        configure(second, "app.local", "own=yes");
+        expect(second, "app.local", Map.of("own", "yes"));
+        configure(first, "org.kvorum.sharedconfig-app", "prefix=conf/", "pids=app.*, org.kvorum.*");
+        configure(second, "org.kvorum.sharedconfig-app", "prefix=conf/", "pids=app.*", "groups=east");
+        commit(
+                "app.db",
+                "{\"port:Integer\": 5432, \"host\": \"db\", \"pool\": 1}",
+                "group/east/app.db",
+                "{\"HOST\": \"east\", \"pool\": 2}",
+                "node/b/app.db",
+                "{\"pool\": 3}",
+                "app.queue~orders",
+                "{\"durable\": true}",
+                "app.local",
+                "{\"own\": \"no\"}",
+                "other",
+                "{\"a\": 1}",
+                "org.kvorum.sharedconfig~more",
+                "{\"a\": 1}");
+        var database = Map.<String, Object>of("port", 5432, "host", "db", "pool", 1L);
+        expect(first, "app.db", database);
+        expect(second, "app.db", Map.of("port", 5432, "host", "east", "pool", 3L));
+        expect(second, "app.queue~orders", Map.of("durable", true));
+        expect(first, "app.local", Map.of("own", "no"));
+        assertThat(configuration(first, "other")).isEmpty();
+        assertThat(configuration(first, "org.kvorum.sharedconfig~more")).isEmpty();
+
+        commit("app.local", "");
+        expect(first, "app.local", Map.of());
+        awaitApplied(second);
+        assertThat(configuration(second, "app.local")).isEqualTo(Map.of("own", "yes"));
+
+        // One invalid key holds back its whole transaction, but no other.
+        commit("app.db", "{\"port\": 1}", "app.queue~orders", "", "app.bad", "{");
+        for (var invalid : List.of(
+                "[]",
+                "{\"n:Integer\": \"x\"}",
+                "{\"n:Unknown\": 1}",
+                "{\"felix.fileinstall.filename\": \"file:/x\"}")) {
+            commit("app.other", invalid);
+            awaitApplied(first);
+            assertThat(configuration(first, "app.other")).as(invalid).isEmpty();
+        }
+        assertThat(configuration(first, "app.db")).isEqualTo(database);
+        assertThat(configuration(first, "app.queue~orders")).isNotEmpty();
+        assertThat(log()).contains("conf/app.bad");
+        commit("app.bad", "");
+        expect(first, "app.db", Map.of("port", 1L));
+        expect(first, "app.queue~orders", Map.of());
+        commit("app.other", "");
+
+        // A framework without a quorum keeps its configurations, and catches up later.
+        commit("app.gone", "{\"a\": 1}");
+        expect(second, "app.gone", Map.of("a", 1L));
+        relay.cut();
+        second.bundle("org.kvorum.sharedconfig").stop();
+        commit("app.gone", "");
+        second.bundle("org.kvorum.sharedconfig").start();
+        assertThat(configuration(second, "app.gone")).isNotEmpty();
+        relay.heal();
+        expect(second, "app.gone", Map.of());
+    }
+
+    private void configurationsSurviveAnEmptyCluster(boolean etcd) throws Exception {
+        var before = configuration(second, "app.db");
+        var empty = Seat.at("127.0.0.1", directory, "empty");
+        if (etcd) {
+            startEtcd(empty);
+        } else {
+            own(KvorumFramework.start(empty)).awaitReady();
+        }
+        relay.leadTo(empty.clientUrl());
+        relay.cut();
+        relay.heal();
+        keys = own(new EtcdClient(empty.clientUrl()));
+        awaitApplied(second);
+        assertThat(configuration(second, "app.db")).isEqualTo(before).isNotEmpty();
+    }
+
+    private void aServiceIsCalledRemotely() throws Exception {
+        for (var framework : List.of(first, second)) {
+            configure(framework, "org.kvorum.remoteservices", "ttl=3");
+            try (var jars = Files.list(Path.of("target/aries"))) {
+                install(framework, jars.sorted().toList());
+            }
+        }
+        var properties = new HashMap<String, Object>(Map.of(
+                "service.exported.interfaces",
+                "*",
+                "aries.rsa.hostname",
+                "127.0.0.1",
+                "aries.rsa.port",
+                FreePorts.of(1)[0],
+                "zones",
+                new int[] {1, 2},
+                "color",
+                "red"));
+        var exported =
+                second.context().registerService(Callable.class, new Greeter(), FrameworkUtil.asDictionary(properties));
+
+        var consumer = first.bundle("jobs").getBundleContext();
+        consumer.addServiceListener(event -> {}, "(objectClass=" + Callable.class.getName() + ")");
+        await("the service is imported", () -> has(first, "(&(service.imported=*)(zones>=2)(color=red))"));
+        await("the call succeeds", () -> {
+            var reference = consumer.getServiceReference(Callable.class);
+            var service = reference == null ? null : consumer.getService(reference);
+            return service != null && service.call().equals("hello");
+        });
+
+        relay.cut();
+        await("the service disappears with its lease", () -> !has(first, "(service.imported=*)"));
+        relay.heal();
+        await("the service is back", () -> has(first, "(service.imported=*)"));
+
+        // Aries does not update an imported service, so a listener of the test receives the changes.
+        var events = listen(first, "(color=b*)");
+        for (var step : List.of("blue " + ADDED, "black " + MODIFIED, "red " + MODIFIED_ENDMATCH, "blue " + ADDED)) {
+            properties.put("color", step.substring(0, step.indexOf(' ')));
+            exported.setProperties(FrameworkUtil.asDictionary(properties));
+            await(step, () -> step.equals(events.peek()));
+            events.remove();
+        }
+        exported.unregister();
+        await("the listener is notified", () -> ("blue " + REMOVED).equals(events.peek()));
+        await(
+                "the service is removed",
+                () -> !has(first, "(service.imported=*)")
+                        && keys.range("osgi/endpoints/").isEmpty());
+    }
+
+    /** Registers an endpoint listener, which records the color of each endpoint and the type of the event. */
+    private static Queue<String> listen(KvorumFramework framework, String scope) throws Exception {
+        var type = framework
+                .bundle("org.kvorum.remoteservices")
+                .loadClass("org.osgi.service.remoteserviceadmin.EndpointEventListener");
+        var events = new ConcurrentLinkedQueue<String>();
+        InvocationHandler handler = (proxy, method, arguments) -> {
+            if (method.getDeclaringClass() == Object.class) {
+                return method.invoke(scope, arguments);
+            }
+            var properties = (Map<?, ?>) property(property(arguments[0], "getEndpoint"), "getProperties");
+            return events.add(properties.get("color") + " " + property(arguments[0], "getType"));
+        };
+        framework
+                .bundle("jobs")
+                .getBundleContext()
+                .registerService(
+                        type.getName(),
+                        Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, handler),
+                        FrameworkUtil.asDictionary(Map.of("endpoint.listener.scope", scope)));
+        return events;
+    }
+
+    private static Object property(Object owner, String getter) throws Exception {
+        return owner.getClass().getMethod(getter).invoke(owner);
+    }
+
+    /** The exported service. */
+    public static final class Greeter implements Callable<String> {
+        @Override
+        public String call() {
+            return "hello";
+        }
+    }
+}
