@@ -71,8 +71,12 @@ final class CorruptionChoice {
         }
         var last = paths.get(paths.size() - 1);
         var path = dice.chance(0.5) ? last : dice.oneOf(paths);
-        return of(kind, path)
-                .filter(corruption -> !group.equals(LOG) || !path.equals(last) || isBeforeTheEnd(corruption));
+        // A quarantine may contain further segments.
+        boolean endsALog = group.equals(LOG)
+                && paths.stream()
+                        .noneMatch(other ->
+                                Objects.equals(other.getParent(), path.getParent()) && other.compareTo(path) > 0);
+        return of(kind, path).filter(corruption -> !endsALog || isBeforeTheEnd(corruption));
     }
 
     /** Returns corruption of this file; empty if there is no such file, or nothing would change. */
