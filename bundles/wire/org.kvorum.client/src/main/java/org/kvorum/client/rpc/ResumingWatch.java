@@ -5,6 +5,7 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.client.StatusCode;
 import org.kvorum.api.client.rpc.RequestStream;
@@ -29,6 +30,8 @@ public final class ResumingWatch implements AutoCloseable {
 
     /** How often in a row a watch continues after the server has canceled it, for example with a new token. */
     private static final int CANCELLATIONS_MAX = 3;
+
+    private static final int OUTDATED_TOKENS_MAX = 30;
 
     /** The fields of a {@code WatchCreateRequest} that this class sets. */
     private static final int START_REVISION = 3, FRAGMENT = 8;
@@ -169,7 +172,9 @@ public final class ResumingWatch implements AutoCloseable {
         }
         newestRevision = Math.max(newestRevision, response.revision());
         if (response.canceled()) {
-            if (++cancellations > CANCELLATIONS_MAX
+            // While roles are being changed, even a new JWT may be outdated.
+            boolean outdated = response.cancelReason().endsWith(ErrorCode.AUTH_OLD_REVISION.text());
+            if (++cancellations > (outdated ? OUTDATED_TOKENS_MAX : CANCELLATIONS_MAX)
                     || !retry(from, new RpcException(StatusCode.CANCELED, response.cancelReason()))) {
                 close();
                 listener.received(response);
