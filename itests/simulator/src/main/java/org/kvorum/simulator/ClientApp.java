@@ -80,7 +80,7 @@ final class ClientApp {
         this.ttl = Duration.ofSeconds(dice.oneOf(List.of(3, 5, 10)));
         this.largeValues = run.scenario.get(Scenario.QUOTA_BYTES) == 0 && dice.chance(0.05) ? LARGE_VALUES_MAX : 0;
         var choices = new ArrayList<>(List.of(SimConnector.SERVICE, SimConnector.LOAD_BALANCER));
-        if (!run.scenario.has(Fault.MEMBERSHIP) && !run.scenario.has(Fault.RESIZE)) {
+        if (ClientApps.MEMBER_FAULTS.stream().noneMatch(run.scenario::has)) {
             choices.add(run.applications.machines().stream()
                     .map(machine -> machine + ":2379")
                     .collect(Collectors.joining(",")));
@@ -363,6 +363,7 @@ final class ClientApp {
                 WatchListener.super.compacted(fromRevision, nextRevision);
             }
             skipped = true;
+            last = Math.max(last, nextRevision - 1);
             versions.clear();
         }
 
@@ -376,7 +377,7 @@ final class ClientApp {
                         case COMPACTED -> !continues;
                         case HISTORY_CHANGED -> run.applications.disasters() > 0;
                         default ->
-                            run.scenario.get(Scenario.FAULTS).stream().anyMatch(ClientApps.ERROR_FAULTS::contains);
+                            run.scenario.get(Scenario.FAULTS).stream().anyMatch(ClientApps.MEMBER_FAULTS::contains);
                     },
                     "watch",
                     () -> "has a watch that ends without a cause: " + reason.getMessage());

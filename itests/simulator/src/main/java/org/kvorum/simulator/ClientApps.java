@@ -32,8 +32,10 @@ final class ClientApps {
     /** The time that the documentation of the client states. */
     static final Duration RECOVERY_MAX = Duration.ofSeconds(30);
 
-    /** With these faults, a member may end a watch with an error that is not transient. */
-    static final Set<Fault> ERROR_FAULTS = EnumSet.of(
+    /**
+     * With these faults, members are replaced: their addresses change, and one may end a watch with a permanent error.
+     */
+    static final Set<Fault> MEMBER_FAULTS = EnumSet.of(
             Fault.MEMBERSHIP, Fault.RESIZE, Fault.EMPTY_DISK, Fault.WRONG_BYTES, Fault.WRONG_FILE, Fault.WRONG_PAGE);
 
     /** The holder of a lock in a lost cluster learns that within this time. */
