@@ -41,7 +41,7 @@ public final class LeaderElection {
     static final String PID = "org.kvorum.leader";
 
     private static final Logger LOG = LoggerFactory.getLogger(LeaderElection.class);
-    private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(2);
 
     private final Client client;
     private final String name;

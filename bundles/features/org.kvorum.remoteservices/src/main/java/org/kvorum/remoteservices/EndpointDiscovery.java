@@ -9,6 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import javax.json.Json;
 import org.apache.felix.cm.json.Configurations;
 import org.kvorum.api.client.Client;
 import org.kvorum.api.client.KvEntry;
@@ -104,10 +105,10 @@ public final class EndpointDiscovery {
     }
 
     private static Optional<EndpointDescription> decode(KvEntry entry) {
-        try {
+        try (var json = Json.createReader(new StringReader(entry.text()))) {
             return Optional.of(new EndpointDescription(Configurations.buildReader()
                     .withIdentifier(entry.keyText())
-                    .build(new StringReader(entry.text()))
+                    .build(json.readObject())
                     .readConfiguration()));
         } catch (IOException | RuntimeException | StackOverflowError e) {
             LOG.atWarn()

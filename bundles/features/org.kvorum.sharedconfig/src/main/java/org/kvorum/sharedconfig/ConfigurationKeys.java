@@ -2,9 +2,9 @@
 package org.kvorum.sharedconfig;
 
 import java.io.IOException;
-import java.io.StringReader;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -12,7 +12,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
-import org.apache.felix.cm.json.Configurations;
+import java.util.stream.Collectors;
 import org.kvorum.api.client.KvEntry;
 
 /**
@@ -24,11 +24,9 @@ import org.kvorum.api.client.KvEntry;
  */
 record ConfigurationKeys(String prefix, List<String> allowed, List<String> groups, String node) {
     private static final Pattern KEY = Pattern.compile("(?s)((?:group|node)/[^/]+/)?(.*)");
-    private static final Pattern PID = Pattern.compile("[\\w.$-]+(~[\\w.$-]+)?");
 
-    /** With these, a writer could choose a file to overwrite, or pose as another configuration. */
-    private static final Pattern RESERVED =
-            Pattern.compile("(?i)felix\\.fileinstall\\..*|service\\.(pid|factoryPid|bundleLocation)|\\.kvorum\\..*");
+    /** Configuration Admin uses a PID as a path, so an empty segment would name the file of another PID. */
+    private static final Pattern PID = Pattern.compile("(?=.{1,200}$)[\\w$-]+(\\.[\\w$-]+)*(~[\\w$-]+(\\.[\\w$-]+)*)?");
 
     /**
      * What the keys define at one revision.
@@ -36,13 +34,17 @@ record ConfigurationKeys(String prefix, List<String> allowed, List<String> group
      * @param configurations the valid configurations by PID
      * @param blocked the PIDs that have an invalid key, or a key that was written together with one
      * @param problems what is wrong, by key
-     * @param invalidRevisions the revisions that have written invalid keys
+     * @param invalid the invalid keys, each with the revisions that have written it since it was last valid
      */
     record Desired(
             Map<String, Definition> configurations,
             Set<String> blocked,
             Map<String, String> problems,
-            Set<Long> invalidRevisions) {}
+            Map<String, Set<Long>> invalid) {
+        Set<Long> invalidRevisions() {
+            return invalid.values().stream().flatMap(Set::stream).collect(Collectors.toSet());
+        }
+    }
 
     /**
      * A configuration.
@@ -62,9 +64,10 @@ record ConfigurationKeys(String prefix, List<String> allowed, List<String> group
                                 : pid.equals(pattern) || pid.startsWith(pattern + "~"));
     }
 
-    Desired read(List<KvEntry> entries) {
+    /** Interprets the keys. {@code invalidBefore} is from the last result. */
+    Desired read(List<KvEntry> entries, Map<String, Set<Long>> invalidBefore) {
         var layers = layers(entries);
-        var desired = new Desired(new TreeMap<>(), new TreeSet<>(), new TreeMap<>(), new TreeSet<>());
+        var desired = new Desired(new TreeMap<>(), new TreeSet<>(), new TreeMap<>(), new TreeMap<>());
         for (var layer : layers) {
             var entry = layer.entry();
             if (!allows(layer.pid())) {
@@ -77,19 +80,24 @@ record ConfigurationKeys(String prefix, List<String> allowed, List<String> group
                             "expected PID, FACTORY-PID~NAME, or one of them after group/GROUP/ or node/NODE/");
                 }
                 desired.configurations()
-                        .merge(layer.pid(), new Definition(parse(entry), entry), ConfigurationKeys::override);
+                        .merge(
+                                layer.pid(),
+                                new Definition(ConfigurationJson.parse(entry.text()), entry),
+                                ConfigurationKeys::override);
             } catch (IOException | RuntimeException | StackOverflowError e) {
                 desired.problems()
                         .put(
                                 entry.keyText(),
                                 "invalid, so nothing of revision " + entry.modRevision() + " is applied: "
-                                        + e.getMessage());
-                desired.invalidRevisions().add(entry.modRevision());
+                                        + Objects.requireNonNullElse(e.getMessage(), "it is nested too deeply"));
+                var revisions = new HashSet<>(invalidBefore.getOrDefault(entry.keyText(), Set.of()));
+                revisions.add(entry.modRevision());
+                desired.invalid().put(entry.keyText(), revisions);
             }
         }
+        var invalidRevisions = desired.invalidRevisions();
         layers.stream()
-                .filter(layer ->
-                        desired.invalidRevisions().contains(layer.entry().modRevision()))
+                .filter(layer -> invalidRevisions.contains(layer.entry().modRevision()))
                 .forEach(layer -> desired.blocked().add(layer.pid()));
         desired.configurations().keySet().removeAll(desired.blocked());
         return desired;
@@ -110,22 +118,6 @@ record ConfigurationKeys(String prefix, List<String> allowed, List<String> group
         }
         layers.sort(Comparator.comparingInt(Layer::precedence));
         return layers;
-    }
-
-    private static Map<String, Object> parse(KvEntry entry) throws IOException {
-        var reader =
-                Configurations.buildReader().withIdentifier(entry.keyText()).build(new StringReader(entry.text()));
-        var properties = new TreeMap<String, Object>(String.CASE_INSENSITIVE_ORDER);
-        properties.putAll(reader.readConfiguration());
-        if (!reader.getIgnoredErrors().isEmpty()) {
-            throw new IOException(String.join("; ", reader.getIgnoredErrors()));
-        }
-        for (var name : properties.keySet()) {
-            if (RESERVED.matcher(name).matches()) {
-                throw new IOException("the property " + name + " is reserved");
-            }
-        }
-        return properties;
     }
 
     private static Definition override(Definition base, Definition override) {

@@ -3,10 +3,8 @@ package org.kvorum.sharedconfig;
 
 import java.io.IOException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
-import java.util.Dictionary;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -27,7 +25,9 @@ import org.kvorum.api.client.KvorumException;
 import org.kvorum.client.recipe.RecipeSupervisor;
 import org.kvorum.client.rpc.SerialExecutor;
 import org.kvorum.client.spi.ClientRuntime;
+import org.kvorum.concurrent.Cancellable;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.Constants;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceRegistration;
@@ -60,10 +60,12 @@ public final class SharedConfigurations {
     private static final Logger LOG = LoggerFactory.getLogger(SharedConfigurations.class);
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
-    /** Private properties: the prefix of the subscription, and a key that has defined the configuration. */
-    private static final String OWNER = ".kvorum.prefix", KEY = ".kvorum.key", CREATED = ".kvorum.create.revision";
+    /** Private properties: the PID of the subscription, and a key that has defined the configuration. */
+    private static final String OWNER = ".kvorum.subscription",
+            KEY = ".kvorum.key",
+            CREATED = ".kvorum.create.revision";
 
-    private static final String ALL = "*";
+    private final String subscription;
 
     private final Client client;
     private final ClientRuntime runtime;
@@ -81,13 +83,30 @@ public final class SharedConfigurations {
     /** Applies the keys. The fields below belong to it. */
     private final Executor serial;
 
+    private Cancellable retry = () -> {};
     private Map<String, String> reported = Map.of();
 
-    private Set<Long> knownInvalid = Set.of();
+    private Map<String, Set<Long>> invalid = Map.of();
     private @Nullable Set<String> knownKeys;
 
     /** The PIDs whose deleted keys are not applied yet, with the invalid revisions that hold them back. */
     private final Map<String, Set<Long>> held = new HashMap<>();
+
+    /**
+     * What was written last, by PID. Configuration Admin cannot compare all values, and each update causes another
+     * pass.
+     */
+    private final Map<String, Written> written = new HashMap<>();
+
+    private record Written(Map<String, Object> properties, long changeCount) {
+        boolean isCurrent(Map<String, Object> wanted, Configuration configuration) {
+            return changeCount == configuration.getChangeCount()
+                    && configuration.getProperties() != null
+                    && properties.size() == wanted.size()
+                    && wanted.entrySet().stream()
+                            .allMatch(each -> Objects.deepEquals(each.getValue(), properties.get(each.getKey())));
+        }
+    }
 
     /** The properties of a subscription. */
     @ObjectClassDefinition(name = "Kvorum shared configuration")
@@ -113,6 +132,7 @@ public final class SharedConfigurations {
     public SharedConfigurations(
             BundleContext context,
             Config config,
+            Map<String, Object> properties,
             @Reference(name = "client") Client client,
             @Reference(name = "admin") ConfigurationAdmin admin) {
         var node = config.node().isEmpty()
@@ -122,6 +142,7 @@ public final class SharedConfigurations {
         if (!keys.prefix().endsWith("/") || keys.allowed().isEmpty()) {
             throw new IllegalArgumentException(PID + " needs a prefix that ends with a slash, and the allow list pids");
         }
+        this.subscription = String.valueOf(properties.get(Constants.SERVICE_PID));
         this.client = client;
         this.admin = admin;
         this.runtime = ClientRuntime.of(client);
@@ -169,38 +190,33 @@ public final class SharedConfigurations {
     }
 
     private void apply(List<KvEntry> now) {
-        var desired = keys.read(now);
-        holdBack(desired, now);
+        var desired = keys.read(now, invalid);
         var problems = new TreeMap<>(desired.problems());
-        try {
-            var existing = new HashMap<String, Configuration>();
+        attempt(keys.prefix(), problems, () -> {
+            var existing = new TreeMap<String, Configuration>();
             Stream.ofNullable(admin.listConfigurations(null))
                     .flatMap(Stream::of)
                     .forEach(each -> existing.put(each.getPid(), each));
-            var obsolete = obsolete(existing.values(), desired, problems);
-            for (var wanted : desired.configurations().entrySet()) {
-                var old = existing.get(wanted.getKey());
-                if (old != null && !isOwn(old)) {
-                    problems.put(
-                            wanted.getKey(),
-                            "a local configuration has this PID, and is kept; delete it to use the shared one");
-                } else if (!held.containsKey(wanted.getKey())) {
-                    update(wanted.getKey(), wanted.getValue());
+            var own = new TreeMap<>(existing);
+            own.values().removeIf(each -> !isOwn(each));
+            holdBack(desired, now, own.values());
+            desired.configurations().forEach((pid, definition) -> {
+                if (existing.containsKey(pid) && !own.containsKey(pid)) {
+                    problems.put(pid, "a local configuration or another subscription has this PID, and wins");
+                } else if (!held.containsKey(pid)) {
+                    attempt(pid, problems, () -> update(pid, definition));
                 }
-            }
-            for (var old : obsolete) {
-                var pid = old.getPid();
-                old.delete();
-                LOG.atInfo().addKeyValue("pid", pid).log("deleted a shared configuration");
-            }
-        } catch (IOException | InvalidSyntaxException | RuntimeException e) {
-            problems.put(keys.prefix(), "retrying after " + e);
-            if (runtime.closed().isEmpty()) {
-                runtime.schedule(RETRY_DELAY, this::schedule);
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        }
+            });
+            own.forEach((pid, old) -> {
+                if (held.containsKey(pid)) {
+                    problems.put(pid, "its key was deleted together with the write of an invalid key");
+                } else if (keys.allows(pid)
+                        && !desired.configurations().containsKey(pid)
+                        && !desired.blocked().contains(pid)) {
+                    attempt(pid, problems, () -> deleteIfObsolete(pid, old, problems));
+                }
+            });
+        });
         problems.forEach((name, problem) -> {
             if (!problem.equals(reported.get(name)) && !closed) {
                 LOG.atWarn()
@@ -212,60 +228,76 @@ public final class SharedConfigurations {
         reported = problems;
     }
 
+    private interface Step {
+        void run() throws IOException, InvalidSyntaxException, InterruptedException;
+    }
+
+    /** A step that fails does not stop the others. It is retried in a later pass. */
+    private void attempt(String name, Map<String, String> problems, Step step) {
+        try {
+            if (!closed) {
+                step.run();
+            }
+        } catch (IOException | InvalidSyntaxException | RuntimeException e) {
+            problems.put(name, "retrying after " + e);
+            retry.cancel();
+            if (runtime.closed().isEmpty()) {
+                retry = runtime.schedule(RETRY_DELAY, this::schedule);
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
     /**
      * A deletion has no key that shows its revision. So if a key has disappeared while an invalid one has appeared,
-     * they count as one transaction. At the first pass, that applies to every missing key.
+     * they count as one transaction.
      */
-    private void holdBack(ConfigurationKeys.Desired desired, List<KvEntry> now) {
+    private void holdBack(ConfigurationKeys.Desired desired, List<KvEntry> now, Collection<Configuration> own) {
         var fresh = new HashSet<>(desired.invalidRevisions());
-        fresh.removeAll(knownInvalid);
-        knownInvalid = desired.invalidRevisions();
+        invalid.values().forEach(fresh::removeAll);
+        invalid = desired.invalid();
         var present = now.stream().map(KvEntry::keyText).collect(Collectors.toSet());
-        for (var key : Objects.requireNonNullElseGet(knownKeys, () -> Set.of(keys.prefix() + ALL))) {
+        var before = knownKeys != null
+                ? knownKeys
+                : own.stream()
+                        .map(each -> String.valueOf(each.getProperties().get(KEY)))
+                        .toList();
+        for (var key : before) {
             if (!present.contains(key)) {
                 held.computeIfAbsent(key.substring(key.lastIndexOf('/') + 1), pid -> new HashSet<>())
                         .addAll(fresh);
             }
         }
         knownKeys = present;
-        held.values().removeIf(revisions -> Collections.disjoint(revisions, knownInvalid));
+        held.values().removeIf(revisions -> Collections.disjoint(revisions, desired.invalidRevisions()));
     }
 
     private boolean isOwn(Configuration configuration) {
         var properties = configuration.getProperties();
-        return properties != null && keys.prefix().equals(properties.get(OWNER));
+        return properties != null && subscription.equals(properties.get(OWNER));
     }
 
-    private List<Configuration> obsolete(
-            Collection<Configuration> existing, ConfigurationKeys.Desired desired, Map<String, String> problems)
-            throws InterruptedException {
-        var obsolete = new ArrayList<Configuration>();
-        for (var old : existing) {
-            var pid = old.getPid();
-            if (keys.allows(pid)
-                    && isOwn(old)
-                    && !desired.configurations().containsKey(pid)
-                    && !desired.blocked().contains(pid)
-                    && !held.containsKey(pid)
-                    && !held.containsKey(ALL)) {
-                if (wasDeleted(old.getProperties())) {
-                    obsolete.add(old);
-                } else {
-                    problems.put(
-                            pid,
-                            "this cluster never had its key, so the configuration is kept; delete it locally if it is obsolete");
-                }
-            }
+    private void deleteIfObsolete(String pid, Configuration old, Map<String, String> problems)
+            throws IOException, InterruptedException {
+        var key = Get.key(String.valueOf(old.getProperties().get(KEY))).keysOnly();
+        if (client.sync().get(key).first().isPresent()) {
+            problems.put(pid, "kept, because its key still exists; check the prefix, the groups and the node");
+        } else if (!existed(
+                key, Long.parseLong(String.valueOf(old.getProperties().get(CREATED))))) {
+            problems.put(pid, "kept, because this cluster never had its key; delete it locally if it is obsolete");
+        } else if (!closed && isOwn(old)) {
+            old.delete();
+            written.remove(pid);
+            LOG.atInfo().addKeyValue("pid", pid).log("deleted a shared configuration");
         }
-        return obsolete;
     }
 
     /** A key is also missing in an empty, restored or wrong cluster. But there it is missing in the history too. */
-    private boolean wasDeleted(Dictionary<String, Object> properties) throws InterruptedException {
-        long created = Long.parseLong(String.valueOf(properties.get(CREATED)));
+    private boolean existed(Get key, long created) throws InterruptedException {
         try {
             return client.sync()
-                    .get(Get.key(String.valueOf(properties.get(KEY))).keysOnly().at(created))
+                    .get(key.at(created))
                     .first()
                     .filter(entry -> entry.createRevision() == created)
                     .isPresent();
@@ -279,15 +311,19 @@ public final class SharedConfigurations {
 
     private void update(String pid, ConfigurationKeys.Definition definition) throws IOException {
         var properties = new HashMap<>(definition.properties());
-        properties.put(OWNER, keys.prefix());
+        properties.put(OWNER, subscription);
         properties.put(KEY, definition.source().keyText());
         properties.put(CREATED, definition.source().createRevision());
         int tilde = pid.indexOf('~');
         var configuration = tilde < 0
                 ? admin.getConfiguration(pid, "?")
                 : admin.getFactoryConfiguration(pid.substring(0, tilde), pid.substring(tilde + 1), "?");
-        if (configuration.updateIfDifferent(FrameworkUtil.asDictionary(properties))) {
-            LOG.atInfo().addKeyValue("pid", pid).log("applied a shared configuration");
+        var last = written.get(pid);
+        if (last == null || !last.isCurrent(properties, configuration)) {
+            if (configuration.updateIfDifferent(FrameworkUtil.asDictionary(properties))) {
+                LOG.atInfo().addKeyValue("pid", pid).log("applied a shared configuration");
+            }
+            written.put(pid, new Written(properties, configuration.getChangeCount()));
         }
     }
 

@@ -82,6 +82,9 @@ public final class PluginStates implements InstalledPlugins {
                 for (var missing : instance.unsatisfiedReferences) {
                     Stream.of(component.references)
                             .filter(reference -> reference.name.equals(missing.name))
+                            // A cluster singleton waits for its condition on all members but one.
+                            .filter(reference ->
+                                    !reference.interfaceName.equals("org.osgi.service.condition.Condition"))
                             .forEach(reference -> text.append(
                                     "; " + component.name + " waits for the service " + reference.interfaceName));
                 }

@@ -332,8 +332,15 @@ final class ClusterServicesTest {
                 "[]",
                 "{\"n:Integer\": \"x\"}",
                 "{\"n:Unknown\": 1}",
+                "{\"n:Byte\": 300}",
+                "{\"n:Boolean\": \"yes\"}",
+                "{\"n\": null}",
+                "{\"\": 1}",
+                "{} {}",
+                "{\"felix.filein\\u017ftall.filename\": \"file:/x\"}",
                 "{\"felix.fileinstall.filename\": \"file:/x\"}")) {
             commit("app.other", invalid);
+            commit("app.bad", invalid);
             awaitApplied(first);
             assertThat(configuration(first, "app.other")).as(invalid).isEmpty();
         }
@@ -344,6 +351,17 @@ final class ClusterServicesTest {
         expect(first, "app.db", Map.of("port", 1L));
         expect(first, "app.queue~orders", Map.of());
         commit("app.other", "");
+
+        commit("app..mark", "{\"mark\": 0}");
+        commit("app.odd", "{\"a\": \"\\\\\", \"b\": \"/a/*/b\", \"c\": \"*/\", \"d:Collection\": []}");
+        expect(first, "app.odd", Map.of("a", "\\", "b", "/a/*/b", "c", "*/", "d", List.of()));
+        awaitApplied(first);
+        assertThat(configuration(first, "app..mark")).isEmpty();
+        assertThat(log().lines()
+                        .filter(line -> line.contains("applied a") && line.contains("app.odd"))
+                        .count())
+                .isLessThanOrEqualTo(4);
+        commit("app..mark", "");
 
         // A framework without a quorum keeps its configurations, and catches up later.
         commit("app.gone", "{\"a\": 1}");
