@@ -99,7 +99,7 @@ public final class LeaseKeeper implements HeldLease {
     }
 
     @Override
-    public boolean isHeld() {
+    public synchronized boolean isHeld() {
         return !over.isDone() && !rest(TRUSTED_PERCENT, renewedNanos).isNegative();
     }
 
@@ -192,12 +192,22 @@ public final class LeaseKeeper implements HeldLease {
         if (!over.isDone()) {
             renewedNanos = askedNanos;
             expiry.cancel();
-            expiry = scheduler.schedule(
-                    rest(TRUSTED_PERCENT, askedNanos),
-                    () -> abandon(
-                            new KvorumException(ErrorCode.UNREACHABLE, "the lease could not be renewed in time")));
+            expiry = scheduler.schedule(rest(TRUSTED_PERCENT, askedNanos), this::expire);
             renewAfter(rest(33, askedNanos), 0);
         }
+    }
+
+    /** A response that arrives too late does not count: {@link #isHeld()} may have returned {@code false} already. */
+    private synchronized boolean renewedInTime(long askedNanos) {
+        boolean held = isHeld();
+        if (held) {
+            renewed(askedNanos);
+        }
+        return held;
+    }
+
+    private void expire() {
+        abandon(new KvorumException(ErrorCode.UNREACHABLE, "the lease could not be renewed in time"));
     }
 
     private synchronized void renewAfter(Duration pause, int failures) {
@@ -211,7 +221,9 @@ public final class LeaseKeeper implements HeldLease {
         var timeout = Collections.max(List.of(rest(TRUSTED_PERCENT, renewedNanos), Duration.ofMillis(1)));
         var unused = renewal.apply(timeout).whenComplete((response, failure) -> {
             if (failure == null) {
-                renewed(askedNanos);
+                if (!renewedInTime(askedNanos)) {
+                    expire();
+                }
             } else if (Errors.is(failure, ErrorCode.LEASE_NOT_FOUND)) {
                 abandon();
             } else {

@@ -65,6 +65,16 @@ final class LeaseKeeperTest {
     }
 
     @Test
+    void staysLostIfAResponseArrivesAfterAPause() {
+        time.runUntil(34);
+        time.now = TimeUnit.SECONDS.toNanos(96);
+        assertThat(lease.isHeld()).isFalse();
+        answers.get(0).complete(null);
+        assertThat(lease.isHeld()).isFalse();
+        assertThat(lease.lost()).isDone();
+    }
+
+    @Test
     void aReleasedLeaseIsNeitherRenewedNorLost() {
         lease.release().join();
         time.runUntil(500);
