@@ -24,6 +24,7 @@ import org.kvorum.cli.text.Hex;
 import org.kvorum.client.rpc.CallOptions;
 import org.kvorum.client.rpc.RpcClient;
 import org.kvorum.client.spi.LeaseKeeper;
+import org.kvorum.concurrent.Futures;
 import org.kvorum.proto.etcdserverpb.LeaseKeepAliveRequest;
 import org.kvorum.proto.etcdserverpb.LeaseKeepAliveResponse;
 
@@ -87,7 +88,7 @@ final class LeaseKeepAlive implements CommandHandler {
     private static CompletableFuture<Bytes> renew(RpcClient rpc, long id, CallOptions options) {
         var request =
                 BlockingRpc.encode(LeaseKeepAliveRequest.newBuilder().setID(id).build());
-        return rpc.call(ApiMethod.LEASE_KEEP_ALIVE, request, options).thenApply(response -> {
+        return Futures.map(rpc.call(ApiMethod.LEASE_KEEP_ALIVE, request, options), response -> {
             if (BlockingRpc.parse(LeaseKeepAliveResponse.parser(), response).getTTL() <= 0) {
                 throw new KvorumException(ErrorCode.LEASE_NOT_FOUND);
             }
