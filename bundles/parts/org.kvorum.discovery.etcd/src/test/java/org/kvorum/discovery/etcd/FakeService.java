@@ -21,6 +21,7 @@ import org.kvorum.proto.etcdserverpb.AuthGrpc;
 import org.kvorum.proto.etcdserverpb.AuthenticateRequest;
 import org.kvorum.proto.etcdserverpb.AuthenticateResponse;
 import org.kvorum.proto.etcdserverpb.KVGrpc;
+import org.kvorum.proto.etcdserverpb.PutResponse;
 import org.kvorum.proto.etcdserverpb.RangeRequest;
 import org.kvorum.proto.etcdserverpb.RangeResponse;
 import org.kvorum.proto.etcdserverpb.ResponseHeader;
@@ -130,7 +131,10 @@ final class FakeService {
         boolean absent = value(put.getKey().toStringUtf8()).isEmpty();
         if (absent) {
             put(put.getKey().toStringUtf8(), put.getValue().toStringUtf8());
-            return TxnResponse.newBuilder().setSucceeded(true).build();
+            return TxnResponse.newBuilder()
+                    .setSucceeded(true)
+                    .addResponses(ResponseOp.newBuilder().setResponsePut(PutResponse.getDefaultInstance()))
+                    .build();
         }
         return TxnResponse.newBuilder()
                 .addResponses(ResponseOp.newBuilder()
@@ -160,6 +164,8 @@ final class FakeService {
                 public void onNext(WatchRequest request) {
                     synchronized (FakeService.this) {
                         watchers.add(responses);
+                        responses.onNext(
+                                WatchResponse.newBuilder().setCreated(true).build());
                         store.values().stream()
                                 .filter(pair -> pair.getModRevision()
                                         >= request.getCreateRequest().getStartRevision())
