@@ -117,6 +117,8 @@ class DecodersTest {
             "WatchCreate",
             // only counts the elements of a request: MemoryEdgeTest
             "RequestBytes",
+            // only looks which fields the entries of a WAL have: StorageVersionsTest
+            "StorageVersions",
             "LeaderKey",
             "LeaderMessage",
             "NameLeaseValue",
@@ -133,7 +135,12 @@ class DecodersTest {
             "LegacyRequest",
             "MessageCodec",
             // The client's side: these read the responses of a server, or the requests of their own process.
+            "AuthAdmin",
+            "ClusterAdmin",
+            "ClusterHistory",
             "ClusterWatches",
+            "MaintenanceAdmin",
+            "SharedWatchStreams",
             "HubSource",
             "Messages",
             "RemoteKeyValue",
