@@ -502,7 +502,7 @@
         <artifactId>org.apache.felix.scr</artifactId>
         <version>${felix.scr.version}</version>
       </dependency>
-      <!-- The JSON format of the Configurator, in the versions that Karaf has; then the API of Remote Service Admin. -->
+      <!-- The Configurator's JSON format, in Karaf's versions; then the API of Remote Service Admin. -->
       <dependency>
         <groupId>org.apache.felix</groupId>
         <artifactId>org.apache.felix.cm.json</artifactId>
