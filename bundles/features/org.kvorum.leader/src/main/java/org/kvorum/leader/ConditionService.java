@@ -3,22 +3,40 @@ package org.kvorum.leader;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
+import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceRegistration;
-import org.osgi.service.condition.Condition;
 
 /** A condition that can be registered and withdrawn. Both return after the components have reacted. Thread-safe. */
 final class ConditionService {
+    /** The package is not imported, because Karaf does not export it. */
+    private static final String TYPE = "org.osgi.service.condition.Condition";
+
+    private static final String ID = "osgi.condition.id";
+
     private final BundleContext context;
+    private final Object instance;
     private final String id;
-    private @Nullable ServiceRegistration<Condition> registration;
+    private @Nullable ServiceRegistration<?> registration;
     private boolean closed;
 
     ConditionService(BundleContext context, String id) {
         this.context = context;
         this.id = id;
+        this.instance = trueCondition(context);
+    }
+
+    /** Returns the object of the condition that every framework registers. */
+    private static Object trueCondition(BundleContext context) {
+        try {
+            var found = context.getAllServiceReferences(TYPE, "(&(" + ID + "=true)(service.bundleid=0))");
+            return context.getService(Objects.requireNonNull(found, "conditions need a framework of OSGi Core 8")[0]);
+        } catch (InvalidSyntaxException e) {
+            throw new AssertionError("the filter is a constant", e);
+        }
     }
 
     /** Registers the condition, unless it is registered or closed. Returns whether it did. */
@@ -27,8 +45,8 @@ final class ConditionService {
             return false;
         }
         var all = new HashMap<>(properties);
-        all.put(Condition.CONDITION_ID, id);
-        registration = context.registerService(Condition.class, Condition.INSTANCE, FrameworkUtil.asDictionary(all));
+        all.put(ID, id);
+        registration = context.registerService(TYPE, instance, FrameworkUtil.asDictionary(all));
         return true;
     }
 

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import org.kvorum.client.spi.ClientServices;
 import org.kvorum.text.GoDuration;
+import org.osgi.annotation.bundle.Capability;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
@@ -22,6 +23,10 @@ import org.osgi.service.metatype.annotations.ObjectClassDefinition;
         name = "org.kvorum.client",
         service = {},
         configurationPolicy = ConfigurationPolicy.REQUIRE)
+@Capability(
+        namespace = "osgi.service",
+        attribute = "objectClass:List<String>=\"org.kvorum.api.client.Client\"",
+        effective = "active")
 @Designate(ocd = ClientComponent.Config.class, factory = true)
 public final class ClientComponent {
     private final KvorumClient client;
