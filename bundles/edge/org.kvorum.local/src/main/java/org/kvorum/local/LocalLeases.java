@@ -3,7 +3,10 @@ package org.kvorum.local;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
 import java.util.random.RandomGenerator;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.client.ErrorCode;
@@ -21,6 +24,7 @@ import org.kvorum.command.LeaseRevokeRequest;
 final class LocalLeases extends AbstractLeases {
     private final KvorumMember member;
     private final RandomGenerator random;
+    private final Set<CompletableFuture<?>> revocations = ConcurrentHashMap.newKeySet();
 
     LocalLeases(KvorumMember member, ClientRuntime runtime) {
         super(runtime);
@@ -49,8 +53,20 @@ final class LocalLeases extends AbstractLeases {
     }
 
     @Override
+    @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
     public CompletableFuture<Void> revoke(long id) {
-        return propose(new LeaseRevokeRequest(id)).thenApply(applied -> null);
+        var revocation = propose(new LeaseRevokeRequest(id));
+        revocations.add(revocation);
+        var unused = revocation.whenComplete((applied, failure) -> revocations.remove(revocation));
+        return revocation.thenApply(applied -> null);
+    }
+
+    /** Blocks until the running revocations have ended, or the time has passed. */
+    void awaitRevocations(Duration limit) {
+        CompletableFuture.allOf(revocations.toArray(CompletableFuture<?>[]::new))
+                .exceptionally(reportedToCaller -> null)
+                .completeOnTimeout(null, limit.toNanos(), TimeUnit.NANOSECONDS)
+                .join();
     }
 
     @Override

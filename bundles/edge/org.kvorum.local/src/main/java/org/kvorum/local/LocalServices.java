@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.local;
 
+import java.time.Duration;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.KvorumException;
@@ -15,6 +16,7 @@ import org.kvorum.client.spi.Watches;
  * It is registered as an OSGi service, and returned by an embedded server. Thread-safe.
  */
 public final class LocalServices extends AbstractClient {
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(2);
 
     /** Creates the client of a member that is ready. Its threads start when they are needed. */
     public LocalServices(KvorumMember member) {
@@ -38,10 +40,14 @@ public final class LocalServices extends AbstractClient {
                 runtime);
     }
 
-    /** {@inheritDoc} The member continues to run. */
+    /**
+     * {@inheritDoc} The member continues to run. Waits up to two seconds for the leases that are being revoked: if the
+     * member stopped first, a lock that was just closed would stay until its TTL.
+     */
     @Override
     public void close() {
         stop(new KvorumException(ErrorCode.STOPPED));
+        ((LocalLeases) leases()).awaitRevocations(CLOSE_TIMEOUT);
         runtime().scheduler().close();
     }
 }

@@ -91,6 +91,21 @@ final class LocalLocksTest {
     }
 
     @Test
+    void closeWaitsUntilACanceledRequestHasLeftTheQueue() throws Exception {
+        locks.lock(LockRequest.of("jobs").ttl(TTL)).join();
+        var waiting = locks.lock(LockRequest.of("jobs").ttl(TTL));
+        await(() -> kv.get(Get.prefix("jobs/")).join().entries().size() == 2);
+        var response = new CompletableFuture<Void>();
+        gate.holdBack("propose", response);
+        waiting.cancel(false);
+        var closing = new Thread(services::close);
+        closing.start();
+        await(() -> closing.getState() == Thread.State.WAITING);
+        response.complete(null);
+        closing.join();
+    }
+
+    @Test
     void aRevokedLeaseIsLost() throws Exception {
         var lease = leases.hold(SHORT).join();
         leases.revoke(lease.id()).join();
