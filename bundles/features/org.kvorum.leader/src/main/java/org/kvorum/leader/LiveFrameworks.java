@@ -17,6 +17,7 @@ import org.kvorum.client.recipe.RecipeSupervisor;
 import org.kvorum.client.rpc.Errors;
 import org.kvorum.client.rpc.SerialExecutor;
 import org.kvorum.client.spi.ClientRuntime;
+import org.osgi.annotation.bundle.Capability;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
 import org.osgi.framework.FrameworkUtil;
@@ -41,6 +42,10 @@ import org.slf4j.LoggerFactory;
         service = {},
         configurationPolicy = ConfigurationPolicy.REQUIRE)
 @Designate(ocd = LiveFrameworks.Config.class)
+@Capability(
+        namespace = "osgi.service",
+        attribute = "objectClass:List<String>=\"java.util.function.Supplier\"",
+        effective = "active")
 public final class LiveFrameworks {
     private static final Logger LOG = LoggerFactory.getLogger(LiveFrameworks.class);
     private static final String NAMES = "kvorum.frameworks";
