@@ -33,7 +33,7 @@ import org.kvorum.checker.history.Request;
 import org.kvorum.itests.process.MemberProcess;
 import org.kvorum.itests.process.cluster.ClusterMember;
 import org.kvorum.itests.process.cluster.KvorumCluster;
-import org.kvorum.itests.process.cluster.Network;
+import org.kvorum.itests.support.Network;
 
 /**
  * Runs rounds of load and faults on one cluster of three. After each round, all faults are ended, the members must

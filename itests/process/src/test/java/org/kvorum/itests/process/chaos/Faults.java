@@ -14,7 +14,7 @@ import java.util.concurrent.TimeoutException;
 import org.kvorum.itests.process.MemberProcess;
 import org.kvorum.itests.process.cluster.ClusterMember;
 import org.kvorum.itests.process.cluster.KvorumCluster;
-import org.kvorum.itests.process.cluster.Network;
+import org.kvorum.itests.support.Network;
 
 /** Causes failures of machines and networks in a cluster. One thread; the seed selects the faults. */
 final class Faults {

@@ -26,6 +26,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.itests.process.MemberProcess;
+import org.kvorum.itests.support.Network;
 
 /** Members as processes, each with the flags of its own unit file and its own address. One thread at a time. */
 public final class KvorumCluster implements AutoCloseable {

@@ -15,6 +15,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.kvorum.itests.support.Network;
 
 /** Tests the simulated network, because other tests depend on it. */
 class NetworkTest {

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.itests.process.cluster;
+package org.kvorum.itests.support;
 
 import java.io.IOException;
 import java.time.Duration;

@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.itests.process.cluster;
+package org.kvorum.itests.support;
 
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -27,7 +27,7 @@ public final class Network implements AutoCloseable {
     private final Set<Connection> connections = ConcurrentHashMap.newKeySet();
 
     /** Forwards connections from the advertised address of a member to its actual one. */
-    void listen(String name, InetSocketAddress advertised, InetSocketAddress actual) throws IOException {
+    public void listen(String name, InetSocketAddress advertised, InetSocketAddress actual) throws IOException {
         var listener = ServerSocketChannel.open();
         listener.bind(advertised, 256);
         listeners.put(name, listener);
@@ -37,7 +37,7 @@ public final class Network implements AutoCloseable {
     }
 
     /** Removes the member and frees its address. */
-    void unlisten(String name) {
+    public void unlisten(String name) {
         var listener = listeners.remove(name);
         if (listener != null) {
             try {
@@ -72,7 +72,7 @@ public final class Network implements AutoCloseable {
     }
 
     /** Sets the name of a member id. */
-    void introduce(long id, String name) {
+    public void introduce(long id, String name) {
         namesById.put(Long.toHexString(id), name);
     }
 
