@@ -81,6 +81,16 @@
     <feature version="${project.version}">kvorum-backup</feature>
     <bundle>mvn:org.kvorum/org.kvorum.backup.s3/${project.version}</bundle>
   </feature>
+  <feature name="kvorum-rocksdb" version="${project.version}" description="The storage engine rocksdb">
+    <feature version="${project.version}">kvorum</feature>
+    <bundle>mvn:org.kvorum/org.kvorum.storage.rocksdb/${project.version}</bundle>
+  </feature>
+  <feature name="kvorum-health" version="${project.version}" description="The health checks, for Felix Health Check">
+    <feature version="${project.version}">kvorum</feature>
+    <!-- Without the executor: it needs Event Admin, whose installation restarts all bundles of a minimal Karaf. -->
+    <bundle dependency="true">mvn:org.apache.felix/org.apache.felix.healthcheck.api/${felix.healthcheck.version}</bundle>
+    <bundle>mvn:org.kvorum/org.kvorum.health/${project.version}</bundle>
+  </feature>
   <feature name="kvorum-client" version="${project.version}" description="A client of Kvorum and etcd, also without a member">
     <feature>scr</feature>
     <bundle>mvn:org.kvorum/org.kvorum.api.client/${project.version}</bundle>

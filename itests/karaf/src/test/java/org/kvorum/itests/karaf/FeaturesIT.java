@@ -17,6 +17,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.PrivilegedExceptionAction;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.Callable;
@@ -64,6 +65,13 @@ public class FeaturesIT {
 
         await(() -> run(steps.get(2)), "OK\ngreeting\nhello\n");
 
+        shell("feature:install kvorum-rocksdb");
+        await(() -> shell("kvorum:storage list"), "rocksdb");
+        shell("kvorum:storage switch rocksdb");
+        await(() -> shell("kvorum:storage status"), "rocksdb");
+        shell("feature:install kvorum-health");
+        await(FeaturesIT::healthChecks, "[OK, OK, OK, OK]");
+
         var file = Path.of(System.getProperty("karaf.etc"), "org.kvorum.member-n1.cfg");
         Files.writeString(file, Page.blocks("properties").get(1));
         await(() -> get("22379", "/health"), "\"health\":\"true\"");
@@ -99,6 +107,18 @@ public class FeaturesIT {
     private static String client() throws Exception {
         var found = context().getAllServiceReferences("org.kvorum.api.client.KvClient", "(kvorum.client=a)");
         return found == null ? "missing" : "registered";
+    }
+
+    /** Runs the checks with the tag {@code readyz}, and returns their statuses. */
+    private static String healthChecks() throws Exception {
+        var type = "org.apache.felix.hc.api.HealthCheck";
+        var statuses = new ArrayList<Object>();
+        for (var reference : context().getAllServiceReferences(type, "(hc.tags=readyz)")) {
+            var execute = reference.getBundle().loadClass(type).getMethod("execute");
+            var result = execute.invoke(context().getService(reference));
+            statuses.add(result.getClass().getMethod("getStatus").invoke(result));
+        }
+        return statuses.toString();
     }
 
     private void watchForStops() {
