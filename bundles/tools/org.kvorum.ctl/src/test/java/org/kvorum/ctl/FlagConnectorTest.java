@@ -96,7 +96,8 @@ final class FlagConnectorTest {
             assertThat(failure("https://" + endpoint))
                     .contains("unknown authority")
                     .endsWith("(see --cacert)");
-            assertThat(failure(endpoint, all[0])).endsWith("client certificate (see --cert and --key)");
+            // the text depends on whether the alert arrives before the connection is reset
+            assertThat(failure(endpoint, all[0])).contains("client certificate").endsWith("(see --cert and --key)");
             assertThat(failure(endpoint.replace("127.0.0.1", "localhost"), all))
                     .contains("x509: ", "localhost")
                     .endsWith("(see --endpoints)");
