@@ -6,6 +6,7 @@ import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.OpenOption;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -56,6 +57,10 @@ final class SystemDisk implements Disk {
 
     @Override
     public List<String> list(Path directory) throws IOException {
+        if (Files.exists(directory) && !Files.isDirectory(directory)) {
+            // The JDK would open the file first. That fails differently for a socket, and blocks for a named pipe.
+            throw new NotDirectoryException(directory.toString());
+        }
         try (var children = Files.newDirectoryStream(directory)) {
             List<String> names = new ArrayList<>();
             children.forEach(child -> names.add(String.valueOf(child.getFileName())));

@@ -2,6 +2,7 @@
 package org.kvorum.server.space;
 
 import java.io.IOException;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.util.OptionalLong;
 import org.kvorum.api.env.Disk;
@@ -45,7 +46,11 @@ record DiskUsageMeter(Disk disk, Path memberDirectory, Path walDirectory) {
             // Only root can read lost+found.
             if (!path.equals(walDirectory) && !name.equals("lost+found")) {
                 var size = disk.sizeBytes(path);
-                sum += size.isPresent() ? size.getAsLong() : bytes(path);
+                try {
+                    sum += size.isPresent() ? size.getAsLong() : bytes(path);
+                } catch (NotDirectoryException e) {
+                    // a socket, which takes no space
+                }
             }
         }
         return sum;
