@@ -105,7 +105,6 @@
     <gogo.command.version>1.1.2</gogo.command.version>
     <gogo.shell.version>1.1.4</gogo.shell.version>
     <jline.version>3.30.17</jline.version>
-    <felix.log.version>1.3.0</felix.log.version>
 
     <junit.version>5.13.4</junit.version>
     <!-- Most test runs last for seconds, in which the second compiler costs more than it saves. -->
@@ -463,6 +462,17 @@
       </dependency>
       <dependency>
         <groupId>org.osgi</groupId>
+        <artifactId>org.osgi.service.log</artifactId>
+        <version>1.5.0</version>
+        <exclusions>
+          <exclusion>
+            <groupId>*</groupId>
+            <artifactId>*</artifactId>
+          </exclusion>
+        </exclusions>
+      </dependency>
+      <dependency>
+        <groupId>org.osgi</groupId>
         <artifactId>org.osgi.service.metatype</artifactId>
         <version>1.4.1</version>
       </dependency>
@@ -557,11 +567,6 @@
         <groupId>org.jline</groupId>
         <artifactId>jline</artifactId>
         <version>${jline.version}</version>
-      </dependency>
-      <dependency>
-        <groupId>org.apache.felix</groupId>
-        <artifactId>org.apache.felix.log</artifactId>
-        <version>${felix.log.version}</version>
       </dependency>
       <dependency>
         <groupId>org.assertj</groupId>

@@ -70,6 +70,7 @@
     <module>testing/org.kvorum.env.sim</module>
     <module>parts/org.kvorum.config</module>
     <module>edge/org.kvorum.configadmin</module>
+    <module>edge/org.kvorum.logservice</module>
     <module>features/org.kvorum.leader</module>
     <module>features/org.kvorum.sharedconfig</module>
     <module>features/org.kvorum.remoteservices</module>

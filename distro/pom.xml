@@ -130,6 +130,11 @@
     </dependency>
     <dependency>
       <groupId>org.kvorum</groupId>
+      <artifactId>org.kvorum.logservice</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.kvorum</groupId>
       <artifactId>org.kvorum.leader</artifactId>
       <scope>runtime</scope>
     </dependency>
@@ -184,8 +189,8 @@
       <scope>runtime</scope>
     </dependency>
     <dependency>
-      <groupId>org.apache.felix</groupId>
-      <artifactId>org.apache.felix.log</artifactId>
+      <groupId>org.osgi</groupId>
+      <artifactId>org.osgi.service.log</artifactId>
       <scope>runtime</scope>
     </dependency>
     <dependency>
@@ -417,7 +422,8 @@
                 <copy file="${io.github.java-diff-utils:java-diff-utils:jar}" tofile="${kvorum.home}/lib/ctl/java-diff-utils.jar"/>
                 <path id="ctl.classes">
                   <fileset dir="${kvorum.home}" includes="lib/ctl/*.jar"/>
-                  <fileset dir="${kvorum.home}/bundle" includes="gson-*,org.kvorum.api-*,org.kvorum.api.client-*,org.kvorum.concurrent-*,org.kvorum.settings-*,org.kvorum.bytes-*,org.kvorum.client-*,org.kvorum.command-*,org.kvorum.frames-*,org.kvorum.proto-*,org.kvorum.text-*,org.kvorum.tls-*,protobuf-java-${protobuf.version}*,slf4j-api-*"/>
+                  <fileset dir="${kvorum.home}/platform" includes="jline-*"/>
+                  <fileset dir="${kvorum.home}/bundle" includes="gson-*,org.kvorum.api-*,org.kvorum.api.client-*,org.kvorum.concurrent-*,org.kvorum.settings-*,org.kvorum.support-*,org.kvorum.bytes-*,org.kvorum.client-*,org.kvorum.command-*,org.kvorum.frames-*,org.kvorum.proto-*,org.kvorum.text-*,org.kvorum.tls-*,protobuf-java-${protobuf.version}*,slf4j-api-*"/>
                 </path>
                 <manifestclasspath property="ctl.classes" jarfile="${kvorum.home}/lib/kvorumctl.jar">
                   <classpath refid="ctl.classes"/>
@@ -426,6 +432,7 @@
                   <manifest>
                     <attribute name="Main-Class" value="org.kvorum.ctl.CtlMain"/>
                     <attribute name="Class-Path" value="${ctl.classes}"/>
+                    <attribute name="Enable-Native-Access" value="ALL-UNNAMED"/>
                   </manifest>
                 </jar>
                 <!-- the offline tool, which also uses the jars of the member and of the client -->

@@ -158,9 +158,10 @@
               <arg>etcd</arg>
             </args>
             <workingDirectory>/var/lib/kvorum</workingDirectory>
-            <!-- no ETCD_ variables, because a variable and its flag together are an error -->
+            <!-- no variables for etcd's flags, because a variable and its flag together are an error -->
             <environment>
               <KVORUM_CACHE_DIR>/var/cache/kvorum</KVORUM_CACHE_DIR>
+              <ETCD_SHELL_SOCKET>true</ETCD_SHELL_SOCKET>
             </environment>
             <ports>
               <port>2379</port>

@@ -51,6 +51,11 @@
     </dependency>
     <dependency>
       <groupId>org.osgi</groupId>
+      <artifactId>org.osgi.service.log</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.osgi</groupId>
       <artifactId>org.osgi.service.component</artifactId>
       <scope>test</scope>
     </dependency>
@@ -181,7 +186,7 @@
             </configuration>
           </execution>
           <execution>
-            <id>equinox</id>
+            <id>frameworks</id>
             <goals>
               <goal>copy</goal>
             </goals>
@@ -194,6 +199,13 @@
                   <version>${equinox.version}</version>
                   <overWrite>true</overWrite>
                   <destFileName>equinox.jar</destFileName>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>org.apache.felix</groupId>
+                  <artifactId>org.apache.felix.main</artifactId>
+                  <version>${felix.framework.version}</version>
+                  <overWrite>true</overWrite>
+                  <destFileName>felix.jar</destFileName>
                 </artifactItem>
               </artifactItems>
               <outputDirectory>${project.build.directory}</outputDirectory>

@@ -46,7 +46,7 @@ public final class MemberSettings {
 
     private static Object parse(Setting.Type type, String text) {
         return switch (type) {
-            case TEXT, LEVEL, V2_STAGE -> text;
+            case TEXT, LEVEL, LEVELS, V2_STAGE -> text;
             case BOOL -> Boolean.valueOf(text);
             case INT, UINT, UINT32 -> Long.valueOf(text);
             case DURATION -> Duration.ofNanos(Long.parseLong(text));

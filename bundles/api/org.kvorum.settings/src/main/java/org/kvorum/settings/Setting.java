@@ -508,17 +508,18 @@ public final class Setting<T> {
             "shell",
             false,
             "Open the Gogo shell on the terminal; the member stops when the shell exits.");
-    public static final Setting<String> SHELL_LISTEN = text(
+    public static final Setting<Boolean> SHELL_SOCKET = bool(
             KVORUM_PLATFORM,
-            "shell-listen",
-            "",
-            "Loopback address and port of the remote shell, such as 127.0.0.1:2399; disabled if empty.");
-    public static final Setting<String> SHELL_TOKEN_FILE = text(
-            KVORUM_PLATFORM,
-            "shell-token-file",
-            "",
-            "File with the token that clients of --shell-listen must send first; 'member/kvorum/shell.token' in"
-                    + " the data directory if empty, created if missing.");
+            "shell-socket",
+            false,
+            "Serve 'kvorumctl shell' on a Unix socket in the data directory, for the member's user and root.");
+    public static final Setting<String> LOGGER_LEVELS = new Setting<String>(
+                    Type.LEVELS,
+                    KVORUM_PLATFORM,
+                    "logger-levels",
+                    "",
+                    "Log levels of single loggers or packages, such as com.example=debug; they override --log-level.")
+            .live();
     public static final Setting<Boolean> CONSOLE_WEB = bool(
             KVORUM_PLATFORM,
             "console-web",
@@ -731,6 +732,8 @@ public final class Setting<T> {
         TEXT,
         /** The lowest logged level, in upper or lower case. An empty value means info. */
         LEVEL,
+        /** A comma-separated list of logger names, each with {@code =} and a level. */
+        LEVELS,
         /** A stage in the removal of etcd's v2 store. */
         V2_STAGE,
         /** A boolean. On a command line, the value is optional. */
@@ -761,7 +764,7 @@ public final class Setting<T> {
                 case BOOL -> "bool";
                 case INT, UINT, UINT32 -> "number";
                 case DURATION -> "duration";
-                case LIST, URLS, ORIGINS, GATES -> "list";
+                case LIST, LEVELS, URLS, ORIGINS, GATES -> "list";
             };
         }
     }

@@ -20,7 +20,7 @@ final class ConditionService {
     private final BundleContext context;
     private final Object instance;
     private final String id;
-    private @Nullable ServiceRegistration<?> registration;
+    private volatile @Nullable ServiceRegistration<?> registration;
     private boolean closed;
 
     ConditionService(BundleContext context, String id) {
@@ -58,6 +58,11 @@ final class ConditionService {
             last.unregister();
         }
         return last != null;
+    }
+
+    /** Does not wait for a component that is being activated or deactivated. */
+    boolean isRegistered() {
+        return registration != null;
     }
 
     /** Withdraws the condition for good. */

@@ -2,13 +2,17 @@
 package org.kvorum.leader;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.Client;
+import org.kvorum.api.client.Get;
 import org.kvorum.api.client.HeldLock;
+import org.kvorum.api.client.KvEntry;
 import org.kvorum.client.recipe.Candidacy;
 import org.kvorum.client.recipe.Election;
 import org.kvorum.client.spi.ClientRuntime;
@@ -30,14 +34,16 @@ import org.slf4j.LoggerFactory;
 /** Campaigns in one election, and registers the condition {@code kvorum.leader.NAME} while this framework leads. */
 @Component(
         name = LeaderElection.PID,
-        service = {},
+        service = Supplier.class,
+        immediate = true,
+        property = "kvorum.status=elections",
         configurationPolicy = ConfigurationPolicy.REQUIRE)
 @Designate(ocd = LeaderElection.Config.class, factory = true)
 @Capability(
         namespace = "osgi.service",
         attribute = "objectClass:List<String>=\"org.osgi.service.condition.Condition\"",
         effective = "active")
-public final class LeaderElection {
+public final class LeaderElection implements Supplier<List<List<Object>>> {
     static final String PID = "org.kvorum.leader";
 
     private static final Logger LOG = LoggerFactory.getLogger(LeaderElection.class);
@@ -122,6 +128,34 @@ public final class LeaderElection {
         });
         // The client has logged the error. A missing permission may be granted later.
         var unused = candidacy.ended().thenRun(() -> runtime.schedule(ttl, this::campaign));
+    }
+
+    /** Returns the row for the shell command {@code elections}. Blocks for up to two seconds. */
+    @Override
+    public List<List<Object>> get() {
+        var role = condition.isRegistered() ? "leader" : "candidate";
+        var read = client.keyValue()
+                .get(Get.prefix(name + "/")
+                        .sorted(Get.SortBy.CREATE_REVISION, Get.Order.ASCENDING)
+                        .limit(1));
+        try {
+            var found = read.get(RELEASE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            return List.of(List.of(
+                    name,
+                    found.first().map(KvEntry::text).orElse(""),
+                    found.first().map(KvEntry::createRevision).orElse(0L),
+                    found.count(),
+                    role));
+        } catch (ExecutionException e) {
+            return List.of(List.of(name, "", 0, 0, "error: " + Futures.unwrap(e).getMessage()));
+        } catch (TimeoutException e) {
+            return List.of(List.of(name, "", 0, 0, role + "; no response from a quorum"));
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return List.of();
+        } finally {
+            read.cancel(false);
+        }
     }
 
     /** Deactivates the singletons first. Then waits for the release, because the member may stop next. */

@@ -3,6 +3,7 @@ package org.kvorum.sharedconfig;
 
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -13,6 +14,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.kvorum.api.client.KvEntry;
 
 /**
@@ -49,9 +51,14 @@ record ConfigurationKeys(String prefix, List<String> allowed, List<String> group
     /**
      * A configuration.
      *
-     * @param source its oldest key
+     * @param keys the keys that define it
      */
-    record Definition(Map<String, Object> properties, KvEntry source) {}
+    record Definition(Map<String, Object> properties, List<KvEntry> keys) {
+        /** Returns its oldest key. */
+        KvEntry source() {
+            return Collections.min(keys, Comparator.comparingLong(KvEntry::createRevision));
+        }
+    }
 
     private record Layer(String pid, int precedence, KvEntry entry) {}
 
@@ -82,7 +89,7 @@ record ConfigurationKeys(String prefix, List<String> allowed, List<String> group
                 desired.configurations()
                         .merge(
                                 layer.pid(),
-                                new Definition(ConfigurationJson.parse(entry.text()), entry),
+                                new Definition(ConfigurationJson.parse(entry.text()), List.of(entry)),
                                 ConfigurationKeys::override);
             } catch (IOException | RuntimeException | StackOverflowError e) {
                 desired.problems()
@@ -124,8 +131,6 @@ record ConfigurationKeys(String prefix, List<String> allowed, List<String> group
         base.properties().putAll(override.properties());
         return new Definition(
                 base.properties(),
-                base.source().createRevision() <= override.source().createRevision()
-                        ? base.source()
-                        : override.source());
+                Stream.concat(base.keys().stream(), override.keys().stream()).toList());
     }
 }

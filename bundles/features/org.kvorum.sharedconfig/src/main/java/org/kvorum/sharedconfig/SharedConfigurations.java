@@ -3,6 +3,7 @@ package org.kvorum.sharedconfig;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashMap;
@@ -14,12 +15,14 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.Client;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.Get;
+import org.kvorum.api.client.KvClient;
 import org.kvorum.api.client.KvEntry;
 import org.kvorum.api.client.KvorumException;
 import org.kvorum.client.recipe.RecipeSupervisor;
@@ -51,23 +54,29 @@ import org.slf4j.LoggerFactory;
  */
 @Component(
         name = SharedConfigurations.PID,
-        service = {},
+        service = Supplier.class,
+        immediate = true,
+        property = "kvorum.status=sharedconfig",
         configurationPolicy = ConfigurationPolicy.REQUIRE)
 @Designate(ocd = SharedConfigurations.Config.class, factory = true)
-public final class SharedConfigurations {
+public final class SharedConfigurations implements Supplier<List<List<Object>>> {
     static final String PID = "org.kvorum.sharedconfig";
 
     private static final Logger LOG = LoggerFactory.getLogger(SharedConfigurations.class);
     private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
 
-    /** Private properties: the PID of the subscription, and a key that has defined the configuration. */
+    /**
+     * Private properties: the PID of the subscription, and a key that has defined the configuration, with its cluster.
+     */
     private static final String OWNER = ".kvorum.subscription",
             KEY = ".kvorum.key",
-            CREATED = ".kvorum.create.revision";
+            CREATED = ".kvorum.create.revision",
+            CLUSTER = ".kvorum.cluster.id";
 
     private final String subscription;
 
     private final Client client;
+    private final @Nullable Object localCluster;
     private final ClientRuntime runtime;
     private final ConfigurationAdmin admin;
     private final ConfigurationKeys keys;
@@ -79,6 +88,9 @@ public final class SharedConfigurations {
     private volatile @Nullable List<KvEntry> entries;
 
     private volatile boolean closed;
+
+    /** The result of the last pass: the applied PIDs, and the problems. */
+    private volatile List<List<Object>> status = List.of();
 
     /** Applies the keys. The fields below belong to it. */
     private final Executor serial;
@@ -98,15 +110,7 @@ public final class SharedConfigurations {
      */
     private final Map<String, Written> written = new HashMap<>();
 
-    private record Written(Map<String, Object> properties, long changeCount) {
-        boolean isCurrent(Map<String, Object> wanted, Configuration configuration) {
-            return changeCount == configuration.getChangeCount()
-                    && configuration.getProperties() != null
-                    && properties.size() == wanted.size()
-                    && wanted.entrySet().stream()
-                            .allMatch(each -> Objects.deepEquals(each.getValue(), properties.get(each.getKey())));
-        }
-    }
+    private record Written(List<KvEntry> keys, String cluster, long changeCount) {}
 
     /** The properties of a subscription. */
     @ObjectClassDefinition(name = "Kvorum shared configuration")
@@ -133,7 +137,7 @@ public final class SharedConfigurations {
             BundleContext context,
             Config config,
             Map<String, Object> properties,
-            @Reference(name = "client") Client client,
+            @Reference(name = "client") Map.Entry<Map<String, Object>, Client> service,
             @Reference(name = "admin") ConfigurationAdmin admin) {
         var node = config.node().isEmpty()
                 ? Objects.requireNonNullElse(context.getProperty("kvorum.config.name"), "")
@@ -143,7 +147,8 @@ public final class SharedConfigurations {
             throw new IllegalArgumentException(PID + " needs a prefix that ends with a slash, and the allow list pids");
         }
         this.subscription = String.valueOf(properties.get(Constants.SERVICE_PID));
-        this.client = client;
+        this.client = service.getValue();
+        this.localCluster = service.getKey().get(KvClient.CLUSTER_ID);
         this.admin = admin;
         this.runtime = ClientRuntime.of(client);
         this.serial = new SerialExecutor(runtime.scheduler().listeners());
@@ -226,6 +231,32 @@ public final class SharedConfigurations {
             }
         });
         reported = problems;
+        var rows = new ArrayList<List<Object>>();
+        problems.forEach((name, problem) -> rows.add(List.of(keys.prefix(), name, "not applied", problem)));
+        desired.blocked()
+                .forEach(pid -> rows.add(
+                        List.of(keys.prefix(), pid, "not applied", "waits for the correction of an invalid key")));
+        desired.configurations().forEach((pid, definition) -> {
+            if (!problems.containsKey(pid) && written.containsKey(pid)) {
+                rows.add(List.of(
+                        keys.prefix(),
+                        pid,
+                        "applied",
+                        String.join(", ", definition.properties().keySet())));
+            }
+        });
+        status = List.copyOf(rows);
+    }
+
+    /**
+     * Returns the rows for the shell command {@code sharedconfig}. They have the names of properties, but no values.
+     */
+    @Override
+    public List<List<Object>> get() {
+        return entries == null
+                ? List.of(List.of(
+                        keys.prefix(), "", "waiting", "the keys were not read yet; the last configurations stay"))
+                : status;
     }
 
     private interface Step {
@@ -284,7 +315,9 @@ public final class SharedConfigurations {
         if (client.sync().get(key).first().isPresent()) {
             problems.put(pid, "kept, because its key still exists; check the prefix, the groups and the node");
         } else if (!existed(
-                key, Long.parseLong(String.valueOf(old.getProperties().get(CREATED))))) {
+                key,
+                Long.parseLong(String.valueOf(old.getProperties().get(CREATED))),
+                old.getProperties().get(CLUSTER))) {
             problems.put(pid, "kept, because this cluster never had its key; delete it locally if it is obsolete");
         } else if (!closed && isOwn(old)) {
             old.delete();
@@ -294,7 +327,7 @@ public final class SharedConfigurations {
     }
 
     /** A key is also missing in an empty, restored or wrong cluster. But there it is missing in the history too. */
-    private boolean existed(Get key, long created) throws InterruptedException {
+    private boolean existed(Get key, long created, @Nullable Object cluster) throws InterruptedException {
         try {
             return client.sync()
                     .get(key.at(created))
@@ -305,25 +338,32 @@ public final class SharedConfigurations {
             if (e.code() != ErrorCode.COMPACTED && e.code() != ErrorCode.FUTURE_REVISION) {
                 throw e;
             }
-            return e.code() == ErrorCode.COMPACTED;
+            return e.code() == ErrorCode.COMPACTED && clusterId().equals(cluster);
         }
+    }
+
+    private String clusterId() {
+        return Long.toHexString(
+                localCluster instanceof Long id ? id : runtime.history().clusterId());
     }
 
     private void update(String pid, ConfigurationKeys.Definition definition) throws IOException {
         var properties = new HashMap<>(definition.properties());
         properties.put(OWNER, subscription);
         properties.put(KEY, definition.source().keyText());
+        var cluster = clusterId();
+        properties.put(CLUSTER, cluster);
         properties.put(CREATED, definition.source().createRevision());
         int tilde = pid.indexOf('~');
         var configuration = tilde < 0
                 ? admin.getConfiguration(pid, "?")
                 : admin.getFactoryConfiguration(pid.substring(0, tilde), pid.substring(tilde + 1), "?");
-        var last = written.get(pid);
-        if (last == null || !last.isCurrent(properties, configuration)) {
+        if (configuration.getProperties() == null
+                || !new Written(definition.keys(), cluster, configuration.getChangeCount()).equals(written.get(pid))) {
             if (configuration.updateIfDifferent(FrameworkUtil.asDictionary(properties))) {
                 LOG.atInfo().addKeyValue("pid", pid).log("applied a shared configuration");
             }
-            written.put(pid, new Written(properties, configuration.getChangeCount()));
+            written.put(pid, new Written(definition.keys(), cluster, configuration.getChangeCount()));
         }
     }
 

@@ -6,6 +6,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.Locale;
+import java.util.StringJoiner;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -96,6 +97,7 @@ public final class FlagSyntax {
         return switch (setting.type()) {
             case TEXT, LIST -> String.join(" or ", setting.choices());
             case LEVEL -> "debug, info, warn, error, panic or fatal";
+            case LEVELS -> "LOGGER=LEVEL, separated by commas, such as com.example=debug,io.netty=info";
             case V2_STAGE -> "write-only or write-only-skip-check";
             case BOOL -> "true or false";
             case INT -> "a 64-bit integer without a unit, such as " + defaultOf(setting);
@@ -121,6 +123,7 @@ public final class FlagSyntax {
         return switch (setting.type()) {
             case TEXT -> text;
             case LEVEL -> level(text);
+            case LEVELS -> levels(text);
             case V2_STAGE -> v2Stage(text);
             case BOOL -> bool(text);
             case INT -> signed(text);
@@ -166,6 +169,18 @@ public final class FlagSyntax {
             case "debug", "info", "warn", "error", "dpanic", "panic", "fatal" -> level;
             default -> throw new IllegalArgumentException("unrecognized level: \"" + text + "\"");
         };
+    }
+
+    private static String levels(String text) {
+        var levels = new StringJoiner(",");
+        for (var part : text.isBlank() ? new String[0] : text.split(",", -1)) {
+            var pair = part.strip().split("=", 2);
+            if (pair.length != 2 || !pair[0].matches("[\\w$-]+(\\.[\\w$-]+)*") || pair[1].isEmpty()) {
+                throw new IllegalArgumentException("invalid value \"" + part + "\"");
+            }
+            levels.add(pair[0] + "=" + level(pair[1]));
+        }
+        return levels.toString();
     }
 
     /** As in etcd 3.7, all stages but one have the same meaning. */

@@ -221,7 +221,8 @@ public final class MemberDefinitions {
         }
         if (!change.applied().isEmpty()) {
             if (name.equals(main)) {
-                LogLevelSwitch.set(entry.current.get(Setting.LOG_LEVEL));
+                LogLevelSwitch.set(
+                        entry.current.get(Setting.LOG_LEVEL) + "," + entry.current.get(Setting.LOGGER_LEVELS));
             }
             entry.tell(properties(name));
         }

@@ -32,7 +32,7 @@ final class SettingsDump {
     private static Object value(MemberSettings settings, Setting<?> setting) {
         return switch (setting.type()) {
             case BOOL, INT, UINT, UINT32, LIST, URLS, ORIGINS -> settings.get(setting);
-            case TEXT, LEVEL, V2_STAGE, DURATION, GATES -> FlagSyntax.format(settings, setting);
+            case TEXT, LEVEL, LEVELS, V2_STAGE, DURATION, GATES -> FlagSyntax.format(settings, setting);
         };
     }
 }

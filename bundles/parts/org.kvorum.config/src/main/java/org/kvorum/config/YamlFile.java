@@ -112,7 +112,7 @@ final class YamlFile {
                     yield value.toString();
                 }
                 case LIST -> FlagSyntax.normalize(setting, value instanceof List<?> list ? joined(list) : text(value));
-                case TEXT, LEVEL, URLS, ORIGINS, GATES, V2_STAGE -> FlagSyntax.normalize(setting, text(value));
+                case TEXT, LEVEL, LEVELS, URLS, ORIGINS, GATES, V2_STAGE -> FlagSyntax.normalize(setting, text(value));
             };
         } catch (IllegalArgumentException e) {
             throw new IllegalArgumentException(

@@ -28,6 +28,7 @@ class RepeatedFlagsTest {
         return switch (setting.type()) {
             case TEXT, LIST, INT, UINT, UINT32 -> List.of("1", "2");
             case LEVEL -> List.of("debug", "error");
+            case LEVELS -> List.of("a=debug", "b.c=warn");
             case V2_STAGE -> List.of("write-only", "write-only-skip-check");
             case BOOL -> List.of("true", "false");
             case DURATION -> List.of("1s", "2s");

@@ -30,7 +30,8 @@ final class JulHandler extends Handler {
     public void publish(LogRecord record) {
         boolean severe = record.getLevel().intValue() >= Level.SEVERE.intValue();
         var level = severe ? LogLevel.ERROR : LogLevel.WARN;
-        if (record.getLevel().intValue() >= Level.WARNING.intValue() && level.compareTo(log.level()) >= 0) {
+        if (record.getLevel().intValue() >= Level.WARNING.intValue()
+                && level.compareTo(log.levels().of(String.valueOf(record.getLoggerName()))) >= 0) {
             var caller = LineLogger.callerOf(String.valueOf(record.getLoggerName()));
             log.log(level, caller, formatter.formatMessage(record), List.of(), record.getThrown());
         }

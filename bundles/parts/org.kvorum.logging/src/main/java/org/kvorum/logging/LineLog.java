@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -13,7 +14,7 @@ import org.slf4j.event.KeyValuePair;
 
 /** Writes lines to the outputs. Only the write itself is synchronized, so that lines are not mixed. */
 final class LineLog {
-    private volatile LogLevel level;
+    private volatile LoggerLevels levels;
     private final LineFormat format;
     private final List<LogOutput> outputs;
     private final InstantSource clock;
@@ -29,25 +30,25 @@ final class LineLog {
 
     LineLog(LogLevel level, LineFormat format, List<LogOutput> outputs, InstantSource clock, Executor afterInterval) {
         this.repeated = new RepeatedWarnings(afterInterval, this::write);
-        this.level = level;
+        this.levels = new LoggerLevels(level, Map.of());
         this.format = format;
         this.outputs = List.copyOf(outputs);
         this.clock = clock;
     }
 
-    LogLevel level() {
-        return level;
+    LoggerLevels levels() {
+        return levels;
     }
 
-    void level(LogLevel least) {
-        level = least;
+    void levels(LoggerLevels next) {
+        levels = next;
     }
 
     void log(LogLevel at, String caller, String message, List<KeyValuePair> fields, @Nullable Throwable error) {
         long now = micros(clock.instant());
         var event = new LogEvent(at, now, caller, message, names.addTo(fields), error);
         // for debugging, every warning is written
-        if ((level == LogLevel.DEBUG || repeated.passes(event))
+        if ((levels.root() == LogLevel.DEBUG || repeated.passes(event))
                 && (at.compareTo(LogLevel.ERROR) > 0 || sampler.passes(at, message, now))) {
             write(event);
         }
@@ -58,7 +59,7 @@ final class LineLog {
     }
 
     private void write(LogEvent event) {
-        write(event.level(), format.line(event, level == LogLevel.DEBUG));
+        write(event.level(), format.line(event, levels.root() == LogLevel.DEBUG));
     }
 
     private synchronized void write(LogLevel at, byte[] line) {

@@ -33,9 +33,11 @@ public final class LineLogProvider implements SLF4JServiceProvider {
         for (var name : System.getProperty("kvorum.log.outputs", "default").split(",", -1)) {
             outputs.add(output(name, System.getProperty("kvorum.log.rotation", "")));
         }
-        var level = LogLevel.named(System.getProperty("kvorum.log.level", "info"));
+        var levels = LoggerLevels.parse(System.getProperty("kvorum.log.level", "info"));
         boolean console = System.getProperty("kvorum.log.format", "json").equals("console");
-        log = new LineLog(level, console ? LineFormat.CONSOLE : LineFormat.JSON, outputs, InstantSource.system());
+        log = new LineLog(
+                levels.root(), console ? LineFormat.CONSOLE : LineFormat.JSON, outputs, InstantSource.system());
+        log.levels(levels);
         factory = new LineLoggers(log);
     }
 

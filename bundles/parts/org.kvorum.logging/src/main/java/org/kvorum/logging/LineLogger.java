@@ -13,35 +13,34 @@ import org.slf4j.helpers.LegacyAbstractLogger;
 import org.slf4j.helpers.MessageFormatter;
 import org.slf4j.spi.LoggingEventAware;
 
-/** An SLF4J logger. Libraries log only warnings and errors, unless the level is higher. */
+/** An SLF4J logger. */
 final class LineLogger extends LegacyAbstractLogger implements LoggingEventAware {
     private static final long serialVersionUID = 1L;
 
-    /**
-     * Netty logs an error here if a connection ends after its event loop. That can happen whenever a process shuts
-     * down, and has no effect.
-     */
-    private static final String AFTER_THE_END = "io.netty.util.concurrent.DefaultPromise.rejectedExecution";
-
     private final transient LineLog log;
     private final transient String caller;
-    private final boolean own;
-    private final boolean quiet;
+    private transient Threshold threshold;
+
+    /** The level of this logger while these levels are in effect. Immutable, so a race only computes it again. */
+    private record Threshold(LoggerLevels levels, LogLevel level) {}
 
     LineLogger(String name, LineLog log) {
         this.name = name;
         this.log = log;
         this.caller = callerOf(name);
-        this.own = name.startsWith("org.kvorum.");
-        this.quiet = name.equals(AFTER_THE_END);
+        var levels = log.levels();
+        this.threshold = new Threshold(levels, levels.of(name));
     }
 
+    @SuppressWarnings("ReferenceEquality") // each change of the levels creates a new object
     private LogLevel least() {
-        if (quiet) {
-            return LogLevel.FATAL;
+        var levels = log.levels();
+        var known = threshold;
+        if (known.levels() != levels) {
+            known = new Threshold(levels, levels.of(name));
+            threshold = known;
         }
-        var level = log.level();
-        return own || level.compareTo(LogLevel.WARN) > 0 ? level : LogLevel.WARN;
+        return known.level();
     }
 
     /**

@@ -9,9 +9,9 @@ import org.slf4j.ILoggerFactory;
 import org.slf4j.Logger;
 
 /**
- * Creates the loggers. It is also a consumer that changes the log level, by its name in {@code --log-level}, and one
- * that takes the ID and the name of a member. SLF4J gives other code access only to the logger factory, so the methods
- * must be here.
+ * Creates the loggers. It is also a consumer that changes the log levels, see {@link LoggerLevels#parse}, and one that
+ * takes the ID and the name of a member. SLF4J gives other code access only to the logger factory, so the methods must
+ * be here.
  */
 final class LineLoggers implements ILoggerFactory, Consumer<String>, BiConsumer<String, String> {
     private final Map<String, Logger> loggers = new ConcurrentHashMap<>();
@@ -28,7 +28,7 @@ final class LineLoggers implements ILoggerFactory, Consumer<String>, BiConsumer<
 
     @Override
     public void accept(String level) {
-        log.level(LogLevel.named(level));
+        log.levels(LoggerLevels.parse(level));
     }
 
     @Override

@@ -112,6 +112,21 @@ class LineLoggerTest {
     }
 
     @Test
+    void pluginsLogLikeBuiltInBundlesAndTheLongestOverrideWins() {
+        var loggers = new LineLoggers(new LineLog(LogLevel.INFO, LineFormat.JSON, List.of(), () -> NOON));
+        var plugin = loggers.getLogger("com.example.job.Nightly");
+        assertThat(plugin.isInfoEnabled()).isTrue();
+        assertThat(plugin.isDebugEnabled()).isFalse();
+
+        loggers.accept("warn,com.example.job=debug,com.example=error,io=info");
+
+        assertThat(plugin.isDebugEnabled()).isTrue();
+        assertThat(loggers.getLogger("com.example.jobs.Other").isWarnEnabled()).isFalse();
+        assertThat(loggers.getLogger("io.netty.Thing").isInfoEnabled()).isTrue();
+        assertThat(loggers.getLogger("org.kvorum.A").isInfoEnabled()).isFalse();
+    }
+
+    @Test
     void librariesLogOnlyWarningsAndErrors() {
         var logger = logger("io.netty.Thing", LogLevel.DEBUG, LineFormat.JSON);
 

@@ -39,6 +39,11 @@ public interface CommandHost {
         return false;
     }
 
+    /** Returns the width that tables must fit; 0 for any, as in etcdctl. */
+    default int columns() {
+        return 0;
+    }
+
     /** Asks for a password at the terminal without echo; empty if there is no terminal. */
     default Optional<String> askPassword(String prompt) {
         return Optional.empty();

@@ -11,8 +11,10 @@ import org.kvorum.api.env.Environment;
  * terminal.
  *
  * @param passwords prompts for a password; returns empty if there is no terminal
+ * @param columns the width that tables must fit; 0 for any
  */
-public record MemberHost(Environment environment, Function<String, Optional<String>> passwords) implements CommandHost {
+public record MemberHost(Environment environment, Function<String, Optional<String>> passwords, int columns)
+        implements CommandHost {
 
     @Override
     public Instant now() {

@@ -135,7 +135,7 @@ public final class Main {
             throws InterruptedException {
         var config = run.settings();
         LogFiles.unwritable(config.get(Setting.LOG_OUTPUTS)).ifPresent(error -> refuse("couldn't open sink", error));
-        System.setProperty("kvorum.log.level", config.get(Setting.LOG_LEVEL));
+        System.setProperty("kvorum.log.level", config.get(Setting.LOG_LEVEL) + "," + config.get(Setting.LOGGER_LEVELS));
         System.setProperty("kvorum.log.outputs", config.text(Setting.LOG_OUTPUTS));
         System.setProperty("kvorum.log.format", config.get(Setting.LOG_FORMAT));
         if (config.get(Setting.ENABLE_LOG_ROTATION)) {

@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 
 /** Turns the failures of commands into messages for operators, without the names of Java classes. */
 final class ErrorFormatter {
-    private static final String ERROR = "Error: ";
+    static final String ERROR = "Error: ";
 
     private static final Pattern NOT_FOUND = Pattern.compile("Command not found: (.*)");
     private static final Pattern NOT_COERCED = Pattern.compile("Cannot coerce (\\w+)\\(.*", Pattern.DOTALL);

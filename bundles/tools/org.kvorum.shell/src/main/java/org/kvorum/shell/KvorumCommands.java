@@ -11,7 +11,6 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.function.Function;
-import java.util.function.UnaryOperator;
 import org.apache.felix.service.command.CommandSession;
 import org.apache.felix.service.command.Descriptor;
 import org.apache.felix.service.command.Process;
@@ -51,6 +50,7 @@ import org.osgi.service.component.runtime.ServiceComponentRuntime;
             "osgi.command.function=doctor",
             "osgi.command.function=downgrade",
             "osgi.command.function=elect",
+            "osgi.command.function=elections",
             "osgi.command.function=endpoint",
             "osgi.command.function=get",
             "osgi.command.function=history",
@@ -62,6 +62,7 @@ import org.osgi.service.component.runtime.ServiceComponentRuntime;
             "osgi.command.function=put",
             "osgi.command.function=raft",
             "osgi.command.function=role",
+            "osgi.command.function=sharedconfig",
             "osgi.command.function=snapshot",
             "osgi.command.function=status",
             "osgi.command.function=storage",
@@ -78,6 +79,9 @@ public final class KvorumCommands {
     /** The session variable with {@link Passwords}. */
     static final String PASSWORDS = ".kvorum.passwords";
 
+    /** The session variable with the width of the terminal, as in Karaf. */
+    static final String COLUMNS = "COLUMNS";
+
     private static final String HELP = "--help";
     private static final String MEMBER = "kvorum.member";
 
@@ -90,7 +94,7 @@ public final class KvorumCommands {
     private final ConcurrentMap<String, MetricsSource> registries = new ConcurrentHashMap<>();
 
     /** Asks the user of a session for a password, without an echo. */
-    record Passwords(UnaryOperator<String> reader) {}
+    record Passwords(Function<String, Optional<String>> reader) {}
 
     /** Creates the commands. Gogo finds the service by its properties. */
     @Activate
@@ -200,6 +204,17 @@ public final class KvorumCommands {
         member(session, "elect", words);
     }
 
+    /** Shows the elections of the cluster singletons. */
+    @Descriptor("elections: shows the leader of each election in which this framework campaigns")
+    public void elections(CommandSession session, String[] words) {
+        own(
+                session,
+                "elections",
+                words,
+                given -> PlatformCommand.status(
+                        context, "elections", "election", "leader", "token", "candidates", "this framework"));
+    }
+
     /** Runs {@code endpoint status}, {@code health} and {@code hashkv}. */
     @Descriptor("endpoint status | health | hashkv [--cluster]")
     public void endpoint(CommandSession session, String[] words) {
@@ -275,6 +290,16 @@ public final class KvorumCommands {
         member(session, "role", words);
     }
 
+    /** Shows the shared configurations. */
+    @Descriptor("sharedconfig: shows the shared configurations of this framework, and why one is not applied")
+    public void sharedconfig(CommandSession session, String[] words) {
+        own(
+                session,
+                "sharedconfig",
+                words,
+                given -> PlatformCommand.status(context, "sharedconfig", "prefix", "name", "state", "detail"));
+    }
+
     /** Runs {@code snapshot save}. */
     @Descriptor("snapshot save FILE: saves a snapshot to a file on the member's host")
     public void snapshot(CommandSession session, String[] words) {
@@ -343,7 +368,7 @@ public final class KvorumCommands {
     private void kvorumctl(CommandSession session, List<String> command, List<String> words) {
         var all = new ArrayList<>(command);
         all.addAll(words);
-        var wanted = Arguments.option(all, "--member").or(() -> variable(session));
+        var wanted = Arguments.option(all, "--member").or(() -> selectedMember(session));
         // only when a command connects, so that its help needs no member
         Connector connector = flags -> {
             var target = targets.find(wanted);
@@ -352,7 +377,8 @@ public final class KvorumCommands {
         var passwords = Optional.ofNullable((Passwords) session.get(PASSWORDS));
         // without a value, put would take all later lines of the session
         var in = command.contains("put") && !isRedirected() ? InputStream.nullInputStream() : input(session);
-        kvorumctl.run(all, connector, passwords, new StandardStreams(in, output(session), errors(session)));
+        kvorumctl.run(
+                all, connector, passwords, new StandardStreams(in, output(session), errors(session)), columns(session));
     }
 
     /** Returns the arguments as they were typed, also in a shell that has evaluated them, such as that of Karaf. */
@@ -385,20 +411,28 @@ public final class KvorumCommands {
         var rows = command.apply(given);
         given.end();
         var out = output(session);
-        out.print(given.json() ? rows.json() : rows.table());
+        out.print(given.json() ? rows.json() : rows.table(columns(session)));
         out.flush();
     }
 
     private LocalMembers.Target target(CommandSession session, Arguments words) {
-        return targets.find(words.member().or(() -> variable(session)));
+        return targets.find(words.member().or(() -> selectedMember(session)));
     }
 
     private String name(CommandSession session, Arguments words) {
-        return words.member().or(() -> variable(session)).orElseGet(() -> targets.only());
+        return words.member().or(() -> selectedMember(session)).orElseGet(() -> targets.only());
     }
 
-    private static Optional<String> variable(CommandSession session) {
+    static Optional<String> selectedMember(CommandSession session) {
         return Optional.ofNullable(session.get(MEMBER)).map(Object::toString);
+    }
+
+    /** Returns the width for tables; 0 if the output goes to a pipe or a file. */
+    private static int columns(CommandSession session) {
+        var process = Process.Utils.current();
+        return (process == null || process.isTty(1)) && session.get(COLUMNS) instanceof Number columns
+                ? columns.intValue()
+                : 0;
     }
 
     private static boolean isRedirected() {

@@ -35,19 +35,22 @@ final class KvorumctlRun {
             List<String> words,
             Connector connector,
             Optional<KvorumCommands.Passwords> passwords,
-            StandardStreams streams) {
+            StandardStreams streams,
+            int columns) {
         var errors = new ErrorStream(streams.errors());
         var execution = new Execution(
                 connector,
                 new StandardStreams(streams.input(), streams.output(), errors),
                 new MemberHost(
                         environment,
-                        prompt -> passwords.map(terminal -> terminal.reader().apply(prompt))),
+                        prompt ->
+                                passwords.flatMap(terminal -> terminal.reader().apply(prompt)),
+                        columns),
                 new Stop());
         int code = commands.run(styled(words), execution);
         if (code != 0) {
             var failure = errors.failure();
-            throw new ShellException(failure.isEmpty() ? "failed with exit code " + code : failure);
+            throw new ShellException(failure.isEmpty() ? "failed with exit code " + code : failure, code);
         }
     }
 

@@ -6,7 +6,9 @@ import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.discovery.Discovery;
 import org.kvorum.api.member.KvorumMember;
@@ -139,6 +141,24 @@ final class PlatformCommand {
                         "'start " + bundle.getBundleId() + "' starts it");
             }
         }
+    }
+
+    /** Returns the rows that the optional bundles supply as services with the property {@code kvorum.status}. */
+    static Rows status(BundleContext context, String kind, String... headers) {
+        var all = new ArrayList<List<?>>();
+        for (ServiceReference<?> service : services(context, Supplier.class, "(kvorum.status=" + kind + ")")) {
+            if (context.getService(service) instanceof Supplier<?> supplier) {
+                try {
+                    ((List<?>) supplier.get()).forEach(row -> all.add((List<?>) row));
+                } finally {
+                    context.ungetService(service);
+                }
+            }
+        }
+        all.sort(Comparator.comparing(Object::toString));
+        var rows = new Rows(headers);
+        all.forEach(row -> rows.add(row.toArray()));
+        return rows;
     }
 
     static <T> Collection<ServiceReference<T>> services(BundleContext context, Class<T> type, @Nullable String filter) {

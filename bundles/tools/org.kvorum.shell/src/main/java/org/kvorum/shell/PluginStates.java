@@ -9,6 +9,7 @@ import java.util.OptionalLong;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.kvorum.api.assembly.InstalledPlugins;
+import org.kvorum.support.ComponentDescriptions;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceReference;
@@ -65,7 +66,12 @@ public final class PluginStates implements InstalledPlugins {
             return new Plugin(
                     name, id, State.OUTDATED, title(bundle) + " is running; the new jar was rejected: " + problem);
         }
-        var problems = problems(bundle);
+        var problems = new StringBuilder(problems(bundle));
+        var loaded = components.getComponentDescriptionDTOs(bundle).stream()
+                .map(component -> component.name)
+                .toList();
+        ComponentDescriptions.problems(bundle, loaded)
+                .forEach(each -> problems.append("; ").append(each));
         return new Plugin(name, id, problems.isEmpty() ? State.ACTIVE : State.FAILED, title(bundle) + problems);
     }
 

@@ -7,10 +7,15 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
+import org.kvorum.cli.text.Paragraph;
+import org.kvorum.cli.text.Table;
 import org.kvorum.text.Json;
 
 /** The output of a command: a table, or a JSON array of objects. */
 final class Rows {
+    private static final int LAST_COLUMN_MIN = 20;
+
     private final List<String> headers;
     private final List<List<Object>> rows = new ArrayList<>();
 
@@ -31,11 +36,28 @@ final class Rows {
     }
 
     String table() {
+        return table(0);
+    }
+
+    /** Returns the table for a terminal of this width, or 0 for any. The last column is wrapped if that is enough. */
+    String table(int columns) {
         var widths = IntStream.range(0, headers.size()).map(this::width).toArray();
+        int lead = IntStream.of(widths)
+                .limit(widths.length - 1L)
+                .map(width -> width + 2)
+                .sum();
+        int wrapAt = columns - lead >= LAST_COLUMN_MIN ? columns : Integer.MAX_VALUE;
         var out = new StringBuilder();
-        line(out, headers, widths);
-        rows.forEach(row -> line(out, row, widths));
-        return out.toString();
+        Stream.concat(Stream.of(headers), rows.stream())
+                .map(row -> line(row, widths))
+                .forEach(line -> (line.length() <= wrapAt
+                                ? List.of(line)
+                                : Paragraph.of(line.substring(0, lead), line.substring(lead), wrapAt))
+                        .forEach(part -> out.append(part).append('\n')));
+        var cells = rows.stream()
+                .map(row -> row.stream().map(Object::toString).toList())
+                .toList();
+        return new Table(headers, cells).fit(out.toString(), columns);
     }
 
     private int width(int column) {
@@ -46,7 +68,7 @@ final class Rows {
                 .orElse(0);
     }
 
-    private static void line(StringBuilder out, List<?> cells, int[] widths) {
+    private static String line(List<?> cells, int[] widths) {
         var line = new StringBuilder();
         for (int i = 0; i < widths.length; i++) {
             var text = cells.get(i).toString();
@@ -54,7 +76,7 @@ final class Rows {
             var padding = " ".repeat(widths[i] - text.length());
             line.append(i == 0 ? "" : "  ").append(number ? padding + text : text + padding);
         }
-        out.append(line.toString().stripTrailing()).append('\n');
+        return line.toString().stripTrailing();
     }
 
     /** Returns the rows as JSON. The names are the headers in lower case and with underscores. */

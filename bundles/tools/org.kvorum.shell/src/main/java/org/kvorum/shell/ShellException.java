@@ -9,8 +9,20 @@ final class ShellException extends RuntimeException {
     @Serial
     private static final long serialVersionUID = 1;
 
+    private final int code;
+
     ShellException(String message) {
+        this(message, 1);
+    }
+
+    ShellException(String message, int code) {
         super(message, null, false, false);
+        this.code = code;
+    }
+
+    /** Returns the exit code. */
+    int code() {
+        return code;
     }
 
     /** Returns only the message, because some shells print this text. */

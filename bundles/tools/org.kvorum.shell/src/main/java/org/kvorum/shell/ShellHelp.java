@@ -57,6 +57,8 @@ final class ShellHelp {
               storage status|list|switch        Show the storage engine, or move the data to another one
               discovery list                    Show the discovery modes
               config list|get|set|reset|...     Show and change settings
+              elections                         Show the leaders of the cluster singletons
+              sharedconfig                      Show the shared configurations
 
             Bundles
               lb [-s] [WORD]                    List the bundles; -s shows their symbolic names
@@ -77,7 +79,7 @@ final class ShellHelp {
               grep [-i] [-v] [-c] TEXT          Filter a pipe; -i ignores case, -v inverts, -c counts
               cat FILE                          Print a file on the member's host
               echo WORD...                      Print the arguments
-              exit                              End the session; at the terminal, this stops the member
+              exit                              End the session; with --shell, this stops the member
             """;
 
     private static final String RULES = """

@@ -3,25 +3,24 @@ package org.kvorum.shell;
 
 import java.io.FilterInputStream;
 import java.io.InputStream;
-import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
-import java.util.function.UnaryOperator;
 import org.apache.felix.service.command.CommandProcessor;
 import org.apache.felix.service.command.CommandSession;
 import org.apache.felix.service.command.Converter;
 import org.apache.felix.service.command.Function;
+import org.kvorum.cli.shell.ShellConnection;
 
 /**
  * A session of Kvorum's own shell. Gogo runs the commands, with pipes and redirections. This class adds the help, plain
  * errors, and the words of Kvorum's commands as they were typed. Only {@link #interrupt} is for other threads.
  */
-final class ShellSession implements AutoCloseable {
-    static final String PROMPT = "kvorum> ";
+final class ShellSession implements ShellConnection {
+    private static final int INTERRUPTED = 130;
 
     private static final Set<String> ENDS = Set.of("exit", "quit");
     private static final String TYPED = "kvorum.typed.";
@@ -29,29 +28,40 @@ final class ShellSession implements AutoCloseable {
     private final CommandProcessor processor;
     private final InputStream in;
     private final PrintStream out;
+    private final PrintStream errors;
+    private final String greeting;
+    private final Candidates completer;
 
     private volatile CommandSession gogo;
     private volatile boolean interrupted;
 
-    ShellSession(CommandProcessor processor, InputStream in, OutputStream out) {
+    /** Whether a command of this line has printed an error, for example in the middle of a pipe. */
+    private volatile boolean failed;
+
+    /** Opens a session. */
+    ShellSession(CommandProcessor processor, ShellUser user, String greeting, Candidates completer) {
+        this.greeting = greeting;
+        this.completer = completer;
+        this.errors = new PrintStream(user.streams().errors(), true, StandardCharsets.UTF_8);
         this.processor = processor;
         // Gogo uses channels, which close their streams when a command is interrupted
-        this.in = new FilterInputStream(in) {
+        this.in = new FilterInputStream(user.streams().input()) {
             @Override
             public void close() {}
         };
-        this.out = new PrintStream(out, true, StandardCharsets.UTF_8) {
+        this.out = new PrintStream(user.streams().output(), true, StandardCharsets.UTF_8) {
             @Override
             public void close() {}
         };
         this.gogo = create();
         put("SCOPE", KvorumCommands.SCOPE + "felix:*");
         put("help", (Function) ShellHelp::run);
+        put(KvorumCommands.PASSWORDS, new KvorumCommands.Passwords(user.passwords()));
         TextTools.addTo(this);
     }
 
     private CommandSession create() {
-        return processor.createSession(in, out, new PrintStream(out, true, StandardCharsets.UTF_8) {
+        return processor.createSession(in, out, new PrintStream(errors, true, StandardCharsets.UTF_8) {
             /** Gogo prints the failure of a command in the middle of a pipe. */
             @Override
             public void write(byte[] bytes, int offset, int length) {
@@ -60,6 +70,9 @@ final class ShellSession implements AutoCloseable {
                     return;
                 }
                 var text = ErrorFormatter.ofPrinted(new String(bytes, offset, length, StandardCharsets.UTF_8));
+                if (text.startsWith(ErrorFormatter.ERROR)) {
+                    failed = true;
+                }
                 var plain = text.getBytes(StandardCharsets.UTF_8);
                 super.write(plain, 0, plain.length);
             }
@@ -74,20 +87,24 @@ final class ShellSession implements AutoCloseable {
         gogo.put(name, value);
     }
 
-    /** Lets commands ask for passwords. */
-    void askPasswordsWith(UnaryOperator<String> reader) {
-        put(KvorumCommands.PASSWORDS, new KvorumCommands.Passwords(reader));
+    @Override
+    public String greeting() {
+        return greeting;
     }
 
-    void print(String line) {
-        out.println(line);
+    @Override
+    public List<String> candidates(List<String> before, String begun) {
+        return completer.after(before, begun, KvorumCommands.selectedMember(gogo));
     }
 
-    /** Runs a line and prints its result or its error. Returns {@code false} if the line ends the session. */
-    boolean execute(String line) {
+    @Override
+    public int execute(String line, int columns) {
         if (ENDS.contains(line.strip())) {
-            return false;
+            return ENDED;
         }
+        put(KvorumCommands.COLUMNS, columns);
+        failed = false;
+        int code = 0;
         var names = new ArrayList<String>();
         try {
             var script = TypedLine.replace(line, this::isOwn, words -> {
@@ -98,23 +115,26 @@ final class ShellSession implements AutoCloseable {
             });
             var result = gogo.execute(script);
             if (result != null) {
-                print(gogo.format(result, Converter.INSPECT).toString().stripTrailing());
+                out.println(gogo.format(result, Converter.INSPECT).toString().stripTrailing());
             }
         } catch (InterruptedException e) {
             if (!interrupted) {
-                print("This session is closing, because the shell bundle is stopping or restarting.");
+                code = INTERRUPTED;
+                errors.println("This session is closing, because the shell bundle is stopping or restarting.");
                 Thread.currentThread().interrupt();
             }
         } catch (Exception | LinkageError e) { // a command may throw anything; the user reads it
             if (!interrupted) {
-                print(ErrorFormatter.of(e));
+                code = e instanceof ShellException failure ? failure.code() : 1;
+                errors.println(ErrorFormatter.of(e));
             }
         }
         if (interrupted) {
-            print("");
+            errors.println();
             renew();
+            return INTERRUPTED;
         }
-        return true;
+        return code == 0 && failed ? 1 : code;
     }
 
     private boolean isOwn(String word) {
@@ -140,8 +160,8 @@ final class ShellSession implements AutoCloseable {
         old.close();
     }
 
-    /** Interrupts the command that is running, if there is one. */
-    void interrupt() {
+    @Override
+    public void interrupt() {
         // only the foreground job: the list of all jobs is not thread-safe
         var job = gogo.foregroundJob();
         if (job != null) {

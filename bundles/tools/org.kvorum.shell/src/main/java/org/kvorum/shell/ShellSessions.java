@@ -1,13 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.shell;
 
-import java.io.InputStream;
-import java.io.OutputStream;
-import java.util.List;
 import org.apache.felix.service.command.CommandProcessor;
 import org.apache.felix.service.command.Converter;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.cli.Commands;
+import org.kvorum.cli.shell.ShellConnection.ShellUser;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
@@ -35,16 +33,17 @@ public final class ShellSessions {
         this.targets = targets;
     }
 
-    /** Opens a session and greets its user. The session never closes the streams. */
-    synchronized ShellSession open(InputStream in, OutputStream out) {
+    /** Opens a session. */
+    synchronized ShellSession open(ShellUser user) {
         var bundles = new BundleCommands(context);
         if (converter == null) {
             // only now, because it is valid for all shells of the framework
             converter = context.registerService(Converter.class, bundles, null);
         }
-        var session = new ShellSession(processor, in, out);
+        var session =
+                new ShellSession(processor, user, greeting(), new Candidates(Commands.ofShell(), targets, context));
         bundles.addTo(session);
-        session.print(greeting());
+
         return session;
     }
 
@@ -55,11 +54,6 @@ public final class ShellSessions {
                         ? "no member"
                         : (names.size() == 1 ? "member " : "members ") + String.join(", ", names))
                 + ". Type 'help' for the commands, 'platform' for engines and plugins.";
-    }
-
-    /** Returns the words that can follow these ones in a line. */
-    List<String> candidates(List<String> before, String begun) {
-        return new Candidates(Commands.ofShell(), targets).after(before, begun);
     }
 
     @Deactivate

@@ -17,46 +17,48 @@ import org.osgi.framework.BundleContext;
 
 final class CandidatesTest {
     private final LocalMembers targets = new LocalMembers(new MemberDefinitions(nothing(BundleContext.class)));
-    private final Candidates candidates = new Candidates(Commands.ofShell(), targets);
+    private final Candidates candidates = new Candidates(Commands.ofShell(), targets, nothing(BundleContext.class));
 
     @Test
     void completesCommandsOfKvorumctl() {
-        assertThat(candidates.after(List.of("member"), ""))
-                .contains("add", "promote")
-                .doesNotContain("member");
-        assertThat(candidates.after(List.of("kvorum:lease"), "k")).contains("keep-alive");
-        assertThat(candidates.after(List.of("member", "add"), "")).isEmpty();
-        assertThat(candidates.after(List.of("status"), "")).isEmpty();
-        assertThat(candidates.after(List.of("lb"), "")).isEmpty();
-        assertThat(candidates.after(List.of(), "")).contains("put", "platform", "lb", "help");
+        assertThat(after(List.of("member"), "")).contains("add", "promote").doesNotContain("member");
+        assertThat(after(List.of("kvorum:lease"), "k")).contains("keep-alive");
+        assertThat(after(List.of("member", "add"), "")).isEmpty();
+        assertThat(after(List.of("status"), "")).isEmpty();
+        assertThat(after(List.of("lb"), "")).isEmpty();
+        assertThat(after(List.of(), "")).contains("put", "platform", "lb", "help");
     }
 
     @Test
     void completesOwnCommands() {
-        assertThat(candidates.after(List.of("raft"), "")).containsExactly("state", "progress", "log");
-        assertThat(candidates.after(List.of("config", "set"), "")).contains("quota-backend-bytes", "name");
-        assertThat(candidates.after(List.of("config", "set", "name"), "")).isEmpty();
-        assertThat(candidates.after(List.of("top"), "")).isEmpty();
+        assertThat(after(List.of("raft"), "")).containsExactly("state", "progress", "log");
+        assertThat(after(List.of("config", "set"), "")).contains("quota-backend-bytes", "name");
+        assertThat(after(List.of("config", "set", "name"), "")).isEmpty();
+        assertThat(after(List.of("top"), "")).isEmpty();
     }
 
     @Test
     void completesStorageEngines() {
-        assertThat(candidates.after(List.of("storage", "switch"), "")).isEmpty();
+        assertThat(after(List.of("storage", "switch"), "")).isEmpty();
         var state = new StorageState("xodus", List.of("xodus", "memory"), true, 0, 0, 0, Optional.empty());
         var member = (KvorumMember) Proxy.newProxyInstance(
                 KvorumMember.class.getClassLoader(),
                 new Class<?>[] {KvorumMember.class, MemberMaintenance.class},
                 (self, method, arguments) -> method.getName().equals("storage") ? state : self);
         targets.addMember(member, Map.of(KvorumMember.NAME, "m"));
-        assertThat(candidates.after(List.of("storage", "switch"), "")).containsExactly("memory", "xodus");
+        assertThat(after(List.of("storage", "switch"), "")).containsExactly("memory", "xodus");
     }
 
     @Test
     void completesLongFlags() {
-        assertThat(candidates.after(List.of("get"), "--")).contains("--prefix", "--from-key", "--json", "--member");
-        assertThat(candidates.after(List.of("lease", "timetolive"), "--k")).contains("--keys");
-        assertThat(candidates.after(List.of("compact"), "-")).contains("--physical");
-        assertThat(candidates.after(List.of("raft"), "-")).containsExactly("--help", "--json", "--member");
+        assertThat(after(List.of("get"), "--")).contains("--prefix", "--from-key", "--json", "--member");
+        assertThat(after(List.of("lease", "timetolive"), "--k")).contains("--keys");
+        assertThat(after(List.of("compact"), "-")).contains("--physical");
+        assertThat(after(List.of("raft"), "-")).containsExactly("--help", "--json", "--member");
+    }
+
+    private List<String> after(List<String> words, String begun) {
+        return candidates.after(words, begun, Optional.empty());
     }
 
     private static <T> T nothing(Class<T> type) {

@@ -4,33 +4,42 @@ package org.kvorum.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.net.Socket;
-import java.net.SocketTimeoutException;
+import java.nio.ByteBuffer;
+import java.nio.channels.ServerSocketChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
-import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.felix.gogo.runtime.CommandProcessorImpl;
 import org.apache.felix.gogo.runtime.threadio.ThreadIOImpl;
 import org.apache.felix.service.command.CommandSession;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.env.Environment;
-import org.kvorum.concurrent.Ticker;
+import org.kvorum.cli.StandardStreams;
+import org.kvorum.cli.shell.ShellConnection;
+import org.kvorum.cli.shell.ShellConnection.ShellUser;
+import org.kvorum.cli.shell.SocketShell;
 import org.kvorum.config.MemberDefinitions;
+import org.kvorum.support.ShellSocket;
+import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 
-/** Tests the shell on a socket with the real Gogo. */
+/** Tests the shell on a socket, with the real Gogo and the real client. */
 final class RemoteShellTest {
     /**
      * Shared by all tests, since the thread of an interrupted command may reset the streams after its session has
@@ -41,8 +50,11 @@ final class RemoteShellTest {
     @TempDir
     Path directory;
 
-    private final Waiting waiting = new Waiting();
-    private Ticker ticker = System::nanoTime;
+    private final TestCommands commands = new TestCommands();
+    private final ByteArrayOutputStream output = new ByteArrayOutputStream();
+    private final ByteArrayOutputStream errors = new ByteArrayOutputStream();
+    private ServerSocketChannel listener;
+    private RemoteShell server;
 
     @BeforeAll
     static void divideTheStreams() {
@@ -54,204 +66,155 @@ final class RemoteShellTest {
         STREAMS.stop();
     }
 
-    @Test
-    void correctTokenOpensASession() throws Exception {
-        var token = Files.readString(file()).strip();
-
-        assertThat(talk(token + "\necho 5\nnosuch\nexit\n"))
-                .startsWith("token: kvorum> ")
-                .contains("5\n", "Error: unknown command \"nosuch\"")
-                .endsWith("kvorum> ");
-    }
-
-    @Test
-    void disconnectInterruptsAWaitingCommand() throws Exception {
-        var token = Files.readString(file()).strip();
-
-        talk(token + "\nlinger\n");
-
-        waiting.interrupted.acquire();
-    }
-
-    @Test
-    void disconnectInterruptsQueuedCommands() throws Exception {
-        var token = Files.readString(file()).strip();
-
-        talk(token + "\nlinger\nlinger\nlinger\n");
-
-        waiting.interrupted.acquire(3);
-    }
-
-    @Test
-    void disconnectIsNoticedBehindALargeInput() throws Exception {
-        var token = Files.readString(file()).strip();
-
-        talk(token + "\nlinger\n#" + "x".repeat(20_000) + "\nlinger\n");
-
-        waiting.interrupted.acquire(2);
-    }
-
-    @Test
-    void commandReadsTheLinesAfterIt() throws Exception {
-        var token = Files.readString(file()).strip();
-
-        assertThat(talk(token + "\nread\nfor the command\necho next\nexit\n"))
-                .contains("read: for the command\n", "next\n");
-    }
-
-    @Test
-    void wrongTokenIsRefused() throws Exception {
-        var unused = file();
-
-        assertThat(talk("guess\na = 5\n")).matches("token: refused: .*\n");
-    }
-
-    @Test
-    void tooLongTokenIsRefusedEarly() throws Exception {
-        var unused = file();
-
-        // no line feed: the server must not wait for one
-        assertThat(talk("x".repeat(10_000))).matches("token: refused: .*\n");
-    }
-
-    @Test
-    void slowTokenTimesOut() throws Exception {
-        var unused = file();
-        var readings = new AtomicInteger();
-        ticker = () -> Duration.ofSeconds(9).toNanos() * readings.getAndIncrement();
-
-        assertThat(talk("guess")).isEqualTo("token: ");
-
-        assertThat(readings).as("one more than there is time for").hasValue(5);
-    }
-
-    @Test
-    void connectionAcceptedDuringCloseIsClosed() throws Exception {
-        var token = ShellToken.readOrMake(directory.resolve("shell.token"));
-        var shell = new RemoteShell(
-                idle(BundleContext.class),
-                new ShellSessions(
-                        idle(BundleContext.class),
-                        new CommandProcessorImpl(STREAMS),
-                        new LocalMembers(new MemberDefinitions(idle(BundleContext.class)))),
+    @BeforeEach
+    void listen() throws IOException {
+        var processor = new CommandProcessorImpl(STREAMS);
+        processor.addCommand("test", commands, "linger");
+        processor.addCommand("test", commands, "read");
+        processor.addCommand("test", commands, "fail");
+        var context = idle(BundleContext.class);
+        listener = ShellSocket.listen(directory);
+        server = new RemoteShell(
+                listener,
+                new ShellSessions(context, processor, new LocalMembers(new MemberDefinitions(context))),
                 idle(Environment.class));
-        var late = new Socket();
-        try (var listener = new ServerSocket() {
-            @Override
-            public Socket accept() throws IOException {
-                shell.close();
-                close();
-                return late;
-            }
-        }) {
-            shell.accept(listener, token);
+    }
+
+    @AfterEach
+    void close() throws IOException {
+        server.close();
+        listener.close();
+    }
+
+    @Test
+    void outputErrorsAndExitCodesAreSeparate() throws Exception {
+        try (var shell = connect("")) {
+            assertThat(shell.execute("echo 5", 0)).isZero();
+            assertThat(shell.execute("nosuch", 0)).isOne();
+            assertThat(shell.execute("fail ; echo 6", 0)).isEqualTo(12);
+            assertThat(shell.execute("fail | grep x", 0)).isOne();
+            assertThat(shell.execute("exit", 0)).isEqualTo(ShellConnection.ENDED);
         }
 
-        assertThat(late.isClosed()).isTrue();
+        assertThat(output.toString(StandardCharsets.UTF_8)).isEqualTo("5\n");
+        assertThat(errors.toString(StandardCharsets.UTF_8)).startsWith("Error: unknown command \"nosuch\"");
     }
 
-    /** Returns a fake whose methods return null, or {@code true}. */
+    @Test
+    void aCommandReadsStandardInput() throws Exception {
+        try (var shell = connect("two\nlines")) {
+            assertThat(shell.execute("read", 0)).isZero();
+        }
+
+        assertThat(output.toString(StandardCharsets.UTF_8)).isEqualTo("read: two\nlines\n");
+    }
+
+    @Test
+    void anInterruptEndsTheCommandButNotTheSession() throws Exception {
+        try (var shell = connect("")) {
+            var running = linger(shell);
+            shell.interrupt();
+
+            assertThat(running.get()).isEqualTo(130);
+            assertThat(shell.execute("echo 5", 0)).isZero();
+        }
+    }
+
+    @Test
+    void aDisconnectInterruptsTheCommand() throws Exception {
+        var shell = connect("");
+        var running = linger(shell);
+
+        shell.close();
+
+        commands.interrupted.acquire();
+        assertThatThrownBy(running::get).hasCauseInstanceOf(IOException.class);
+    }
+
+    @Test
+    void anotherProtocolIsDisconnected() throws Exception {
+        try (var socket = ShellSocket.connect(directory)) {
+            socket.write(ByteBuffer.wrap("put k v\n\n".getBytes(StandardCharsets.UTF_8)));
+            int read;
+            do {
+                read = socket.read(ByteBuffer.allocate(1024));
+            } while (read >= 0);
+        }
+        connect("").close();
+    }
+
+    @Test
+    void sessionsAreLimited() throws Exception {
+        var open = new ArrayList<SocketShell>();
+        for (int i = 0; i < 16; i++) {
+            open.add(connect(""));
+        }
+
+        assertThatThrownBy(() -> connect("")).hasMessageContaining("16 sessions are open");
+        for (var shell : open) {
+            shell.close();
+        }
+    }
+
+    @Test
+    void theSocketIsPrivateAndReplacedOnlyWhenStale() throws Exception {
+        var permissions = Files.getPosixFilePermissions(
+                directory.resolve(ShellSocket.PATH).getParent());
+        assertThat(PosixFilePermissions.toString(permissions)).isEqualTo("rwx------");
+        assertThatThrownBy(() -> ShellSocket.listen(directory)).hasMessageContaining("another process listens");
+
+        var deep = directory.resolve("d".repeat(200));
+        ShellSocket.listen(deep).close();
+        try (var again = ShellSocket.listen(deep);
+                var client = ShellSocket.connect(deep)) {
+            assertThat(again.isOpen() && client.isConnected()).isTrue();
+        }
+    }
+
+    private FutureTask<Integer> linger(SocketShell shell) throws InterruptedException {
+        var running = new FutureTask<>(() -> shell.execute("linger", 0));
+        new Thread(running).start();
+        commands.started.acquire();
+        return running;
+    }
+
+    private SocketShell connect(String input) throws IOException {
+        var streams =
+                new StandardStreams(new ByteArrayInputStream(input.getBytes(StandardCharsets.UTF_8)), output, errors);
+        return new SocketShell(ShellSocket.connect(directory), new ShellUser(streams, prompt -> Optional.empty()));
+    }
+
+    /** Returns a fake whose methods return null, {@code true} or another fake. */
     private static <T> T idle(Class<T> type) {
         return type.cast(Proxy.newProxyInstance(
                 type.getClassLoader(),
                 new Class<?>[] {type},
-                (self, method, arguments) -> method.getReturnType() == boolean.class ? true : null));
+                (self, method, arguments) -> result(method.getReturnType())));
     }
 
-    @Test
-    void tokenIsCreatedOnceAndPrivate() throws Exception {
-        var file = file();
-        var first = Files.readString(file);
-
-        ShellToken.readOrMake(file);
-
-        assertThat(Files.readString(file)).isEqualTo(first).hasSizeGreaterThan(20);
-        assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(file)))
-                .isEqualTo("rw-------");
+    private static @Nullable Object result(Class<?> type) {
+        return type == Bundle.class ? idle(type) : type == boolean.class ? true : null;
     }
 
-    @Test
-    void tokenReadableByOthersIsRefused() throws Exception {
-        var file = file();
-        Files.setPosixFilePermissions(file, PosixFilePermissions.fromString("rw-r--r--"));
-
-        assertThatThrownBy(() -> ShellToken.readOrMake(file))
-                .isInstanceOf(IOException.class)
-                .hasMessage(file + " can be read by other users: chmod 600 " + file);
-    }
-
-    @Test
-    void emptyTokenFileIsRefused() throws Exception {
-        var file = file();
-        Files.writeString(file, "\n");
-
-        assertThatThrownBy(() -> ShellToken.readOrMake(file)).hasMessageContaining("is empty");
-    }
-
-    private Path file() throws IOException {
-        var file = directory.resolve("shell.token");
-        ShellToken.readOrMake(file);
-        return file;
-    }
-
-    /**
-     * Sends all lines at once and returns the output. If the last command is {@code linger}, disconnects at once
-     * instead.
-     */
-    @SuppressWarnings("try") // a client that leaves early is closed early
-    private String talk(String lines) throws Exception {
-        try (var listener = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                var client = new Socket(listener.getInetAddress(), listener.getLocalPort())) {
-            // closed by the thread of the server, so that the client may disconnect earlier
-            var served = listener.accept();
-            var processor = new CommandProcessorImpl(STREAMS);
-            processor.addConstant("kvorum", "test");
-            processor.addCommand("test", waiting, "linger");
-            processor.addCommand("test", new Reading(), "read");
-            var token = ShellToken.readOrMake(directory.resolve("shell.token"));
-            var server = new Thread(() -> {
-                try (served) {
-                    new RemoteSession(
-                                    (in, out) -> new ShellSession(processor, in, out),
-                                    served,
-                                    token,
-                                    ticker,
-                                    task -> new Thread(task).start())
-                            .run();
-                } catch (SocketTimeoutException e) {
-                    // the token came too late
-                } catch (IOException e) {
-                    throw new java.io.UncheckedIOException(e);
-                }
-            });
-            server.start();
-            client.getOutputStream().write(lines.getBytes(StandardCharsets.UTF_8));
-            if (lines.endsWith("linger\n")) {
-                client.close();
-                server.join();
-                return "";
-            }
-            var said = new String(client.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-            server.join();
-            return said;
-        }
-    }
-
-    public static final class Waiting {
+    public static final class TestCommands {
+        private final Semaphore started = new Semaphore(0);
         private final Semaphore interrupted = new Semaphore(0);
 
-        public void linger(CommandSession session) {
+        public void linger() {
             try {
+                started.release();
                 new CountDownLatch(1).await();
             } catch (InterruptedException e) {
                 interrupted.release();
             }
         }
-    }
 
-    public static final class Reading {
-        public Object read(CommandSession session) throws IOException {
-            return "read: " + ConnectionInput.line(session.getKeyboard());
+        public String read(CommandSession session) throws IOException {
+            return "read: " + new String(session.getKeyboard().readAllBytes(), StandardCharsets.UTF_8);
+        }
+
+        public void fail() {
+            throw new ShellException("failed", 12);
         }
     }
 }

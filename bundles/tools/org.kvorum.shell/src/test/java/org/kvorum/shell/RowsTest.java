@@ -9,6 +9,16 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 final class RowsTest {
+    @Test
+    void aTableFitsTheTerminal() {
+        var rows = new Rows("name", "detail").add("a", "one two three four five six seven");
+
+        assertThat(rows.table(0)).hasLineCount(2);
+        assertThat(rows.table(30)).isEqualTo("name  detail\na     one two three four five\n      six seven\n");
+        assertThat(rows.table(22))
+                .isEqualTo("name    a\ndetail  one two three\n        four five six\n        seven\n");
+    }
+
     private final Rows rows = new Rows("name", "db size").add("a", 5).add("longer", 1234567L);
 
     @Test

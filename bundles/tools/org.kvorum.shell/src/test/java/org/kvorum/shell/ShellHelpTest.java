@@ -25,6 +25,6 @@ final class ShellHelpTest {
     void theShellHasAllCommandsOfKvorumctlThatAreAboutItsCluster() {
         assertThat(Commands.ofShell().candidates(List.of()))
                 .filteredOn(name -> !ShellHelp.names().contains(name))
-                .containsExactly("completion", "make-mirror", "options", "version");
+                .containsExactly("completion", "make-mirror", "options", "shell", "version");
     }
 }

@@ -122,6 +122,6 @@ final class Tools {
 
     /** Prints a reply in the format of {@code -w}. */
     void show(Reply reply) {
-        format.show(reply, new Style(false, false), call.output());
+        format.show(reply, new Style(false, false, 0), call.output());
     }
 }

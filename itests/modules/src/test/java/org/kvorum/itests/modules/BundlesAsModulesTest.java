@@ -30,6 +30,7 @@ class BundlesAsModulesTest {
             "org.kvorum.configadmin",
             "org.kvorum.health",
             "org.kvorum.leader",
+            "org.kvorum.logservice",
             "org.kvorum.remoteservices",
             "org.kvorum.sharedconfig",
             "org.kvorum.shell");

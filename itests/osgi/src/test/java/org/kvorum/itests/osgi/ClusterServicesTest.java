@@ -166,6 +166,16 @@ final class ClusterServicesTest {
         }
     }
 
+    /** Returns the rows of a shell command. */
+    private static String status(KvorumFramework framework, String command) throws Exception {
+        var context = framework.context();
+        return context.getService(context.getServiceReferences(Supplier.class, "(kvorum.status=" + command + ")")
+                        .iterator()
+                        .next())
+                .get()
+                .toString();
+    }
+
     private static boolean has(KvorumFramework framework, String filter) throws Exception {
         return framework.context().getAllServiceReferences(null, filter) != null;
     }
@@ -206,6 +216,7 @@ final class ClusterServicesTest {
         await("the first leads", () -> active.containsKey(first));
         configure(second, "org.kvorum.leader-jobs", "ttl=10");
         await("the second waits", () -> keys.range("jobs/").size() == 2);
+        assertThat(status(second, "elections")).isEqualTo("[[jobs, a, " + tokens.get(0) + ", 2, candidate]]");
         Files.delete(file);
         await("the second leads, long before the TTL", () -> active.containsKey(second));
 
@@ -347,6 +358,8 @@ final class ClusterServicesTest {
         assertThat(configuration(first, "app.db")).isEqualTo(database);
         assertThat(configuration(first, "app.queue~orders")).isNotEmpty();
         assertThat(log()).contains("conf/app.bad");
+        assertThat(status(first, "sharedconfig"))
+                .contains("conf/app.bad, not applied", "app.db, not applied", "app.mark, applied");
         commit("app.bad", "");
         expect(first, "app.db", Map.of("port", 1L));
         expect(first, "app.queue~orders", Map.of());
@@ -383,10 +396,15 @@ final class ClusterServicesTest {
         } else {
             own(KvorumFramework.start(empty)).awaitReady();
         }
+        // Without its history, the other cluster cannot show that it never had the keys.
+        keys = own(new EtcdClient(empty.clientUrl()));
+        for (int i = 0; i < 200; i++) {
+            keys.put("filler", "v");
+        }
+        keys.jetcd().getKVClient().compact(200).get();
         relay.leadTo(empty.clientUrl());
         relay.cut();
         relay.heal();
-        keys = own(new EtcdClient(empty.clientUrl()));
         awaitApplied(second);
         assertThat(configuration(second, "app.db")).isEqualTo(before).isNotEmpty();
     }

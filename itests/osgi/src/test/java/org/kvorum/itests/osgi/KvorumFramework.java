@@ -4,6 +4,9 @@ package org.kvorum.itests.osgi;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -39,7 +42,9 @@ final class KvorumFramework implements AutoCloseable {
     private final Framework framework;
     private final CompletableFuture<Integer> exit = new CompletableFuture<>();
 
-    private KvorumFramework(Seat seat, Framework framework) {
+    private final ServerSocketChannel shellSocket = ServerSocketChannel.open(StandardProtocolFamily.UNIX);
+
+    private KvorumFramework(Seat seat, Framework framework) throws IOException {
         this.seat = seat;
         this.framework = framework;
     }
@@ -106,6 +111,15 @@ final class KvorumFramework implements AutoCloseable {
     /** Starts the platform bundles, except the terminal, as the launcher does after clients are served. */
     void startPlatform() throws BundleException, IOException {
         Files.createDirectories(configurations());
+        var socket = seat.dataDir().resolve("member/kvorum/shell/socket");
+        Files.createDirectories(socket.getParent());
+        Files.deleteIfExists(socket);
+        shellSocket.bind(UnixDomainSocketAddress.of(socket)).configureBlocking(false);
+        context()
+                .registerService(
+                        ServerSocketChannel.class,
+                        shellSocket,
+                        FrameworkUtil.asDictionary(Map.of("kvorum.shell", "true")));
         var bundles = new ArrayList<Bundle>();
         for (var jar : Distribution.platform()) {
             bundles.add(install(jar));
@@ -197,9 +211,9 @@ final class KvorumFramework implements AutoCloseable {
     }
 
     @Override
-    public void close() throws BundleException {
+    public void close() throws BundleException, IOException {
         framework.stop();
-        try {
+        try (shellSocket) {
             assertThat(framework.waitForStop(TIMEOUT.toMillis()).getType())
                     .as("how the framework of %s ended", seat.name())
                     .isEqualTo(FrameworkEvent.STOPPED);

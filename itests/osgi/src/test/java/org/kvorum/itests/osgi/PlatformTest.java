@@ -7,7 +7,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
-import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -20,7 +19,6 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.itests.osgi.brought.faulty.StillbornEngine;
-import org.kvorum.itests.support.FreePorts;
 import org.kvorum.itests.support.ShellClient;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.FrameworkUtil;
@@ -39,17 +37,14 @@ class PlatformTest {
     @BeforeEach
     void start() throws Exception {
         var seat = Seat.free(directory, "m");
-        var host = URI.create(seat.clientUrl()).getHost();
-        framework = KvorumFramework.start(seat.with("shell-listen", host + ":" + FreePorts.of(host, 1)[0]))
-                .awaitReady();
+        framework = KvorumFramework.start(seat).awaitReady();
         framework.startPlatform();
         assertThat(framework.awaitService(FACTORY, KvorumFramework.TIMEOUT)).isTrue();
         shell = connect();
     }
 
     private ShellClient connect() throws Exception {
-        return new ShellClient(
-                framework.seat().flags().get("shell-listen"), framework.seat().dataDir());
+        return new ShellClient(framework.seat().dataDir());
     }
 
     @AfterEach
@@ -82,6 +77,20 @@ class PlatformTest {
         assertThat(shell.run("snapshot save " + file)).contains("Snapshot saved at " + file);
         assertThat(file).isNotEmptyFile();
         assertThat(shell.run("put")).contains("KEY is missing");
+    }
+
+    @Test
+    void keysAndBundlesAreCompletedAndTablesFitTheTerminal() throws Exception {
+        shell.run("put a/b/1 v ; put a/b/2 v ; put a/c v ; put 'a/with space' v ; put b v");
+
+        assertThat(shell.complete("get ")).containsExactly("a/", "b");
+        assertThat(shell.complete("del --prefix --member m a/")).containsExactly("a/b/", "a/c");
+        assertThat(shell.complete("put b ")).isEmpty();
+        assertThat(shell.complete("stop org.k")).contains("org.kvorum.lock");
+        for (var command : List.of("status", "member list", "platform", "config describe")) {
+            assertThat(shell.run(command, 80).lines()).as(command).allMatch(line -> line.length() <= 80);
+        }
+        assertThat(shell.run("status | grep -c 3.7.5", 80)).isEqualTo("1\n");
     }
 
     /** A command with the same name as one of Kvorum's, like Gogo's own {@code watch}. */

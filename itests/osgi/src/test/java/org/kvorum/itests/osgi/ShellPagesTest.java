@@ -2,14 +2,14 @@
 package org.kvorum.itests.osgi;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import aQute.bnd.osgi.Builder;
 import java.io.IOException;
-import java.net.URI;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystems;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.itests.osgi.brought.faulty.StillbornEngine;
-import org.kvorum.itests.support.FreePorts;
+import org.kvorum.itests.osgi.brought.logging.TalkativeComponent;
 import org.kvorum.itests.support.ShellClient;
 
 /**
@@ -49,7 +49,6 @@ class ShellPagesTest {
     private final List<Process> processes = new ArrayList<>();
     private final List<ShellClient> clients = new ArrayList<>();
     private Seat seat;
-    private String address;
     private boolean isolated;
 
     /** A command of a page with its prompt, and the output that the page shows. */
@@ -88,8 +87,6 @@ class ShellPagesTest {
     @BeforeEach
     void prepare() throws IOException {
         seat = Seat.free(directory, "default");
-        var host = URI.create(seat.clientUrl()).getHost();
-        address = host + ":" + FreePorts.of(host, 1)[0];
         Files.createDirectories(directory.resolve(JAR).getParent());
         Files.copy(built.resolve("journal.jar"), directory.resolve(JAR));
     }
@@ -115,16 +112,17 @@ class ShellPagesTest {
         assertThat(runToEnd(steps.get(0).command(), typed).replace(PROMPT, "").lines())
                 .containsSubsequence(shown);
 
-        boolean hasNetcat = sh("command -v nc", "out").waitFor() == 0;
         for (var step : steps.subList(1 + terminal.size(), steps.size())) {
-            if (!step.line().contains("| nc ")) {
-                run(step);
-            } else if (hasNetcat) {
-                assertThat(runToEnd(step.command(), "storage status --json\nexit\n"))
-                        .contains("\"value\":\"bbolt\"");
-            }
+            run(step);
         }
-        assumeTrue(hasNetcat, "the lines with nc need that program; all others have passed");
+
+        assertThat(runToEnd("kvorumctl shell", "put a 1\ntxn\n\nput a 2\n\n\nget a\n"))
+                .endsWith("OK\na\n2\n");
+        assertThat(runToEnd("kvorumctl shell 2>/dev/null; echo $?", "get\nput a 3\n"))
+                .isEqualTo("128\n");
+        // Other tests may run members too. Then the error lists this one.
+        assertThat(runToEnd("kvorumctl 'shell' -c 'config members' || true", ""))
+                .contains("default.etcd");
     }
 
     @ParameterizedTest(name = "isolated: {0}")
@@ -140,6 +138,7 @@ class ShellPagesTest {
 
         anEngineInUseIsReplacedAndRemoved();
         aComponentFails();
+        aComponentDescriptionIsMalformed();
 
         var pages = new ArrayList<>(files(ROOT.resolve("docs"), ".md"));
         pages.add(ROOT.resolve("README.md"));
@@ -151,6 +150,27 @@ class ShellPagesTest {
                 }
             }
         }
+    }
+
+    /** The Log Service is a platform bundle, which a first start has not installed yet when it starts the plugins. */
+    @ParameterizedTest(name = "isolated: {0}")
+    @ValueSource(booleans = {false, true})
+    void aPluginUsesTheLogService(boolean mode) throws Exception {
+        isolated = mode;
+        TestBundles.makeOf(
+                Files.createDirectory(directory.resolve("plugins")), "test.logging", TalkativeComponent.class);
+        run(new Step(
+                "$ env KVORUM_CACHE_DIR=$PWD/cache kvorum --shell-socket --plugins-dir plugins --logger-levels example.verbose=debug &",
+                List.of()));
+
+        shell().await("platform", shown -> shown.matches("(?s).*test.logging.jar +active .*"));
+        assertThat(log())
+                .contains(
+                        "\"msg\":\"placeholders 1 2 3\",\"error\":\"java.lang.IllegalStateException: the cause\"",
+                        "a debug line",
+                        "formatted 007",
+                        "the old method {}")
+                .doesNotContain("a hidden line", "could not be loaded");
     }
 
     private void anEngineInUseIsReplacedAndRemoved() throws Exception {
@@ -188,6 +208,21 @@ class ShellPagesTest {
         shell().await("platform", shown -> !shown.contains("stillborn"));
     }
 
+    private void aComponentDescriptionIsMalformed() throws Exception {
+        var jar = directory.resolve("malformed.jar");
+        Files.copy(built.resolve("journal.jar"), jar);
+        try (var zip = FileSystems.newFileSystem(jar)) {
+            Files.writeString(zip.getPath("OSGI-INF/example.journal.JournalEngine.xml"), "<component name='a'>\n<");
+        }
+        var installed = Files.move(jar, directory.resolve("plugins/journal.jar"), StandardCopyOption.REPLACE_EXISTING);
+        shell().await(
+                        "platform",
+                        shown -> shown.matches(
+                                "(?s).*journal.jar +failed .*JournalEngine.xml is malformed in line 2.*"));
+        Files.delete(installed);
+        shell().await("platform", shown -> !shown.contains("journal"));
+    }
+
     private void run(Step step) throws Exception {
         if (step.command().equals("platform")) {
             // plugins need some time
@@ -197,10 +232,13 @@ class ShellPagesTest {
             assertThat(shown).as(step.line()).matches(text -> shows(step, text), "shows " + step.output());
         } else if (step.command().endsWith(" &")) {
             sh("exec " + step.command().substring(0, step.command().length() - 2), "log");
-            clients.add(new ShellClient(address, directory.resolve("default.etcd")));
+            clients.add(new ShellClient(directory.resolve("default.etcd")));
             shell().await("endpoint health", shown -> !shown.contains("Error"));
-        } else {
-            runToEnd(step.command(), "");
+        } else if (!step.command().contains("| jq")
+                || sh("command -v jq", "out").waitFor() == 0) {
+            assertThat(runToEnd(step.command(), ""))
+                    .as(step.line())
+                    .matches(text -> shows(step, text), "shows " + step.output());
         }
     }
 
@@ -241,7 +279,7 @@ class ShellPagesTest {
     }
 
     private Process sh(String command, String output) throws IOException {
-        var local = command.replace("127.0.0.1:2399", address).replace("127.0.0.1 2399", address.replace(':', ' '));
+        var local = command.replace("kvorumctl shell", "kvorumctl shell --data-dir default.etcd");
         var builder = new ProcessBuilder("sh", "-c", local)
                 .directory(directory.toFile())
                 .redirectErrorStream(true)

@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -42,7 +43,6 @@ class LauncherModesTest {
     private Path directory;
 
     private final int[] ports = FreePorts.of(5);
-    private final String shellAddress = "127.0.0.1:" + ports[0];
 
     @ParameterizedTest(name = "isolated: {0}")
     @ValueSource(booleans = {false, true})
@@ -64,11 +64,8 @@ class LauncherModesTest {
                 .sync();
 
         try (var member = KvorumProcess.start(
-                        directory,
-                        Map.of("NOTIFY_SOCKET", socket),
-                        "--isolate-bundles=" + isolated,
-                        "--shell-listen=" + shellAddress);
-                var shell = new ShellClient(shellAddress, member.dataDirectory())) {
+                        directory, Map.of("NOTIFY_SOCKET", socket), "--isolate-bundles=" + isolated, "--shell-socket");
+                var shell = new ShellClient(member.dataDirectory())) {
             assertThat(states.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isEqualTo("READY=1");
             assertThat(shell.run("platform")).containsPattern("class loaders +" + (isolated ? "isolated" : "shared"));
             assertThat(shell.run("put k v ; get k | grep v")).isEqualTo("OK\nv\n");
@@ -86,6 +83,7 @@ class LauncherModesTest {
 
             assertThat(member.terminate()).isEqualTo(143);
             assertThat(states.poll(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isEqualTo("STOPPING=1");
+            assertThat(member.dataDirectory().resolve("member/kvorum/shell")).isEmptyDirectory();
             assertThat(member.log())
                     .allMatch(line -> JsonParser.parseString(line).isJsonObject())
                     .noneMatch(line -> line.contains("\"level\":\"error\"")
@@ -93,6 +91,27 @@ class LauncherModesTest {
                             || line.contains("failed to"));
         } finally {
             group.shutdownGracefully(0, 0, TimeUnit.SECONDS).sync();
+        }
+    }
+
+    @Test
+    void theShellSocketSurvivesACrash() throws Exception {
+        var data = directory.resolve("a");
+        var flags = flags("a", 1, Map.of("shell-socket", "true", "auto-tls", "true"));
+        flags.remove("initial-cluster");
+        try (var process = new MemberProcess(directory, lines("--", flags))) {
+            process.spawn();
+            try (var shell = new ShellClient(data)) {
+                shell.await("put k v", "OK\n"::equals);
+            }
+        }
+        assertThat(data.resolve("member/kvorum/shell/socket")).exists();
+
+        try (var process = new MemberProcess(directory, lines("--", flags))) {
+            process.spawn();
+            try (var shell = new ShellClient(data)) {
+                shell.await("get k", "k\nv\n"::equals);
+            }
         }
     }
 
@@ -117,12 +136,11 @@ class LauncherModesTest {
         var conf = Files.createDirectory(directory.resolve("conf"));
         Files.write(conf.resolve("org.kvorum.member-b.cfg"), lines("", flags("b", 3, secure)));
         var first = flags("a", 1, secure);
-        first.putAll(
-                Map.of("config-dir", conf.toString(), "shell-listen", shellAddress, "isolate-bundles", "" + isolated));
+        first.putAll(Map.of("config-dir", conf.toString(), "shell-socket", "true", "isolate-bundles", "" + isolated));
 
         try (var process = new MemberProcess(directory, lines("--", first))) {
             process.spawn();
-            try (var shell = new ShellClient(shellAddress, directory.resolve("a"))) {
+            try (var shell = new ShellClient(directory.resolve("a"))) {
                 shell.run("kvorum.member=a");
                 shell.await("endpoint health --cluster --json", LauncherModesTest::bothAreHealthy);
                 assertThat(shell.run("status --cluster"))

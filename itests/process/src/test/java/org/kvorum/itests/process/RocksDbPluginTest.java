@@ -13,14 +13,11 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.itests.process.backup.Utl;
-import org.kvorum.itests.support.FreePorts;
 import org.kvorum.itests.support.ShellClient;
 
 /** The built plugin with the engine {@code rocksdb}, as an operator uses it. */
 final class RocksDbPluginTest {
     private static final String BUNDLE = "org.kvorum.storage.rocksdb";
-
-    private final String shellAddress = "127.0.0.1:" + FreePorts.of(1)[0];
 
     @TempDir
     private Path directory;
@@ -35,7 +32,7 @@ final class RocksDbPluginTest {
         var plugins = install(directory);
         var temporary = privateDirectory(directory.resolve("tmp"));
         var variables = Map.of("KVORUM_JAVA_OPTS", "-XX:TieredStopAtLevel=1 -Djava.io.tmpdir=" + temporary);
-        try (var member = KvorumProcess.start(directory, variables, plugins, "--shell-listen=" + shellAddress)) {
+        try (var member = KvorumProcess.start(directory, variables, plugins, "--shell-socket")) {
             try (var shell = shell(member)) {
                 shell.await("storage list", engines -> engines.contains("rocksdb"));
                 assertThat(shell.run("put a 1 ; storage switch rocksdb ; put b 2"))
@@ -86,8 +83,8 @@ final class RocksDbPluginTest {
         return Files.setPosixFilePermissions(Files.createDirectory(path), PosixFilePermissions.fromString("rwx------"));
     }
 
-    private ShellClient shell(KvorumProcess member) throws IOException, InterruptedException {
-        return new ShellClient(shellAddress, member.dataDirectory());
+    private static ShellClient shell(KvorumProcess member) throws IOException, InterruptedException {
+        return new ShellClient(member.dataDirectory());
     }
 
     private static void assertOnlyJsonWithoutErrors(KvorumProcess member) {

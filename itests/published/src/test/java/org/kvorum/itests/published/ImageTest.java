@@ -44,7 +44,10 @@ final class ImageTest {
         assertThat(config.getAsJsonObject("Volumes").keySet()).containsExactly("/var/lib/kvorum");
         assertThat(config.get("WorkingDir").getAsString()).isEqualTo("/var/lib/kvorum");
         // a variable in addition to a flag for the same setting would prevent the start
-        assertThat(config.getAsJsonArray("Env").toString()).doesNotContain("ETCD_");
+        // a variable conflicts with its flag, so there is none for a flag of etcd
+        assertThat(config.getAsJsonArray("Env").toString())
+                .contains("ETCD_SHELL_SOCKET=true")
+                .containsOnlyOnce("ETCD_");
         assertThat(layers().stream().flatMap(List::stream))
                 .filteredOn(
                         entry -> entry.name().matches("/?usr/local/bin/((etcd|kvorum)(ctl|utl)?|kvorum-entrypoint)"))

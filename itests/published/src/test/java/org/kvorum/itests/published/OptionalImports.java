@@ -21,7 +21,7 @@ final class OptionalImports {
             Map.of("io.netty", "a client uses the sockets of the JDK", "org.slf4j", "a client logs by System.Logger"),
             "org.kvorum.sockets",
             Map.of("io.netty.channel.epoll", "NIO serves where the native transport is missing"),
-            "org.kvorum.shell",
+            "org.kvorum.cli",
             Map.of("org.jline", "only Kvorum's own shell at a terminal needs it, not the commands in Karaf"),
             "org.kvorum.metrics",
             Map.of("com.sun.management", "Karaf delegates it to the JDK and does not export it"),

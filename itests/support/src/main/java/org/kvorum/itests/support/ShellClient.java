@@ -1,40 +1,44 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.itests.support;
 
+import java.io.BufferedInputStream;
 import java.io.ByteArrayOutputStream;
+import java.io.DataInputStream;
 import java.io.IOException;
-import java.net.ConnectException;
-import java.net.Socket;
+import java.net.SocketException;
+import java.net.UnixDomainSocketAddress;
+import java.nio.ByteBuffer;
+import java.nio.channels.Channels;
+import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.function.Predicate;
 
-/** A client of the socket that {@code --shell-listen} opens. */
+/** A client of the socket that {@code --shell-socket} opens. */
 public final class ShellClient implements AutoCloseable {
-    private static final String PROMPT = "kvorum> ";
     private static final Duration TIMEOUT = Duration.ofMinutes(2);
     private static final long PAUSE_MILLIS = 50;
+    private static final int EXECUTE = 0, COMPLETE = 1, INPUT = 2, READ = 6, PASSWORD = 7, DONE = 8;
 
-    private final Socket socket;
+    private final SocketChannel socket;
+    private final DataInputStream in;
     private final String greeting;
 
-    /** Waits until the shell listens at {@code HOST:PORT}, and sends the token of the data directory. */
-    public ShellClient(String address, Path dataDirectory) throws IOException, InterruptedException {
-        socket = connect(address.split(":", 2));
-        socket.setSoTimeout((int) TIMEOUT.toMillis());
-        until("token: ");
-        greeting = run(Files.readString(dataDirectory.resolve("member/kvorum/shell.token"))
-                .strip());
+    /** Waits until the shell listens in the data directory. */
+    public ShellClient(Path dataDirectory) throws IOException, InterruptedException {
+        socket = connect(dataDirectory.resolve("member/kvorum/shell/socket"));
+        in = new DataInputStream(new BufferedInputStream(Channels.newInputStream(socket)));
+        greeting = response("");
     }
 
-    private static Socket connect(String[] address) throws IOException, InterruptedException {
+    private static SocketChannel connect(Path path) throws IOException, InterruptedException {
         long end = System.nanoTime() + TIMEOUT.toNanos();
         while (true) {
             try {
-                return new Socket(address[0], Integer.parseInt(address[1]));
-            } catch (ConnectException e) {
+                return SocketChannel.open(UnixDomainSocketAddress.of(path));
+            } catch (SocketException e) {
                 if (System.nanoTime() - end > 0) {
                     throw e;
                 }
@@ -48,10 +52,22 @@ public final class ShellClient implements AutoCloseable {
         return greeting;
     }
 
-    /** Sends a line and returns the output until the next prompt. */
-    public String run(String line) throws IOException {
-        socket.getOutputStream().write((line + "\n").getBytes(StandardCharsets.UTF_8));
-        return until(PROMPT);
+    /** Runs the first line with the others as its input, and returns its output and its errors. */
+    public String run(String lines) throws IOException {
+        return run(lines, 0);
+    }
+
+    /** Like {@link #run(String)}, at a terminal of this width. */
+    public String run(String lines, int columns) throws IOException {
+        var parts = lines.split("\n", 2);
+        send(EXECUTE, columns, parts[0]);
+        return response(parts.length == 1 ? "" : parts[1] + "\n");
+    }
+
+    /** Returns the candidates for the last word of a line. */
+    public List<String> complete(String line) throws IOException {
+        send(COMPLETE, 0, line.replace(' ', '\n'));
+        return response("").lines().toList();
     }
 
     /** Repeats a command until its output is as wanted, and returns that output. */
@@ -68,19 +84,31 @@ public final class ShellClient implements AutoCloseable {
         return output;
     }
 
-    private String until(String mark) throws IOException {
-        var said = new ByteArrayOutputStream();
-        var piece = new byte[8192];
-        var text = "";
-        while (!text.endsWith(mark)) {
-            int length = socket.getInputStream().read(piece);
-            if (length < 0) {
-                throw new IOException("the shell ended after: " + text);
+    private void send(int type, int number, String text) throws IOException {
+        var data = text.getBytes(StandardCharsets.UTF_8);
+        socket.write(ByteBuffer.allocate(9 + data.length)
+                .put((byte) type)
+                .putInt(number)
+                .putInt(data.length)
+                .put(data)
+                .flip());
+    }
+
+    private String response(String input) throws IOException {
+        var text = new ByteArrayOutputStream();
+        var unread = input;
+        for (int type = -1; type != DONE; ) {
+            type = in.readByte();
+            in.readInt();
+            var data = in.readNBytes(in.readInt());
+            if (type == READ || type == PASSWORD) {
+                send(INPUT, unread.isEmpty() ? -1 : 0, unread);
+                unread = "";
+            } else {
+                text.write(data);
             }
-            said.write(piece, 0, length);
-            text = said.toString(StandardCharsets.UTF_8);
         }
-        return text.substring(0, text.length() - mark.length());
+        return text.toString(StandardCharsets.UTF_8);
     }
 
     @Override

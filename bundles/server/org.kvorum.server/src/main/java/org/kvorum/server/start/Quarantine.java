@@ -40,8 +40,11 @@ public record Quarantine(Environment environment, ServerSettings options) {
     /** The files of the member's own directory that do not belong to a store. */
     private static final Set<String> NOT_OF_THE_STORE = Set.of(Bootstrap.LOCK_FILE, "engine", TimesFile.NAME);
 
-    /** What stays there in any case: the state of the repair, settings that were changed at run time, and caches. */
-    private static final Pattern STAYING = Pattern.compile("events|repair-state|config|cache-.*");
+    /**
+     * What stays there in any case: the state of the repair, settings that were changed at run time, the socket of the
+     * shell, and caches.
+     */
+    private static final Pattern STAYING = Pattern.compile("events|repair-state|config|shell|cache-.*");
 
     /** Makes a change while other processes are kept out of the data directory. */
     public <T> T locked(RecoveringMember.LockedStep<T> change) throws IOException {

@@ -23,7 +23,7 @@ final class QuarantineTest {
     void theDirectoriesOfTheLauncherStay(boolean all, @TempDir Path directory) throws IOException {
         var settings = new MemberSettings(Map.of("data-dir", directory.toString()));
         var own = settings.ownDirectory();
-        for (var name : List.of("config", "cache-flat-1", "xodus")) {
+        for (var name : List.of("config", "shell", "cache-flat-1", "xodus")) {
             Files.writeString(Files.createDirectories(own.resolve(name)).resolve("file"), name);
         }
         var files = new Quarantine(new SystemEnvironment(), new ServerSettings(settings));
@@ -33,6 +33,7 @@ final class QuarantineTest {
         assertThat(dir.resolve("xodus/file")).hasContent("xodus");
         assertThat(own.resolve("xodus")).doesNotExist();
         assertThat(own.resolve("config/file")).hasContent("config");
+        assertThat(own.resolve("shell/file")).hasContent("shell");
         assertThat(own.resolve("cache-flat-1/file")).hasContent("cache-flat-1");
     }
 

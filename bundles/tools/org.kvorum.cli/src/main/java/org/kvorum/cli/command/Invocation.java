@@ -267,7 +267,7 @@ public final class Invocation implements AutoCloseable {
 
     /** Prints a reply, with or without keys. */
     public void show(Reply reply, boolean valueOnly) {
-        format().show(reply, new Style(hex(), valueOnly), output);
+        format().show(reply, new Style(hex(), valueOnly, execution.host().columns()), output);
     }
 
     @Override

@@ -4,6 +4,7 @@ package org.kvorum.cli.help;
 import java.util.List;
 import java.util.Map;
 import org.kvorum.cli.command.Subcommand;
+import org.kvorum.cli.shell.ShellCommand;
 import org.kvorum.cli.subcommand.auth.AuthSubcommand;
 import org.kvorum.cli.subcommand.auth.RoleCommand;
 import org.kvorum.cli.subcommand.auth.UserCommand;
@@ -47,7 +48,8 @@ public final class CtlCommands {
                 CommandTree.Section.of("Keys", "put get del txn watch lease compaction"),
                 CommandTree.Section.of("History and undo", "history diff undo"),
                 CommandTree.Section.of("Locks and elections", "lock elect"),
-                CommandTree.Section.of("Cluster", "doctor member endpoint move-leader snapshot defrag alarm downgrade"),
+                CommandTree.Section.of(
+                        "Cluster", "doctor shell member endpoint move-leader snapshot defrag alarm downgrade"),
                 CommandTree.Section.of("Authentication and RBAC", "user role auth"),
                 CommandTree.Section.of("Tools", "make-mirror check completion options version help"));
         return new CommandTree(
@@ -81,6 +83,7 @@ public final class CtlCommands {
             case "options" -> OptionsCommand.command();
             case "put" -> PutCommand.command();
             case "role" -> RoleCommand.command();
+            case "shell" -> ShellCommand.command();
             case "snapshot" -> SnapshotCommand.command();
             case "txn" -> TxnCommand.command();
             case "undo" -> UndoCommand.command();

@@ -20,7 +20,7 @@ public record DiagnosisReply(Diagnosis diagnosis) implements Reply {
         paragraph(simple, "", diagnosis.summary());
         diagnosis.backup().ifPresent(simple::line);
         if (!diagnosis.members().isEmpty()) {
-            simple.line("").output().text(table().framed());
+            simple.line("").output().text(table().framed(simple.style().columns()));
         }
         for (var finding : diagnosis.findings()) {
             var where = finding.where().isEmpty() ? "" : ", " + finding.where();

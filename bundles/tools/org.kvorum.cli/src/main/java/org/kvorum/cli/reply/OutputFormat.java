@@ -28,7 +28,7 @@ public enum OutputFormat {
                 case FIELDS -> reply.fields(new Fields(output, style.hex()));
                 case JSON -> output.line(GoJson.of(reply.json(style.hex())));
                 case PROTOBUF -> output.bytes(reply.protobuf().toByteString());
-                case TABLE -> output.text(reply.table().framed());
+                case TABLE -> output.text(reply.table().framed(style.columns()));
             }
             output.flush();
         }

@@ -6,5 +6,6 @@ package org.kvorum.cli.reply;
  *
  * @param hex whether to print bytes and IDs in hexadecimal
  * @param valueOnly whether to omit keys
+ * @param columns the width that a table must fit; 0 for any
  */
-public record Style(boolean hex, boolean valueOnly) {}
+public record Style(boolean hex, boolean valueOnly, int columns) {}

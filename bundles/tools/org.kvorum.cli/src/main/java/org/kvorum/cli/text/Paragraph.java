@@ -16,10 +16,15 @@ public final class Paragraph {
      * @param lead begins the first line; the others are indented as far
      */
     public static List<String> of(String lead, String text) {
+        return of(lead, text, COLUMNS);
+    }
+
+    /** Like {@link #of(String, String)}, for another width. A word that is longer is not split. */
+    public static List<String> of(String lead, String text, int columns) {
         var lines = new ArrayList<String>();
         var line = new StringBuilder(lead);
         for (var word : text.split(" ", -1)) {
-            if (line.length() > lead.length() && line.length() + word.length() > COLUMNS) {
+            if (line.length() > lead.length() && line.length() + word.length() > columns) {
                 lines.add(line.toString().stripTrailing());
                 line = new StringBuilder(" ".repeat(lead.length()));
             }

@@ -27,8 +27,10 @@ public record Table(List<String> head, List<List<String>> rows) {
     /**
      * Returns the table in a frame, in the layout of the Go library tablewriter: centred names in capitals, cells
      * aligned to the right.
+     *
+     * @param columns the width that it must {@link #fit}
      */
-    public String framed() {
+    public String framed(int columns) {
         List<String> names = head.stream()
                 .map(name -> name.replace('_', ' ').toUpperCase(Locale.ROOT))
                 .toList();
@@ -50,7 +52,29 @@ public record Table(List<String> head, List<List<String>> rows) {
             row(frame, column -> " ".repeat(widths[column] - width(row.get(column))) + row.get(column), widths.length);
         }
         rule(frame, widths, "└", "┴", "┘");
-        return frame.toString();
+        return fit(frame.toString(), columns);
+    }
+
+    /**
+     * Returns a rendering of this table if it fits a width. Otherwise returns each cell on a line of its own, like the
+     * expanded display of psql.
+     *
+     * @param columns the width; 0 for any
+     */
+    public String fit(String rendered, int columns) {
+        if (columns <= 0 || rows.isEmpty() || rendered.lines().allMatch(line -> width(line) <= columns)) {
+            return rendered;
+        }
+        int indent = head.stream().mapToInt(Table::width).max().orElse(0) + 2;
+        var text = new StringBuilder();
+        for (var row : rows) {
+            text.append(text.isEmpty() ? "" : "\n");
+            for (int i = 0; i < row.size(); i++) {
+                Paragraph.of(head.get(i) + " ".repeat(indent - width(head.get(i))), row.get(i), columns)
+                        .forEach(line -> text.append(line).append('\n'));
+            }
+        }
+        return text.toString();
     }
 
     private static int width(String text) {

@@ -70,6 +70,8 @@ final class ExamplesTest {
     Stream<DynamicTest> everyExampleRuns() {
         return Stream.concat(
                 all().stream()
+                        // it needs a framework, so ShellPagesTest runs it
+                        .filter(command -> !command.name().equals("shell"))
                         .map(command ->
                                 DynamicTest.dynamicTest(command.name(), () -> run(command.name(), command.examples()))),
                 Stream.of(DynamicTest.dynamicTest(

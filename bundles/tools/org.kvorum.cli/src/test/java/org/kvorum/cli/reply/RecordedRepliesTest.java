@@ -70,7 +70,7 @@ class RecordedRepliesTest {
         boolean hex = recorded.form().endsWith("+hex");
         var format = OutputFormat.named(recorded.form().replace("+hex", ""));
         var bytes = new ByteArrayOutputStream();
-        format.show(reply(recorded), new Style(hex, false), new BufferedOutput(bytes));
+        format.show(reply(recorded), new Style(hex, false, 0), new BufferedOutput(bytes));
         assertThat(bytes.toString(StandardCharsets.UTF_8)).isEqualTo(recorded.text());
     }
 

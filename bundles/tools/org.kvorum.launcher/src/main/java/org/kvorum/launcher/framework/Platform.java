@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.launcher.framework;
 
+import java.io.IOException;
+import java.nio.channels.SelectionKey;
+import java.nio.channels.Selector;
+import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -13,19 +17,24 @@ import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.kvorum.launcher.trust.TrustedPaths;
 import org.kvorum.settings.MemberSettings;
 import org.kvorum.settings.Setting;
+import org.kvorum.support.ShellSocket;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
+import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.wiring.BundleRevision;
+import org.osgi.framework.wiring.BundleWiring;
+import org.osgi.framework.wiring.FrameworkWiring;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The bundles for operators, which no client needs: configurations, the shell and the console. They are started shortly
- * after clients are served, or immediately if a shell is requested.
+ * after clients are served, or immediately if a shell or a plugin needs them.
  */
 final class Platform {
     private static final Logger LOG = LoggerFactory.getLogger(Platform.class);
@@ -41,16 +50,27 @@ final class Platform {
     /** The delay after each bundle, so that requests meanwhile wait only for the start of one. */
     private static final long PAUSE_MILLIS = 200;
 
+    private static final long POLL_MILLIS = 50;
+
     private final Distribution distribution;
     private final MemberSettings settings;
     private final TrustedPaths trust;
     private final AtomicBoolean started = new AtomicBoolean();
     private final CountDownLatch stopping = new CountDownLatch(1);
 
+    /** Whether someone waits for the bundles. */
+    private volatile boolean urgent;
+
+    /** Whether the bundles were started. */
+    private volatile boolean done;
+
+    private volatile @Nullable ServerSocketChannel shellSocket;
+
     Platform(Distribution distribution, MemberSettings settings, TrustedPaths trust) {
         this.distribution = distribution;
         this.settings = settings;
         this.trust = trust;
+        this.urgent = settings.get(Setting.SHELL);
     }
 
     /** Returns the framework properties for these bundles, which write their temporary files to {@code scratch}. */
@@ -98,12 +118,6 @@ final class Platform {
         return (names.isEmpty() ? "" : "(?!(" + names + ")$)") + WATCHED;
     }
 
-    /** Returns whether a shell is requested. */
-    boolean isUrgent() {
-        return settings.get(Setting.SHELL)
-                || !settings.get(Setting.SHELL_LISTEN).isEmpty();
-    }
-
     /**
      * Starts the bundles on its own thread, after a short delay unless a shell is requested. Only the first call has an
      * effect.
@@ -114,12 +128,13 @@ final class Platform {
         if (started.getAndSet(true)) {
             return;
         }
+        if (settings.get(Setting.SHELL_SOCKET)) {
+            listen(context);
+        }
         var thread = new Thread(
                 () -> {
-                    if (isUrgent()) {
-                        startNow(context, location);
-                    } else if (!isStoppedWithin(DELAY_MILLIS)) {
-                        start(context, location, PAUSE_MILLIS);
+                    if (!isStoppedWithin(DELAY_MILLIS)) {
+                        startBundles(context, location);
                     }
                 },
                 "kvorum-platform");
@@ -127,26 +142,98 @@ final class Platform {
         thread.start();
     }
 
-    /** Cancels a start that is still waiting. */
+    /** Offers the socket to the shell bundle. Clients can connect before that bundle has started. */
+    private void listen(BundleContext context) {
+        try {
+            var socket = ShellSocket.listen(dataDirectory());
+            shellSocket = socket;
+            context.registerService(
+                    ServerSocketChannel.class, socket, FrameworkUtil.asDictionary(Map.of("kvorum.shell", "true")));
+            LOG.atInfo()
+                    .addKeyValue("path", dataDirectory().resolve(ShellSocket.PATH))
+                    .log("serving the shell on a Unix socket");
+        } catch (IOException | UnsupportedOperationException | IllegalStateException e) {
+            if (stopping.getCount() > 0) {
+                LOG.atWarn()
+                        .addKeyValue("error", e.toString())
+                        .log("cannot open the shell socket; the member continues without it");
+            }
+        }
+    }
+
+    private Path dataDirectory() {
+        return Path.of(settings.get(Setting.DATA_DIR));
+    }
+
+    /** Cancels a start that is still waiting, and removes the socket. */
     void stop() {
         stopping.countDown();
+        try (var socket = shellSocket) {
+            if (socket != null) {
+                Files.deleteIfExists(dataDirectory().resolve(ShellSocket.PATH));
+            }
+        } catch (IOException e) {
+            LOG.atDebug().setCause(e).log("failed to remove the shell socket");
+        }
     }
 
     /** Starts the bundles and returns when they are running. */
     void startNow(BundleContext context, Function<Path, String> location) {
-        start(context, location, 0);
+        urgent = true;
+        startBundles(context, location);
     }
 
+    /** Starts the bundles if a plugin imports one of their packages, or lacks a package that they may have. */
+    void startIfNeededBy(Bundle plugin, BundleContext context, Function<Path, String> location) {
+        if (done) {
+            return;
+        }
+        context.getBundle(0).adapt(FrameworkWiring.class).resolveBundles(List.of(plugin));
+        var wiring = plugin.adapt(BundleWiring.class);
+        var locations = distribution.platform().stream().map(location).toList();
+        if (wiring == null
+                || wiring.getRequiredWires(null).stream()
+                        .anyMatch(wire -> locations.contains(
+                                wire.getProvider().getBundle().getLocation()))) {
+            startNow(context, location);
+        }
+    }
+
+    /** Waits, unless the start is or becomes urgent. */
     private boolean isStoppedWithin(long millis) {
         try {
-            return stopping.await(millis, TimeUnit.MILLISECONDS);
+            for (long left = millis; left > 0 && !urgent && !hasShellClient(); left -= POLL_MILLIS) {
+                if (stopping.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
+                    break;
+                }
+            }
+            return stopping.getCount() == 0;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return true;
         }
     }
 
-    private void start(BundleContext context, Function<Path, String> location, long pauseMillis) {
+    private boolean hasShellClient() {
+        var socket = shellSocket;
+        if (socket == null) {
+            return false;
+        }
+        try (var selector = Selector.open()) {
+            socket.register(selector, SelectionKey.OP_ACCEPT);
+            if (selector.selectNow() > 0) {
+                urgent = true;
+            }
+        } catch (IOException e) {
+            LOG.atDebug().setCause(e).log("failed to poll the shell socket");
+        }
+        return urgent;
+    }
+
+    private synchronized void startBundles(BundleContext context, Function<Path, String> location) {
+        if (done) {
+            return;
+        }
         var bundles = new ArrayList<Bundle>();
         for (var jar : distribution.platform()) {
             try {
@@ -156,7 +243,7 @@ final class Platform {
             }
         }
         for (var bundle : bundles) {
-            if (isStoppedWithin(pauseMillis)) {
+            if (isStoppedWithin(PAUSE_MILLIS)) {
                 return;
             }
             try {
@@ -167,6 +254,7 @@ final class Platform {
                 logFailure(bundle.getSymbolicName(), e);
             }
         }
+        done = true;
         LOG.atDebug().addKeyValue("bundles", bundles.size()).log("platform started");
     }
 

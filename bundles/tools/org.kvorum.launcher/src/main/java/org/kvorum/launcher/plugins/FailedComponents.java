@@ -4,6 +4,7 @@ package org.kvorum.launcher.plugins;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import org.kvorum.support.ComponentDescriptions;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.InvalidSyntaxException;
@@ -40,7 +41,9 @@ final class FailedComponents {
         var failures = new ArrayList<String>();
         Object bundles = new Bundle[] {bundle};
         var descriptions = type.getMethod("getComponentDescriptionDTOs", Bundle[].class);
+        var loaded = new ArrayList<String>();
         for (var component : (Collection<?>) descriptions.invoke(runtime, bundles)) {
+            loaded.add(field(component, "name").toString());
             var instances = type.getMethod("getComponentConfigurationDTOs", component.getClass());
             for (var instance : (Collection<?>) instances.invoke(runtime, component)) {
                 var state = field(instance, "state");
@@ -54,6 +57,7 @@ final class FailedComponents {
                 }
             }
         }
+        failures.addAll(ComponentDescriptions.problems(bundle, loaded));
         return failures;
     }
 

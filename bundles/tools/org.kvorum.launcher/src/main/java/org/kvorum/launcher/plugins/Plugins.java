@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.kvorum.api.storage.StorageEngine;
 import org.kvorum.launcher.trust.TrustedPaths;
@@ -62,6 +63,8 @@ public final class Plugins {
 
     /** A copy of the plugins for other threads. */
     private volatile Map<Path, PluginFile> shown = Map.of();
+
+    private Consumer<Bundle> beforeStart = bundle -> {};
 
     /**
      * Creates the plugins without installing them.
@@ -112,6 +115,11 @@ public final class Plugins {
                 bundle.uninstall();
             }
         }
+    }
+
+    /** Sets an action that precedes each start of a plugin. Call it before {@link #start}. */
+    public void beforeStart(Consumer<Bundle> action) {
+        beforeStart = action;
     }
 
     /** Installs and starts all plugins; logs and returns those that failed. */
@@ -197,7 +205,10 @@ public final class Plugins {
         }
         refresh(context, outdated);
         // install all before starting the first one, because they may depend on each other
-        plugins.values().stream().filter(wanted::contains).forEach(plugin -> plugin.start(context));
+        plugins.values().stream().filter(wanted::contains).forEach(plugin -> {
+            plugin.bundle().ifPresent(beforeStart);
+            plugin.start(context);
+        });
         shown = new LinkedHashMap<>(plugins);
     }
 
