@@ -6,6 +6,7 @@ import java.net.URL;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import javax.xml.XMLConstants;
 import javax.xml.parsers.ParserConfigurationException;
@@ -27,31 +28,39 @@ public final class ComponentDescriptions {
      */
     public static List<String> problems(Bundle bundle, Collection<String> loaded) {
         var problems = new ArrayList<String>();
+        var unclaimed = new HashSet<>(loaded);
         var header = bundle.getHeaders("").get("Service-Component");
         for (var entry : header == null ? new String[0] : header.split(",", -1)) {
             var path = entry.strip();
+            // A wildcard may match no file, or files of another kind.
+            boolean required = !path.contains("*") || loaded.isEmpty();
             int slash = path.lastIndexOf('/');
             var files =
                     bundle.findEntries(slash <= 0 ? "/" : path.substring(0, slash), path.substring(slash + 1), false);
             if (files != null) {
-                Collections.list(files).forEach(file -> check(file, loaded, problems));
-            } else if (!path.isEmpty()) {
+                Collections.list(files).forEach(file -> check(file, required, unclaimed, problems));
+            } else if (required && !path.isEmpty()) {
                 problems.add("the component description " + path + " is missing");
             }
         }
         return problems;
     }
 
-    private static void check(URL file, Collection<String> loaded, List<String> problems) {
+    private static void check(URL file, boolean required, Collection<String> unclaimed, List<String> problems) {
         var names = new ArrayList<String>();
         var subject = "the component description " + file.getPath().replaceFirst("^/", "");
         try (var in = file.openStream()) {
             var factory = SAXParserFactory.newDefaultNSInstance();
             factory.setFeature(XMLConstants.FEATURE_SECURE_PROCESSING, true);
             factory.newSAXParser().parse(in, new DefaultHandler() {
+                private boolean root = true;
+
                 @Override
                 public void startElement(String namespace, String element, String qualified, Attributes attributes) {
-                    if (element.equals("component")) {
+                    boolean own =
+                            namespace.startsWith("http://www.osgi.org/xmlns/scr/") || (root && namespace.isEmpty());
+                    root = false;
+                    if (own && element.equals("component")) {
                         names.add(attributes.getValue("name"));
                     } else if (element.equals("implementation") && names.remove(null)) {
                         // the default name of a component
@@ -59,7 +68,8 @@ public final class ComponentDescriptions {
                     }
                 }
             });
-            if (names.isEmpty() || names.contains(null) || !loaded.containsAll(names)) {
+            // A second component with the same name is rejected.
+            if ((required && names.isEmpty()) || !names.stream().allMatch(unclaimed::remove)) {
                 problems.add(subject + " is invalid: see the log");
             }
         } catch (SAXParseException e) {

@@ -2,6 +2,7 @@
 package org.kvorum.logservice;
 
 import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -61,7 +62,10 @@ record LoggerHandler(String name, Logger target, boolean printf, boolean errorsO
         var event = target.atLevel(level);
         for (int i = values.size() - 1, first = Math.max(0, i - 1); i >= first; i--) {
             if (values.get(i) instanceof Throwable error) {
-                event = event.setCause(error);
+                event = event.setCause(
+                        error instanceof InvocationTargetException && error.getCause() != null
+                                ? error.getCause()
+                                : error);
                 values.remove(i);
             } else if (values.get(i) instanceof ServiceReference<?> service) {
                 event = event.addKeyValue("service", service.toString());

@@ -52,10 +52,12 @@ public final class Slf4jLogService implements LogService {
     }
 
     @Override
-    public <L extends Logger> L getLogger(Bundle bundle, String name, Class<L> loggerType) {
+    public <L extends Logger> L getLogger(Bundle bundle, @Nullable String given, Class<L> loggerType) {
         if (loggerType != Logger.class && loggerType != FormatterLogger.class) {
             throw new IllegalArgumentException("unsupported logger type " + loggerType.getName());
         }
+        // The component runtime has no name for an invalid component.
+        var name = given == null ? Logger.ROOT_LOGGER_NAME : given;
         var target = name.equals(Logger.ROOT_LOGGER_NAME) ? String.valueOf(bundle.getSymbolicName()) : name;
         // The component runtime traces each component under the component's name.
         boolean errorsOnly = String.valueOf(user.getSymbolicName()).startsWith("org.apache.felix.");

@@ -147,9 +147,10 @@ public final class LeaderElection implements Supplier<List<List<Object>>> {
                     found.count(),
                     role));
         } catch (ExecutionException e) {
-            return List.of(List.of(name, "", 0, 0, "error: " + Futures.unwrap(e).getMessage()));
+            return List.of(
+                    List.of(name, "?", "?", "?", "error: " + Futures.unwrap(e).getMessage()));
         } catch (TimeoutException e) {
-            return List.of(List.of(name, "", 0, 0, role + "; no response from a quorum"));
+            return List.of(List.of(name, "?", "?", "?", role + "; no response from a quorum"));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return List.of();

@@ -319,6 +319,11 @@ public final class SharedConfigurations implements Supplier<List<List<Object>>> 
                 Long.parseLong(String.valueOf(old.getProperties().get(CREATED))),
                 old.getProperties().get(CLUSTER))) {
             problems.put(pid, "kept, because this cluster never had its key; delete it locally if it is obsolete");
+            // A compaction will remove this evidence.
+            var properties = old.getProperties();
+            if (properties.remove(CLUSTER) != null) {
+                old.update(properties);
+            }
         } else if (!closed && isOwn(old)) {
             old.delete();
             written.remove(pid);

@@ -4,6 +4,7 @@ package org.kvorum.logging;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import org.kvorum.text.Json;
 import org.slf4j.event.KeyValuePair;
 
@@ -33,13 +34,20 @@ enum LineFormat {
         }
     };
 
+    /** A parser would take a field with such a key for the line's own. */
+    private static final Set<String> RESERVED = Set.of("level", "ts", "caller", "msg");
+
     abstract void append(StringBuilder text, LogEvent event, List<KeyValuePair> fields);
 
     /** Appends the fields and the closing brace. A key may occur twice, so this does not use a map. */
     private static void appendFields(StringBuilder text, String prefix, List<KeyValuePair> fields) {
         var separator = prefix;
         for (var field : fields) {
-            text.append(separator).append(Json.encode(field.key)).append(':').append(Json.encode(field.value));
+            text.append(separator)
+                    .append(Json.encode(
+                            RESERVED.contains(String.valueOf(field.key)) ? field.key + "-field" : field.key))
+                    .append(':')
+                    .append(Json.encode(field.value));
             separator = ",";
         }
         text.append('}');

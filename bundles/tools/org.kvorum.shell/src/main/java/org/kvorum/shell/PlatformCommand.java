@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -131,6 +132,10 @@ final class PlatformCommand {
 
     private void inactiveBundles() {
         for (var bundle : context.getBundles()) {
+            if (String.valueOf(bundle.getSymbolicName()).startsWith("org.kvorum.")) {
+                states.rejectedConfigurations(bundle)
+                        .forEach((pid, reason) -> rows.add("configuration", pid, FAILED, reason));
+            }
             if (String.valueOf(bundle.getSymbolicName()).startsWith("org.kvorum.")
                     && bundle.getState() != Bundle.ACTIVE
                     && bundle.getHeaders().get(Constants.FRAGMENT_HOST) == null) {
@@ -153,6 +158,11 @@ final class PlatformCommand {
                 } finally {
                     context.ungetService(service);
                 }
+            } else {
+                var row = new ArrayList<Object>(Collections.nCopies(headers.length, ""));
+                row.set(0, String.valueOf(service.getProperty(Constants.SERVICE_PID)));
+                row.set(headers.length - 1, "invalid configuration; 'platform' shows why");
+                all.add(row);
             }
         }
         all.sort(Comparator.comparing(Object::toString));

@@ -6,12 +6,14 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.kvorum.api.assembly.InstalledPlugins;
 import org.kvorum.support.ComponentDescriptions;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
+import org.osgi.framework.Constants;
 import org.osgi.framework.ServiceReference;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -83,7 +85,7 @@ public final class PluginStates implements InstalledPlugins {
                 if (instance.state == ComponentConfigurationDTO.FAILED_ACTIVATION) {
                     text.append("; " + component.name + " has failed: " + rootCause(instance.failure));
                 } else if (instance.state == ComponentConfigurationDTO.SATISFIED && component.immediate) {
-                    text.append("; the class of " + component.name + " cannot be loaded: see the log");
+                    text.append("; " + component.name + " lacks its class or a method: see the log");
                 }
                 for (var missing : instance.unsatisfiedReferences) {
                     Stream.of(component.references)
@@ -97,6 +99,20 @@ public final class PluginStates implements InstalledPlugins {
             }
         }
         return text.toString();
+    }
+
+    /** Returns why components have failed with their configurations, by PID. */
+    Map<String, String> rejectedConfigurations(Bundle bundle) {
+        var reasons = new TreeMap<String, String>();
+        for (var component : components.getComponentDescriptionDTOs(bundle)) {
+            for (var instance : components.getComponentConfigurationDTOs(component)) {
+                var pid = instance.properties.get(Constants.SERVICE_PID);
+                if (pid != null && instance.state == ComponentConfigurationDTO.FAILED_ACTIVATION) {
+                    reasons.put(pid.toString(), rootCause(instance.failure));
+                }
+            }
+        }
+        return reasons;
     }
 
     private static String rootCause(String trace) {

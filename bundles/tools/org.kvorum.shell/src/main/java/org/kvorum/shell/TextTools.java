@@ -52,7 +52,12 @@ final class TextTools {
         if (words.size() != 1) {
             throw new ShellException(ShellHelp.misused("cat"));
         }
-        Files.copy(Path.of(words.get(0)), out);
+        var file = Path.of(words.get(0));
+        if (Files.exists(file) && !Files.isRegularFile(file)) {
+            // A device or a named pipe may never end, and its read cannot be interrupted.
+            throw new ShellException(file + " is not a regular file");
+        }
+        Files.copy(file, out);
     }
 
     private static void grep(List<String> words, PrintStream out) throws IOException {

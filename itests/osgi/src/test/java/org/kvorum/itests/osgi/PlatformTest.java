@@ -239,6 +239,20 @@ class PlatformTest {
     }
 
     @Test
+    void electionsAndSharedConfigurationsAreShownWithTheirErrors() throws Exception {
+        for (var file : Map.of("leader-jobs", "", "leader-bad", "ttl=0", "sharedconfig-a", "prefix=c/\npids=app")
+                .entrySet()) {
+            var draft = Files.writeString(directory.resolve("draft"), file.getValue());
+            Files.move(draft, framework.configurations().resolve("org.kvorum." + file.getKey() + ".cfg"));
+        }
+        shell.run("put c/app {\"port\":1}");
+
+        shell.await("elections", shown -> shown.matches("(?s).*jobs +m +\\d+ +1 +leader.*leader~bad +invalid.*"));
+        shell.await("sharedconfig", shown -> shown.matches("(?s).*c/ +app +applied +port.*"));
+        assertThat(shell.run("platform")).containsPattern("org.kvorum.leader~bad +failed .*at least 1 second");
+    }
+
+    @Test
     void theConsensusStateIsShown() throws Exception {
         shell.run("put a b");
 

@@ -95,7 +95,7 @@ class LauncherModesTest {
     }
 
     @Test
-    void theShellSocketSurvivesACrash() throws Exception {
+    void theShellSocketSurvivesACrashAndItsDeletion() throws Exception {
         var data = directory.resolve("a");
         var flags = flags("a", 1, Map.of("shell-socket", "true", "auto-tls", "true"));
         flags.remove("initial-cluster");
@@ -111,6 +111,13 @@ class LauncherModesTest {
             process.spawn();
             try (var shell = new ShellClient(data)) {
                 shell.await("get k", "k\nv\n"::equals);
+            }
+            assertThat(Files.getPosixFilePermissions(data.resolve("member/kvorum/config")))
+                    .hasSize(3);
+
+            Files.delete(data.resolve("member/kvorum/shell/socket"));
+            try (var shell = new ShellClient(data)) {
+                assertThat(shell.run("get k")).isEqualTo("k\nv\n");
             }
         }
     }

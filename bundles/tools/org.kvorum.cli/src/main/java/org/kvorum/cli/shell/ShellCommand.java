@@ -77,6 +77,10 @@ public final class ShellCommand {
                     single
                             ? shell.execute(call.values().text("command"), host.isTerminal() ? columns() : 0)
                             : script(shell, input));
+        } catch (SocketShell.OutputException e) {
+            // a reader such as head has all that it wants
+            var reason = String.valueOf(e.getMessage());
+            throw new CommandFailure(CommandFailure.IO, reason.equals("Broken pipe") ? "" : reason);
         } catch (IOException e) {
             throw new CommandFailure(
                     CommandFailure.BAD_CONNECTION,

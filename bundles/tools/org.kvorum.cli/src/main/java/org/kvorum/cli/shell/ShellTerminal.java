@@ -52,7 +52,7 @@ public final class ShellTerminal implements Closeable {
                 .build();
         history.ifPresent(file -> {
             reader.setVariable(LineReader.HISTORY_FILE, file);
-            reader.setVariable(LineReader.HISTORY_IGNORE, "*user *add *:*user *passwd *");
+            reader.setVariable(LineReader.HISTORY_IGNORE, "*user *");
         });
     }
 

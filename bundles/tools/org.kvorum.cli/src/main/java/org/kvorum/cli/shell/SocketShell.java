@@ -4,6 +4,7 @@ package org.kvorum.cli.shell;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.io.OutputStream;
+import java.io.Serial;
 import java.nio.channels.SocketChannel;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,8 +59,22 @@ public final class SocketShell implements ShellConnection {
     }
 
     private static void print(OutputStream stream, ShellFrame frame) throws IOException {
-        stream.write(frame.data().toByteArray());
-        stream.flush();
+        try {
+            stream.write(frame.data().toByteArray());
+            stream.flush();
+        } catch (IOException e) {
+            throw new OutputException(e);
+        }
+    }
+
+    /** The user's stream has failed, and not the connection. */
+    static final class OutputException extends IOException {
+        @Serial
+        private static final long serialVersionUID = 1;
+
+        OutputException(IOException cause) {
+            super(cause.getMessage(), cause);
+        }
     }
 
     private ShellFrame awaitDone() throws IOException {

@@ -7,6 +7,7 @@ import java.nio.channels.Selector;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -26,6 +27,7 @@ import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.BundleException;
 import org.osgi.framework.FrameworkUtil;
+import org.osgi.framework.ServiceRegistration;
 import org.osgi.framework.wiring.BundleRevision;
 import org.osgi.framework.wiring.BundleWiring;
 import org.osgi.framework.wiring.FrameworkWiring;
@@ -65,6 +67,7 @@ final class Platform {
     private volatile boolean done;
 
     private volatile @Nullable ServerSocketChannel shellSocket;
+    private @Nullable ServiceRegistration<?> shellService;
 
     Platform(Distribution distribution, MemberSettings settings, TrustedPaths trust) {
         this.distribution = distribution;
@@ -136,6 +139,7 @@ final class Platform {
                     if (!isStoppedWithin(DELAY_MILLIS)) {
                         startBundles(context, location);
                     }
+                    keepListening(context);
                 },
                 "kvorum-platform");
         thread.setDaemon(true);
@@ -143,21 +147,42 @@ final class Platform {
     }
 
     /** Offers the socket to the shell bundle. Clients can connect before that bundle has started. */
-    private void listen(BundleContext context) {
+    private boolean listen(BundleContext context) {
         try {
             var socket = ShellSocket.listen(dataDirectory());
-            shellSocket = socket;
-            context.registerService(
+            try (var old = shellSocket) {
+                shellSocket = socket;
+                if (old != null && shellService != null) {
+                    shellService.unregister();
+                }
+            }
+            shellService = context.registerService(
                     ServerSocketChannel.class, socket, FrameworkUtil.asDictionary(Map.of("kvorum.shell", "true")));
             LOG.atInfo()
                     .addKeyValue("path", dataDirectory().resolve(ShellSocket.PATH))
                     .log("serving the shell on a Unix socket");
+            return true;
         } catch (IOException | UnsupportedOperationException | IllegalStateException e) {
             if (stopping.getCount() > 0) {
                 LOG.atWarn()
                         .addKeyValue("error", e.toString())
                         .log("cannot open the shell socket; the member continues without it");
             }
+            return false;
+        }
+    }
+
+    /** Opens the socket again after a repair has replaced a lost data directory. */
+    private void keepListening(BundleContext context) {
+        try {
+            for (boolean open = shellSocket != null; open && !stopping.await(2, TimeUnit.SECONDS); ) {
+                if (Files.isDirectory(settings.ownDirectory())
+                        && Files.notExists(dataDirectory().resolve(ShellSocket.PATH))) {
+                    open = listen(context);
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
         }
     }
 
@@ -233,6 +258,14 @@ final class Platform {
     private synchronized void startBundles(BundleContext context, Function<Path, String> location) {
         if (done) {
             return;
+        }
+        try {
+            // Configuration Admin would let all users read it, and the data directory too if that is still missing.
+            Files.createDirectories(
+                    settings.ownDirectory().resolve("config"),
+                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
+        } catch (IOException | UnsupportedOperationException e) {
+            LOG.atDebug().setCause(e).log("failed to create the directory for configurations");
         }
         var bundles = new ArrayList<Bundle>();
         for (var jar : distribution.platform()) {

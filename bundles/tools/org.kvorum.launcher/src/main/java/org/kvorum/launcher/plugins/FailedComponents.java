@@ -53,7 +53,7 @@ final class FailedComponents {
                             + causes[causes.length - 1].split("\n", 2)[0]);
                 } else if (state.equals(SATISFIED)
                         && field(component, "immediate").equals(true)) {
-                    failures.add(field(component, "name") + ": its class cannot be loaded");
+                    failures.add(field(component, "name") + ": it lacks its class or a method");
                 }
             }
         }
