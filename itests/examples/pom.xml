@@ -56,19 +56,22 @@
       <type>pom</type>
       <scope>test</scope>
     </dependency>
-    <!-- The distribution in which their jars are installed. -->
+    <!-- What the containers of KarafClusterExampleTest install. -->
+    <dependency>
+      <groupId>org.kvorum</groupId>
+      <artifactId>kvorum-features</artifactId>
+      <version>${project.version}</version>
+      <type>xml</type>
+      <classifier>features</classifier>
+      <scope>test</scope>
+    </dependency>
+    <!-- The distribution in which their jars are installed, and its bundles. -->
     <dependency>
       <groupId>org.kvorum</groupId>
       <artifactId>distro</artifactId>
       <version>${project.version}</version>
       <type>pom</type>
       <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
     </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>
@@ -127,6 +130,7 @@
                 <root>${kvorum.root}</root>
                 <network>offline=${settings.offline}</network>
                 <kvorum.version>${project.version}</kvorum.version>
+                <karaf.version>${karaf.version}</karaf.version>
                 <spring.boot.version>${spring.boot.version}</spring.boot.version>
                 <distribution>${kvorum.root}/distro/target/kvorum</distribution>
                 <scratch>${project.build.directory}</scratch>

@@ -1,0 +1,43 @@
+// SPDX-License-Identifier: Apache-2.0
+package example.cluster;
+
+import java.util.Map;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.osgi.service.component.annotations.Activate;
+import org.osgi.service.component.annotations.Component;
+import org.osgi.service.component.annotations.Deactivate;
+import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.condition.Condition;
+
+/** A cluster singleton. It writes to the database every second, and once more when it is deactivated. */
+@Component
+public final class Job {
+    private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
+    private final long token;
+
+    @Activate
+    public Job(
+            @Reference(service = Condition.class, target = "(osgi.condition.id=kvorum.leader.job)")
+                    Map<String, Object> leadership) {
+        token = (Long) leadership.get("kvorum.leader.token");
+        Events.add("job activated, token " + token);
+        timer.scheduleWithFixedDelay(this::write, 0, 1, TimeUnit.SECONDS);
+    }
+
+    private void write() {
+        if (!Database.update(token)) {
+            Events.add("write refused, token " + token);
+        }
+    }
+
+    /** The work must have ended when this method returns, because the successor starts then. */
+    @Deactivate
+    void stop() throws InterruptedException {
+        timer.execute(this::write);
+        timer.shutdown();
+        timer.awaitTermination(1, TimeUnit.MINUTES);
+        Events.add("job deactivated, token " + token);
+    }
+}
