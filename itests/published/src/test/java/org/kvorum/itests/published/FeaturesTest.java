@@ -24,13 +24,22 @@ final class FeaturesTest {
 
     /** The artifacts that Karaf does not need, with the reasons. */
     private static final Map<String, String> LEFT_OUT = Map.of(
-            "org.kvorum.logging", "Karaf logs by pax-logging",
-            "slf4j-api", "pax-logging exports it",
-            "org.apache.felix.scr", "in Karaf's feature scr",
-            "org.osgi.service.component", "in Karaf's feature scr",
-            "jsr305", "it would refresh JLine, and so end the user's shell; only annotations, of protobuf-java-util",
-            "org.osgi.util.function", "in Karaf's framework",
-            "org.osgi.util.promise", "in Karaf's framework");
+            "org.kvorum.logging",
+            "Karaf logs by pax-logging",
+            "org.kvorum.logservice",
+            "pax-logging has a Log Service",
+            "slf4j-api",
+            "pax-logging exports it",
+            "org.apache.felix.scr",
+            "in Karaf's feature scr",
+            "org.osgi.service.component",
+            "in Karaf's feature scr",
+            "jsr305",
+            "it would refresh JLine, and so end the user's shell; only annotations, of protobuf-java-util",
+            "org.osgi.util.function",
+            "in Karaf's framework",
+            "org.osgi.util.promise",
+            "in Karaf's framework");
 
     @Test
     void memberFeatureHasTheOwnBundlesOfTheDistribution() throws Exception {
@@ -70,7 +79,7 @@ final class FeaturesTest {
     @Test
     void everyExceptionIsStillNeeded() throws Exception {
         var artifacts = artifacts();
-        assertThat(Distribution.bundles().stream()
+        assertThat(Stream.concat(Distribution.bundles().stream(), Distribution.platform().stream())
                         .map(jar -> artifacts.get(jar.getFileName().toString()))
                         .map(Artifact::artifactId))
                 .containsAll(LEFT_OUT.keySet());
