@@ -74,7 +74,8 @@ public final class PluginStates implements InstalledPlugins {
                 .toList();
         ComponentDescriptions.problems(bundle, loaded)
                 .forEach(each -> problems.append("; ").append(each));
-        return new Plugin(name, id, problems.isEmpty() ? State.ACTIVE : State.FAILED, title(bundle) + problems);
+        return new Plugin(
+                name, id, problems.isEmpty() ? State.ACTIVE : State.FAILED, title(bundle) + problems + standby(bundle));
     }
 
     /** Returns why components of a bundle do not work, each after a semicolon. */
@@ -97,6 +98,19 @@ public final class PluginStates implements InstalledPlugins {
                                     "; " + component.name + " waits for the service " + reference.interfaceName));
                 }
             }
+        }
+        return text.toString();
+    }
+
+    /** Names the components that wait for a condition, such as a cluster singleton on a member that does not lead. */
+    private String standby(Bundle bundle) {
+        var text = new StringBuilder();
+        for (var component : components.getComponentDescriptionDTOs(bundle)) {
+            components.getComponentConfigurationDTOs(component).stream()
+                    .flatMap(instance -> Stream.of(instance.unsatisfiedReferences))
+                    .filter(missing -> missing.name.equals("osgi.ds.satisfying.condition"))
+                    .forEach(missing ->
+                            text.append("; " + component.name + " waits for the condition " + missing.target));
         }
         return text.toString();
     }

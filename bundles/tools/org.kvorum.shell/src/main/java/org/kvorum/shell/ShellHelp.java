@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Locale;
+import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -117,7 +118,10 @@ final class ShellHelp {
     /** Runs {@code help}. */
     static @Nullable Object run(CommandSession session, List<Object> arguments) throws Exception {
         if (arguments.isEmpty()) {
-            return TOPICS + ofPlugins(session) + RULES;
+            var others = ofPlugins(session);
+            return TOPICS
+                    + (others.isEmpty() ? "" : "\nFrom other bundles\n  " + String.join("\n  ", others) + "\n")
+                    + RULES;
         }
         var word = String.valueOf(arguments.get(0));
         for (var topic : TOPICS.split("\n\n", -1)) {
@@ -140,16 +144,17 @@ final class ShellHelp {
         throw new ShellException(unknown(word));
     }
 
-    private static String ofPlugins(CommandSession session) {
+    /** Returns the full names of the commands of other bundles. */
+    static SortedSet<String> ofPlugins(CommandSession session) {
         var known = names();
         var others = new TreeSet<String>();
         for (var command : (Collection<?>) session.get(".commands")) {
             var parts = command.toString().split(":", 2);
             if (!SCOPES.contains(parts[0]) && !(command.equals(scoped(parts[1])) && known.contains(parts[1]))) {
-                others.add("  " + command + "\n");
+                others.add(command.toString());
             }
         }
-        return others.isEmpty() ? "" : "\nFrom other bundles\n" + String.join("", others);
+        return others;
     }
 
     /** Returns the lines about a command; empty if there are none. */

@@ -94,7 +94,12 @@ final class ShellSession implements ShellConnection {
 
     @Override
     public List<String> candidates(List<String> before, String begun) {
-        return completer.after(before, begun, KvorumCommands.selectedMember(gogo));
+        var words = new ArrayList<>(completer.after(before, begun, KvorumCommands.selectedMember(gogo)));
+        if (before.isEmpty()) {
+            ShellHelp.ofPlugins(gogo)
+                    .forEach(name -> words.addAll(List.of(name, name.substring(name.indexOf(':') + 1))));
+        }
+        return words;
     }
 
     @Override

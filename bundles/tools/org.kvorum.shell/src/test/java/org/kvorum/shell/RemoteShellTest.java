@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
@@ -91,6 +92,7 @@ final class RemoteShellTest {
         try (var shell = connect("")) {
             assertThat(shell.execute("echo 5", 0)).isZero();
             assertThat(shell.execute("nosuch", 0)).isOne();
+            assertThat(shell.candidates(List.of(), "l")).contains("lease", "linger", "test:linger");
             assertThat(shell.execute("fail ; echo 6", 0)).isEqualTo(12);
             assertThat(shell.execute("fail | grep x", 0)).isOne();
             assertThat(shell.execute("exit", 0)).isEqualTo(ShellConnection.ENDED);
