@@ -25,7 +25,7 @@ class SnippetsTest {
             ROOT.resolve("itests/client/src/test/java"),
             ROOT.resolve("bundles/parts/org.kvorum.metrics/src/test/java"),
             ROOT.resolve("itests/osgi/src/test/java"),
-            ROOT.resolve("examples/storage-engine/src"),
+            ROOT.resolve("examples"),
             Path.of("src/test/resources"));
 
     private static final Pattern BLOCK = Pattern.compile("```java\\n(.*?)```", Pattern.DOTALL);
