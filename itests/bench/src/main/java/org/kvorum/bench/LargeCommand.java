@@ -17,6 +17,7 @@ import picocli.CommandLine.Option;
                     + " from size to size. The row 'fill' has its disk and memory; RSS includes mapped files, and"
                     + " its peak is that since the process began. Then, as --measure selects:",
             "  page: the mean of 40 reads of 500 keys, from random places.",
+            "  stream, hash: the third RangeStream of all pods, and the third HashKV.",
             "  backup: a snapshot that is discarded; disk is the most that is needed in addition.",
             "  member: a new learner until it has caught up; CPU and additional disk of both members,"
                     + " memory of the new one. Below 0.5 GB it gets the log instead of a snapshot.",
@@ -45,7 +46,7 @@ final class LargeCommand extends PodCommand {
             paramLabel = "NAME",
             split = ",",
             arity = "0..1",
-            defaultValue = "page,backup,member,start,compaction",
+            defaultValue = "page,stream,hash,backup,member,start,compaction",
             description = "The measurements after each fill; without a name, none. Default: ${DEFAULT-VALUE}")
     private List<Large.Part> parts = List.of();
 

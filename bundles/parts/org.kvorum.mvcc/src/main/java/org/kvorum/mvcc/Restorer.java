@@ -178,7 +178,7 @@ final class Restorer {
     private void readFrom(Bytes first) {
         var batch = new ArrayList<Found>();
         long keyBytes = 0;
-        try (var cursor = view.cursor(Bucket.KEY, first, Bytes.EMPTY)) {
+        try (var cursor = view.scan(Bucket.KEY, first, Bytes.EMPTY)) {
             while (cursor.next()) {
                 var record = cursor.value();
                 var found = new Found(RevisionKey.decode(cursor.key()), RecordCodec.header(record), record.length());

@@ -67,7 +67,7 @@ final class StoreHashes {
         try (var view = backend.view()) {
             for (var bucket : Bucket.all()) {
                 crc.update(bucket.name().getBytes(StandardCharsets.US_ASCII));
-                try (var cursor = view.cursor(bucket, Bytes.EMPTY, Bytes.EMPTY)) {
+                try (var cursor = view.scan(bucket, Bytes.EMPTY, Bytes.EMPTY)) {
                     while (cursor.next()) {
                         if (!bucket.equals(Bucket.META) || !UNHASHED_META.contains(cursor.key())) {
                             feed(crc, cursor.key());
@@ -87,7 +87,7 @@ final class StoreHashes {
                     var newest = entry.newest(revision);
                     return newest == null || !entry.keeps(revision, newest);
                 }));
-        try (var cursor = view.cursor(Bucket.KEY, Bytes.EMPTY, RevisionKey.start(revision + 1))) {
+        try (var cursor = view.scan(Bucket.KEY, Bytes.EMPTY, RevisionKey.start(revision + 1))) {
             while (cursor.next()) {
                 var change = RevisionKey.decode(cursor.key());
                 var value = cursor.value();

@@ -3,11 +3,14 @@ package org.kvorum.storage;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.snapshot.SnapshotContent;
 import org.kvorum.api.storage.Bucket;
 import org.kvorum.api.storage.StoreCursor;
 import org.kvorum.api.storage.StoreView;
+import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.bytes.Bytes;
 
 /** The state at one point in time: the writes of the active buffer up to then, the flushing buffer, and the engine. */
@@ -70,6 +73,34 @@ final class MergedView implements StoreView {
 
     @Override
     public StoreCursor cursor(Bucket bucket, Bytes from, Bytes to) {
+        return merged(buffered(bucket, from, to), state.engine().view().cursor(bucket, from, to));
+    }
+
+    @Override
+    public StoreCursor scan(Bucket bucket, Bytes from, Bytes to) {
+        return merged(buffered(bucket, from, to), state.engine().view().scan(bucket, from, to));
+    }
+
+    @Override
+    public Optional<SnapshotContent> export(List<Bucket> buckets, WriteBatch changes) {
+        var all = new WriteBatch();
+        for (var bucket : buckets) {
+            try (var source = Merge.of(buffered(bucket, Bytes.EMPTY, Bytes.EMPTY))) {
+                while (source.next()) {
+                    all.writes()
+                            .add(new WriteBatch.Write(
+                                    bucket,
+                                    source.key(),
+                                    BucketBuffer.isDeleted(source.value()) ? null : source.value()));
+                }
+            }
+        }
+        all.writes().addAll(changes.writes());
+        return state.engine().view().export(buckets, all);
+    }
+
+    /** Returns the writes that the engine's view lacks, the newest first. */
+    private List<Source> buffered(Bucket bucket, Bytes from, Bytes to) {
         var sources = new ArrayList<Source>();
         if (applied != null && bucket.equals(Bucket.META)) {
             sources.add(applied.source(from, to));
@@ -79,7 +110,10 @@ final class MergedView implements StoreView {
         if (flushing != null) {
             sources.addAll(flushing.sources(bucket, from, to, Integer.MAX_VALUE));
         }
-        var stored = state.engine().view().cursor(bucket, from, to);
+        return sources;
+    }
+
+    private static StoreCursor merged(List<Source> sources, StoreCursor stored) {
         if (sources.isEmpty()) {
             return stored;
         }

@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.storage;
 
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.snapshot.SnapshotContent;
 import org.kvorum.api.storage.Bucket;
 import org.kvorum.api.storage.CorruptStoreException;
 import org.kvorum.api.storage.DatabaseSize;
@@ -124,8 +126,58 @@ final class ReportingStore implements Store {
         }
 
         @Override
+        public StoreCursor scan(Bucket bucket, Bytes from, Bytes to) {
+            try {
+                return new ReportingCursor(view.scan(bucket, from, to));
+            } catch (CorruptStoreException e) {
+                throw report.apply(e);
+            }
+        }
+
+        @Override
+        public Optional<SnapshotContent> export(List<Bucket> buckets, WriteBatch changes) {
+            try {
+                return view.export(buckets, changes).map(ReportingContent::new);
+            } catch (CorruptStoreException e) {
+                throw report.apply(e);
+            }
+        }
+
+        @Override
         public void close() {
             view.close();
+        }
+    }
+
+    private final class ReportingContent implements SnapshotContent {
+        private final SnapshotContent content;
+
+        ReportingContent(SnapshotContent content) {
+            this.content = content;
+        }
+
+        @Override
+        public long sizeBytes() {
+            return content.sizeBytes();
+        }
+
+        @Override
+        public int read(ByteBuffer target) {
+            try {
+                return content.read(target);
+            } catch (CorruptStoreException e) {
+                throw report.apply(e);
+            }
+        }
+
+        @Override
+        public void rewind() {
+            content.rewind();
+        }
+
+        @Override
+        public void close() {
+            content.close();
         }
     }
 

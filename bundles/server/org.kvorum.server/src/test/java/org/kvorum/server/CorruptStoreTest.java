@@ -3,6 +3,7 @@ package org.kvorum.server;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.kvorum.server.LocalCluster.get;
 import static org.kvorum.server.LocalCluster.put;
 
@@ -12,10 +13,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.client.ErrorCode;
+import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MemberCheck;
 import org.kvorum.api.member.MemberFault;
 import org.kvorum.api.storage.CorruptStoreException;
@@ -33,8 +36,7 @@ class CorruptStoreTest {
             var member = cluster.member("a");
             corruption("a");
 
-            assertThatThrownBy(() -> get(member.maintenance().snapshot(Caller.process())))
-                    .hasCauseInstanceOf(CorruptStoreException.class);
+            assertSnapshotFails(member);
 
             assertThat(member.fault()).get().extracting(MemberFault::corrupt).isEqualTo(true);
             assertThat(get(MemberCheck.DATA_CORRUPTION.run(member))).isPresent();
@@ -66,12 +68,22 @@ class CorruptStoreTest {
             get(cluster.leader().maintenance().moveLeader(member.memberId(), Caller.process()));
             corruption("a");
 
-            assertThatThrownBy(() -> get(member.maintenance().snapshot(Caller.process())))
-                    .hasCauseInstanceOf(CorruptStoreException.class);
+            assertSnapshotFails(member);
 
             LocalCluster.await(() -> member.leader() != 0 && !member.isLeader());
             put(cluster.leader(), "k", "v");
         }
+    }
+
+    /** A snapshot finds corruption when it is prepared or when it is read. */
+    private static void assertSnapshotFails(KvorumMember member) {
+        var failure = catchThrowable(() -> {
+            try (var snapshot = get(member.maintenance().snapshot(Caller.process()))) {
+                snapshot.read(ByteBuffer.allocate((int) snapshot.sizeBytes()));
+            }
+        });
+        assertThat(failure instanceof ExecutionException ? failure.getCause() : failure)
+                .isInstanceOf(CorruptStoreException.class);
     }
 
     /** Writes keys, and restarts the member, so that they are in its file. */

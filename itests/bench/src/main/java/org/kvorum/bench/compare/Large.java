@@ -21,6 +21,8 @@ public record Large(Contents contents, List<Double> gigabytes, Set<Part> parts) 
     /** A measurement. They run in this order, because the start leaves a cold process, and the compaction less data. */
     public enum Part {
         PAGE("page of 500 keys"),
+        STREAM("RangeStream"),
+        HASH("HashKV"),
         BACKUP("backup"),
         MEMBER("new member"),
         START("start after a kill"),
@@ -60,6 +62,8 @@ public record Large(Contents contents, List<Double> gigabytes, Set<Part> parts) 
     private static Map<Metric, Double> measure(Part part, LargeMember member) throws IOException, InterruptedException {
         return switch (part) {
             case PAGE -> member.page();
+            case STREAM -> member.thirdTime(PodStore::readAll);
+            case HASH -> member.thirdTime(PodStore::hash);
             case BACKUP -> member.backup();
             case MEMBER -> member.newMember();
             case START -> member.startAfterKill();

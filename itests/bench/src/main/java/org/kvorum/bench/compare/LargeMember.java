@@ -74,6 +74,19 @@ final class LargeMember {
         return values;
     }
 
+    /** A request to the member. */
+    interface Read {
+        void from(PodStore store) throws IOException, InterruptedException;
+    }
+
+    Map<Metric, Double> thirdTime(Read read) throws IOException, InterruptedException {
+        read.from(store);
+        read.from(store);
+        Mark before = mark();
+        read.from(store);
+        return since(before);
+    }
+
     private void readPages() throws IOException, InterruptedException {
         for (int i = 0; i < PAGES; i++) {
             store.readPage();

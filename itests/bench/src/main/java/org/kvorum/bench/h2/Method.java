@@ -19,5 +19,6 @@ public record Method(String path) {
     public static final Method MEMBER_ADD = new Method("/etcdserverpb.Cluster/MemberAdd");
     public static final Method MEMBER_REMOVE = new Method("/etcdserverpb.Cluster/MemberRemove");
     public static final Method SNAPSHOT = new Method("/etcdserverpb.Maintenance/Snapshot");
+    public static final Method HASH_KV = new Method("/etcdserverpb.Maintenance/HashKV");
     public static final Method STATUS = new Method("/etcdserverpb.Maintenance/Status");
 }

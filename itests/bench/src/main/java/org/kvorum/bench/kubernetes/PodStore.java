@@ -67,6 +67,16 @@ public final class PodStore implements AutoCloseable {
         }
     }
 
+    /** Reads all pods with RangeStream. */
+    public void readAll() throws IOException, InterruptedException {
+        Exchange.await(new Listing(link(), Resource.PODS.prefix()).byStream(), ANSWER_LIMIT, "a stream");
+    }
+
+    /** Lets the member hash all versions. */
+    public void hash() throws IOException, InterruptedException {
+        Exchange.await(Exchange.start(link(), Method.HASH_KV, out -> {}, response -> {}), ANSWER_LIMIT, "a hash");
+    }
+
     /** Begins to write as fast as the member answers. */
     public Churn churn() {
         return new Churn(engine.links().all(), contents, history);

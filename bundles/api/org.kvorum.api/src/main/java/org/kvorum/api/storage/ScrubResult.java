@@ -13,10 +13,10 @@ public record ScrubResult(long bytes, Bytes next) {
     /** Reads keys and values of a view, for an engine that verifies what it reads. The position is a key. Blocks. */
     public static ScrubResult byReading(StoreView view, Bucket bucket, Bytes from, long bytesMax) {
         long bytes = 0;
-        try (var cursor = view.cursor(bucket, from, Bytes.EMPTY)) {
+        try (var cursor = view.scan(bucket, from, Bytes.EMPTY)) {
             while (cursor.next()) {
                 if (bytesMax <= bytes) {
-                    return new ScrubResult(bytes, cursor.key().compact());
+                    return new ScrubResult(bytes, Bytes.wrap(cursor.key().toByteArray()));
                 }
                 bytes += (long) cursor.key().length() + cursor.value().length();
             }

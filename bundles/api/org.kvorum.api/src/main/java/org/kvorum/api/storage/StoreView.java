@@ -2,7 +2,9 @@
 package org.kvorum.api.storage;
 
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.snapshot.SnapshotContent;
 import org.kvorum.bytes.Bytes;
 import org.osgi.annotation.versioning.ConsumerType;
 
@@ -48,6 +50,25 @@ public interface StoreView extends AutoCloseable {
      * @param to the end, exclusive; empty for no end
      */
     StoreCursor cursor(Bucket bucket, Bytes from, Bytes to);
+
+    /**
+     * Like {@link #cursor}, but the key and the value of a record are only valid until the cursor moves or is closed.
+     * An engine may then read all records into the same memory.
+     */
+    default StoreCursor scan(Bucket bucket, Bytes from, Bytes to) {
+        return cursor(bucket, from, to);
+    }
+
+    /**
+     * Returns this view as a database file in etcd's format, if the engine can produce that faster than from its
+     * records. The view must stay open until the content is closed. Blocks.
+     *
+     * @param buckets the buckets of the file; one without records is written as an empty bucket
+     * @param changes writes that the file must contain in addition; they do not change the store
+     */
+    default Optional<SnapshotContent> export(List<Bucket> buckets, WriteBatch changes) {
+        return Optional.empty();
+    }
 
     @Override
     void close();

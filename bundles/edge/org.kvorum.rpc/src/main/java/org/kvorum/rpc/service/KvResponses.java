@@ -28,18 +28,20 @@ final class KvResponses {
 
     /** Returns a chunk of a stream that is not the last one. It contains only pairs. */
     static Bytes chunk(List<Bytes> pairs) {
-        return chunk(new WireWriter(size(pairs)), pairs, false, 0);
+        return chunk(new WireWriter(0), pairs, false, 0);
     }
 
     /** Returns the chunk that ends a stream. */
     Bytes lastChunk(long revision, List<Bytes> pairs, boolean more, long count) {
-        return chunk(headers.begin(revision, size(pairs)), pairs, more, count);
+        return chunk(headers.begin(revision, 0), pairs, more, count);
     }
 
-    private static Bytes chunk(WireWriter response, List<Bytes> pairs, boolean more, long count) {
-        rows(response, pairs, more, count);
-        var range = response.toBytesInPlace();
-        return new WireWriter(range.length() + TAIL).bytesPresent(1, range).toBytesInPlace();
+    private static Bytes chunk(WireWriter header, List<Bytes> pairs, boolean more, long count) {
+        var range = new PairsMessage()
+                .fields(header)
+                .pairs(2, pairs)
+                .fields(new WireWriter(TAIL).bool(3, more).varint(4, count));
+        return new PairsMessage().message(1, range).gather();
     }
 
     Bytes put(long revision, WriteResult.Put put) {

@@ -4,7 +4,7 @@ package org.kvorum.rpc.service;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.ArrayList;
-import java.util.List;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.rpc.RequestStream;
 import org.kvorum.api.client.rpc.ResponseStream;
@@ -29,7 +29,7 @@ final class SnapshotStream implements RequestStream {
     private static final int CHUNK_BYTES = 32 * 1024;
 
     /** These chunks are read together and sent in a row, so that the transport's loop wakes up once for all of them. */
-    private static final int PIECE_BYTES = 8 * CHUNK_BYTES;
+    private static final int PIECE_CHUNKS = 8;
 
     /** The most pieces of a run, so that other tasks of the same loop do not wait too long. */
     private static final int RUN_PIECES = 8;
@@ -49,7 +49,6 @@ final class SnapshotStream implements RequestStream {
 
     // The next two fields belong to the current run.
     private long remainingBytes;
-    private byte[] piece = new byte[0];
 
     private String version = "";
 
@@ -105,7 +104,6 @@ final class SnapshotStream implements RequestStream {
             if (!late) {
                 snapshot = opened;
                 remainingBytes = opened.sizeBytes();
-                piece = new byte[(int) Math.min(PIECE_BYTES, remainingBytes)];
                 version = member.status().storageVersion();
             }
         }
@@ -145,7 +143,7 @@ final class SnapshotStream implements RequestStream {
         }
         if (finished) {
             finish();
-            out.send(message(Bytes.wrap(digest.digest())));
+            out.send(message(digest.getDigestLength(), blob -> blob.put(digest.digest())));
             out.complete();
             return;
         }
@@ -168,40 +166,38 @@ final class SnapshotStream implements RequestStream {
             if (isOver() || !out.isReady()) {
                 return false;
             }
-            messages(read(source)).forEach(out::send);
+            var messages = new ArrayList<Bytes>();
+            while (messages.size() < PIECE_CHUNKS && 0 < remainingBytes) {
+                messages.add(nextChunk(source));
+            }
+            messages.forEach(out::send);
         }
         return remainingBytes == 0;
     }
 
-    /** Returns the next piece, which is valid until the next call. */
-    private Bytes read(SnapshotContent source) {
-        int length = (int) Math.min(PIECE_BYTES, remainingBytes);
-        var buffer = ByteBuffer.wrap(piece, 0, length);
-        while (buffer.hasRemaining()) {
-            if (source.read(buffer) < 0) {
-                throw new IllegalStateException("the database snapshot is truncated");
+    /** Reads the next chunk directly into its message. */
+    private Bytes nextChunk(SnapshotContent source) {
+        int length = (int) Math.min(CHUNK_BYTES, remainingBytes);
+        remainingBytes -= length;
+        return message(length, blob -> {
+            var target = blob.duplicate();
+            while (target.hasRemaining()) {
+                if (source.read(target) < 0) {
+                    throw new IllegalStateException("the database snapshot is truncated");
+                }
             }
-        }
-        digest.update(piece, 0, length);
-        return Bytes.wrap(piece, 0, length);
+            digest.update(blob);
+        });
     }
 
-    private List<Bytes> messages(Bytes bytes) {
-        var messages = new ArrayList<Bytes>();
-        for (int start = 0; start < bytes.length(); start += CHUNK_BYTES) {
-            var chunk = bytes.slice(start, Math.min(bytes.length(), start + CHUNK_BYTES));
-            remainingBytes -= chunk.length();
-            messages.add(message(chunk));
-        }
-        return messages;
-    }
-
-    private Bytes message(Bytes blob) {
-        return new WireWriter(blob.length() + version.length() + MESSAGE_OVERHEAD_BYTES)
-                .varint(SnapshotResponse.REMAINING_BYTES_FIELD_NUMBER, remainingBytes)
-                .bytesPresent(SnapshotResponse.BLOB_FIELD_NUMBER, blob)
-                .string(SnapshotResponse.VERSION_FIELD_NUMBER, version)
-                .toBytes();
+    private Bytes message(int length, Consumer<ByteBuffer> blob) {
+        var message = new WireWriter(length + version.length() + MESSAGE_OVERHEAD_BYTES);
+        int start = message.varint(SnapshotResponse.REMAINING_BYTES_FIELD_NUMBER, remainingBytes)
+                .beginMessage(SnapshotResponse.BLOB_FIELD_NUMBER, length)
+                .gap(length);
+        message.string(SnapshotResponse.VERSION_FIELD_NUMBER, version);
+        blob.accept(ByteBuffer.wrap(message.backingArray(), start, length));
+        return message.toBytesInPlace();
     }
 
     private synchronized boolean isOver() {

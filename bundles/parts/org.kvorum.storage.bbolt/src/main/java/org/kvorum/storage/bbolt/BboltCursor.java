@@ -9,11 +9,13 @@ import org.kvorum.bytes.Bytes;
 /** A cursor that returns parts of the pages. */
 final class BboltCursor implements StoreCursor {
     private final BboltView view;
+    private Runnable releaseBuffer;
 
     /** {@code null} at the end, or for a bucket that does not exist. */
     private @Nullable PageTreeCursor tree;
 
-    BboltCursor(@Nullable PageTreeCursor tree, BboltView view) {
+    BboltCursor(@Nullable PageTreeCursor tree, BboltView view, Runnable releaseBuffer) {
+        this.releaseBuffer = releaseBuffer;
         this.tree = tree;
         this.view = view;
     }
@@ -44,5 +46,8 @@ final class BboltCursor implements StoreCursor {
     @Override
     public void close() {
         tree = null;
+        releaseBuffer.run();
+        // only once, because another cursor may take the buffer
+        releaseBuffer = () -> {};
     }
 }

@@ -8,6 +8,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.snapshot.BatchConsumer;
 import org.kvorum.api.snapshot.SnapshotContent;
@@ -16,6 +17,7 @@ import org.kvorum.api.storage.Bucket;
 import org.kvorum.api.storage.Store;
 import org.kvorum.api.storage.StoreOptions;
 import org.kvorum.api.storage.StoreView;
+import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.bytes.Bytes;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
@@ -28,7 +30,10 @@ public final class BboltFormat implements SnapshotFormat {
 
     @Override
     public SnapshotContent snapshot(StoreView view, List<Bucket> buckets) {
-        return BboltSnapshot.of(view, List.copyOf(buckets));
+        if (Set.copyOf(buckets).size() != buckets.size()) {
+            throw new IllegalArgumentException("a bucket is named twice in " + buckets);
+        }
+        return view.export(buckets, new WriteBatch()).orElseGet(() -> BboltSnapshot.of(view, List.copyOf(buckets)));
     }
 
     @Override
@@ -45,7 +50,7 @@ public final class BboltFormat implements SnapshotFormat {
     private static Map<Bytes, Bytes> meta(PageFile pages) {
         var records = new HashMap<Bytes, Bytes>();
         var views = new OpenViews(pages);
-        try (var view = new BboltView(Objects.requireNonNull(views.acquire()), views);
+        try (var view = new BboltView(Objects.requireNonNull(views.acquire()), views, 0);
                 var cursor = view.cursor(Bucket.META, Bytes.EMPTY, Bytes.EMPTY)) {
             while (cursor.next()) {
                 records.put(cursor.key().compact(), cursor.value().compact());

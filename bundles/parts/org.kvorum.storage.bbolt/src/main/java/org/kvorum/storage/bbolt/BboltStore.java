@@ -66,6 +66,9 @@ final class BboltStore implements Store {
     /** The number of pages of the file. Only reclaiming lowers it. */
     private long end;
 
+    /** The number of pages that the newest state uses, for other threads. */
+    private volatile long usedPages;
+
     private boolean failed;
 
     /** The seal begins with the first batch, in which the backend takes note that other software has written. */
@@ -97,6 +100,7 @@ final class BboltStore implements Store {
         this.space = space;
         this.state = state;
         this.end = state.meta().end();
+        this.usedPages = space.usedPages();
         this.views = new OpenViews(state);
         this.writer = new PageWriter(file, state.meta().pageSize(), space, cache);
     }
@@ -144,16 +148,7 @@ final class BboltStore implements Store {
 
     @Override
     public void write(WriteBatch batch) {
-        var changes = new TreeMap<Bytes, TreeChanges>();
-        var bucket = Bucket.KEY;
-        @Nullable TreeChanges ofBucket = null;
-        for (var write : batch.writes()) {
-            if (ofBucket == null || !write.bucket().equals(bucket)) {
-                bucket = write.bucket();
-                ofBucket = changes.computeIfAbsent(Bytes.utf8(bucket.name()), created -> new TreeChanges());
-            }
-            ofBucket.add(write.key(), write.value());
-        }
+        var changes = TreeChanges.byBucket(batch);
         if (!changes.isEmpty()) {
             commit(changes, TreeUpdate.NOWHERE);
         }
@@ -171,7 +166,7 @@ final class BboltStore implements Store {
 
     @Override
     public StoreView view() {
-        return new BboltView(acquire(), views);
+        return new BboltView(acquire(), views, usedPages);
     }
 
     private PageFile acquire() {
@@ -184,7 +179,7 @@ final class BboltStore implements Store {
 
     @Override
     public ScrubResult scrub(Bucket bucket, Bytes from, long bytesMax) {
-        try (var view = new BboltView(acquire().uncached(), views)) {
+        try (var view = new BboltView(acquire().uncached(), views, 0)) {
             state.checkMeta();
             return ScrubResult.byReading(view, bucket, from, bytesMax);
         } catch (IOException e) {
@@ -204,7 +199,7 @@ final class BboltStore implements Store {
     @Override
     public Optional<DatabaseSize> databaseSize() {
         long pageSize = state.meta().pageSize();
-        return Optional.of(new DatabaseSize(end * pageSize, space.usedPages() * pageSize));
+        return Optional.of(new DatabaseSize(end * pageSize, usedPages * pageSize));
     }
 
     /**
@@ -314,20 +309,12 @@ final class BboltStore implements Store {
     private long update(SortedMap<Bytes, TreeChanges> changes, long moveFrom) throws IOException {
         var values = new TreeChanges();
         for (var change : changes.entrySet()) {
-            var old = state.bucket(change.getKey());
-            var builder = new TreeBuilder(writer);
-            var update = new TreeUpdate(state, space, builder, change.getValue(), 0, moveFrom);
-            if (old == null) {
-                update.applyToNothing();
-            } else if (old.inline() != null) {
-                update.applyInline(old.inline());
-            } else {
-                update.apply(old.root());
-            }
-            values.add(change.getKey(), builder.finishBucket(old == null ? 0 : old.sequence()));
+            values.add(
+                    change.getKey(),
+                    TreeUpdate.bucket(state, change.getKey(), change.getValue(), writer, space::remove, moveFrom));
         }
         var builder = new TreeBuilder(writer);
-        new TreeUpdate(state, space, builder, values, Layout.BUCKET, moveFrom).apply(state.root());
+        new TreeUpdate(state, space::remove, builder, values, Layout.BUCKET, moveFrom).apply(state.root());
         return builder.finish();
     }
 
@@ -339,6 +326,7 @@ final class BboltStore implements Store {
         write(meta);
         space.committed(transaction);
         state = state.after(meta);
+        usedPages = space.usedPages();
         views.publish(state);
     }
 

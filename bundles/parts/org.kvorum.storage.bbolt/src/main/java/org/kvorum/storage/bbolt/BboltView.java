@@ -3,13 +3,16 @@ package org.kvorum.storage.bbolt;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.snapshot.SnapshotContent;
 import org.kvorum.api.snapshot.SnapshotException;
 import org.kvorum.api.storage.Bucket;
 import org.kvorum.api.storage.CorruptStoreException;
 import org.kvorum.api.storage.StorageException;
 import org.kvorum.api.storage.StoreCursor;
 import org.kvorum.api.storage.StoreView;
+import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.bytes.Bytes;
 
 /** A view of one state of the file. */
@@ -25,9 +28,15 @@ final class BboltView implements StoreView {
 
     private final PageFile pages;
     private final OpenViews views;
+    private final long usedPages;
 
-    /** Creates a view that releases the state when it is closed; the caller has acquired it. */
-    BboltView(PageFile pages, OpenViews views) {
+    /**
+     * Creates a view that releases the state when it is closed; the caller has acquired it.
+     *
+     * @param usedPages about how many pages the state uses; 0 if it must not be exported
+     */
+    BboltView(PageFile pages, OpenViews views, long usedPages) {
+        this.usedPages = usedPages;
         this.pages = pages;
         this.views = views;
     }
@@ -41,7 +50,7 @@ final class BboltView implements StoreView {
             var buffer = LEAF.get();
             var page = root(bucket);
             while (page != null && !page.leaf()) {
-                page = pages.read(page.child(page.childFor(key)), buffer);
+                page = pages.read(page.child(page.childFor(key)), buffer, 1);
             }
             return page == null ? null : value(page, key, buffer);
         } catch (IOException e) {
@@ -51,15 +60,10 @@ final class BboltView implements StoreView {
 
     @Override
     public void getAll(Bucket bucket, List<Bytes> keys, ValueReceiver receiver) {
-        var block = BLOCK.get();
-        BLOCK.set(null);
-        if (block == null || block.length < pages.meta().pageSize()) {
-            block = new byte
-                    [Math.max(PageTreeCursor.BLOCK_BYTES_MAX, pages.meta().pageSize())];
-        }
+        var block = takeBuffer();
         try {
             var root = keys.isEmpty() ? null : root(bucket);
-            var cursor = root == null ? null : PageTreeCursor.overwriting(pages, root, keys.get(0), block);
+            var cursor = root == null ? null : PageTreeCursor.overwriting(pages, root, keys.get(0), Bytes.EMPTY, block);
             for (int i = 0; i < keys.size(); i++) {
                 receiver.accept(
                         i,
@@ -77,7 +81,42 @@ final class BboltView implements StoreView {
     public StoreCursor cursor(Bucket bucket, Bytes from, Bytes to) {
         try {
             var root = root(bucket);
-            return new BboltCursor(root == null ? null : new PageTreeCursor(pages, root, from, to), this);
+            return new BboltCursor(root == null ? null : new PageTreeCursor(pages, root, from, to), this, () -> {});
+        } catch (IOException e) {
+            throw failure(e);
+        }
+    }
+
+    @Override
+    public StoreCursor scan(Bucket bucket, Bytes from, Bytes to) {
+        var block = takeBuffer();
+        try {
+            var root = root(bucket);
+            return new BboltCursor(
+                    root == null ? null : PageTreeCursor.overwriting(pages, root, from, to, block),
+                    this,
+                    () -> BLOCK.set(block));
+        } catch (IOException e) {
+            throw failure(e);
+        }
+    }
+
+    private byte[] takeBuffer() {
+        var block = BLOCK.get();
+        BLOCK.set(null);
+        int bytes = Math.max(PageTreeCursor.BUFFER_BYTES, pages.meta().pageSize());
+        return block == null || block.length < bytes ? new byte[bytes] : block;
+    }
+
+    /** A file with many free pages is smaller if it is built from the records. */
+    @Override
+    public Optional<SnapshotContent> export(List<Bucket> buckets, WriteBatch changes) {
+        if (pages.meta().pageSize() != Layout.PAGE_BYTES
+                || usedPages < pages.meta().end() * 3 / 4) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(new PageExport(pages, buckets, changes, this::failure));
         } catch (IOException e) {
             throw failure(e);
         }

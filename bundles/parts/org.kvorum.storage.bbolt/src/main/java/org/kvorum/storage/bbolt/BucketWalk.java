@@ -32,9 +32,6 @@ final class BucketWalk implements AutoCloseable {
                 .sorted(Comparator.comparing(BucketWalk::name))
                 .toList()
                 .iterator();
-        if (buckets.stream().distinct().count() != buckets.size()) {
-            throw new IllegalArgumentException("a bucket is named twice in " + buckets);
-        }
     }
 
     /** Executes one step; returns {@code false} after the last one. */

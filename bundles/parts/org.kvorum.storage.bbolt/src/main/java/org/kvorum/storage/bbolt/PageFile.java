@@ -6,6 +6,7 @@ import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.DiskFile;
@@ -101,20 +102,38 @@ final class PageFile {
         return page;
     }
 
-    /** Reads a page like {@link #read(long)}, but a leaf is read into the array, and is not cached. */
-    TreePage read(long id, byte[] buffer) throws IOException {
+    /**
+     * Reads a page like {@link #read(long)}, but a leaf is read into the array if it fits, and is not cached.
+     *
+     * @param pagesExpected a guess of its length, which saves a second read
+     */
+    TreePage read(long id, byte[] buffer, int pagesExpected) throws IOException {
         var cached = cache.find(id);
         if (cached != null) {
             return cached;
         }
-        fill(source, file, ByteBuffer.wrap(buffer, 0, meta.pageSize()), id * meta.pageSize());
-        var page = pageIn(id, Bytes.wrap(buffer, 0, meta.pageSize()));
+        var page = pageIn(id, readAhead(id, buffer, pagesExpected));
         if (page.leaf()) {
             return page;
         }
         var kept = page.copy();
         cache.offer(kept);
         return kept;
+    }
+
+    /** Reads unchecked bytes from a page on: at least that page, and more as far as the array and the file reach. */
+    Bytes readAhead(long id, byte[] buffer, int pagesMax) throws IOException {
+        var target = ByteBuffer.wrap(buffer, 0, (int) Math.min(buffer.length, (long) pagesMax * meta.pageSize()));
+        int count = Math.max(0, source.read(target, id * meta.pageSize()));
+        if (count < meta.pageSize()) {
+            fill(source, file, target.limit(meta.pageSize()), id * meta.pageSize() + count);
+        }
+        return Bytes.wrap(buffer, 0, target.position());
+    }
+
+    /** Returns the checksum of a page of this state. */
+    int checksum(long id) {
+        return Objects.requireNonNull(sums).of((int) id);
     }
 
     /** Reads a block into the array in one read, and checks its pages, without caching them. */
@@ -131,8 +150,11 @@ final class PageFile {
         return pages;
     }
 
-    /** Returns the checked page that begins with these bytes of the file. */
-    private TreePage pageIn(long id, Bytes bytes) throws IOException {
+    /**
+     * Returns the checked page that begins with these bytes of the file, which are at least one page. Its rest may be
+     * read into their array.
+     */
+    TreePage pageIn(long id, Bytes bytes) throws IOException {
         try {
             return checked(id, bytes);
         } catch (CorruptPageException e) {
@@ -228,10 +250,15 @@ final class PageFile {
         if (length <= known) {
             return bytes;
         }
-        var longer = new byte[length];
-        bytes.copyTo(longer, 0);
-        fill(source, file, ByteBuffer.wrap(longer, known, length - known), start + known);
-        return Bytes.wrap(longer);
+        // An array that has space after the bytes is a buffer of the caller.
+        boolean fits = length <= bytes.backingArray().length - bytes.backingOffset();
+        var array = fits ? bytes.backingArray() : new byte[length];
+        int offset = fits ? bytes.backingOffset() : 0;
+        if (!fits) {
+            bytes.copyTo(array, 0);
+        }
+        fill(source, file, ByteBuffer.wrap(array, offset + known, length - known), start + known);
+        return Bytes.wrap(array, offset, length);
     }
 
     private static Meta newest(DiskFile source, Path file) throws IOException {

@@ -10,7 +10,7 @@ import java.util.Queue;
 final class PageOutput implements PageSink {
     private final boolean counting;
     private final Queue<ByteBuffer> pending = new ArrayDeque<>();
-    private long next = Layout.FIRST_PAGE;
+    private long next;
     private long seal;
 
     /**
@@ -19,7 +19,13 @@ final class PageOutput implements PageSink {
      * @param counting whether to keep only the number and the checksums of the pages
      */
     PageOutput(boolean counting) {
+        this(counting, Layout.FIRST_PAGE);
+    }
+
+    /** Creates an output whose first page has this id. */
+    PageOutput(boolean counting, long first) {
         this.counting = counting;
+        this.next = first;
     }
 
     @Override
@@ -37,18 +43,23 @@ final class PageOutput implements PageSink {
         return next;
     }
 
-    /** Returns the total of the checksums of the counted pages. */
+    /** Returns the total of the checksums of the pages. */
     long seal() {
         return seal;
     }
 
     /** Writes both meta pages. */
     void meta(Meta meta) {
+        pending.add(encode(meta));
+    }
+
+    /** Returns both meta pages. */
+    static ByteBuffer encode(Meta meta) {
         var before = new Meta(meta.pageSize(), meta.root(), meta.end(), meta.transaction() - 1, meta.seal());
-        pending.add(ByteBuffer.allocate(2 * Layout.PAGE_BYTES)
+        return ByteBuffer.allocate(2 * Layout.PAGE_BYTES)
                 .put(0, meta.encode(0))
                 .put(Layout.PAGE_BYTES, before.encode(1))
-                .rewind());
+                .rewind();
     }
 
     @Override
@@ -57,9 +68,8 @@ final class PageOutput implements PageSink {
         long pages = PageEncoder.pages(PageEncoder.bytes(items), Layout.PAGE_BYTES);
         next += pages;
         var encoded = PageEncoder.encode(id, flags, items, pages, Layout.PAGE_BYTES);
-        if (counting) {
-            seal += Integer.toUnsignedLong(PageEncoder.checksum(encoded, items));
-        } else {
+        seal += Integer.toUnsignedLong(PageEncoder.checksum(encoded, items));
+        if (!counting) {
             pending.addAll(encoded);
         }
         return id;

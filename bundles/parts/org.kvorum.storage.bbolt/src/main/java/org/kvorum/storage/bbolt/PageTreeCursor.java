@@ -12,6 +12,9 @@ import org.kvorum.bytes.Bytes;
 final class PageTreeCursor {
     static final int BLOCK_BYTES_MAX = 64 * 1024;
 
+    /** The size of a buffer for a block and the overflow pages of its last leaf. */
+    static final int BUFFER_BYTES = 2 * BLOCK_BYTES_MAX;
+
     private final PageFile pages;
     private final Bytes to;
 
@@ -23,6 +26,9 @@ final class PageTreeCursor {
 
     /** The number of successive leaves so far. The next block has half as many. */
     private int successive = 1;
+
+    /** The length of the last leaf that was read on its own. */
+    private int leafPages = 1;
 
     /**
      * Receives all leaves, one after the other; {@code null} if each needs memory of its own, because records must stay
@@ -71,8 +77,9 @@ final class PageTreeCursor {
      *
      * @param buffer with space for a page, and for {@link #BLOCK_BYTES_MAX}
      */
-    static PageTreeCursor overwriting(PageFile pages, TreePage root, Bytes from, byte[] buffer) throws IOException {
-        return new PageTreeCursor(pages, root, from, Bytes.EMPTY, buffer);
+    static PageTreeCursor overwriting(PageFile pages, TreePage root, Bytes from, Bytes to, byte[] buffer)
+            throws IOException {
+        return new PageTreeCursor(pages, root, from, to, buffer);
     }
 
     private TreePage read(long id) throws IOException {
@@ -81,7 +88,11 @@ final class PageTreeCursor {
         }
         // these pages are overwritten
         block.clear();
-        return pages.read(id, buffer);
+        var page = pages.read(id, buffer, leafPages);
+        if (page.leaf()) {
+            leafPages = page.pages();
+        }
+        return page;
     }
 
     private TreePage descend(TreePage top, Bytes from) throws IOException {

@@ -5,7 +5,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.NoSuchElementException;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.storage.Bucket;
+import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.bytes.Bytes;
 
 /**
@@ -23,6 +27,21 @@ final class TreeChanges {
      * @param value the new value; {@code null} deletes the record, if it exists
      */
     record Change(Bytes key, @Nullable Bytes value) {}
+
+    /** Returns the changes of a batch by the name of their bucket. */
+    static SortedMap<Bytes, TreeChanges> byBucket(WriteBatch batch) {
+        var changes = new TreeMap<Bytes, TreeChanges>();
+        var bucket = Bucket.KEY;
+        @Nullable TreeChanges ofBucket = null;
+        for (var write : batch.writes()) {
+            if (ofBucket == null || !write.bucket().equals(bucket)) {
+                bucket = write.bucket();
+                ofBucket = changes.computeIfAbsent(Bytes.utf8(bucket.name()), created -> new TreeChanges());
+            }
+            ofBucket.add(write.key(), write.value());
+        }
+        return changes;
+    }
 
     void add(Bytes key, @Nullable Bytes value) {
         sorted &= all.isEmpty() || all.get(all.size() - 1).key().compareTo(key) < 0;

@@ -190,6 +190,11 @@ final class TreePage {
         return last < 0 ? Layout.PAGE_HEADER_BYTES : valueAt(last) + valueSize(last);
     }
 
+    /** Returns the used bytes. */
+    Bytes bytes() {
+        return Bytes.wrap(array, offset, usedBytes());
+    }
+
     /** Returns the CRC-32C of the used bytes. */
     int checksum() {
         return Castagnoli.update(0, array, offset, usedBytes());

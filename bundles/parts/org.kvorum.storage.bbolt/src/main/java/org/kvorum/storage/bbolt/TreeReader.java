@@ -42,7 +42,7 @@ final class TreeReader {
     /** Creates a reader; without a target, it only checks the file. */
     TreeReader(PageFile pages, @Nullable RecordConsumer target) {
         this.buffer =
-                new byte[Math.max(PageTreeCursor.BLOCK_BYTES_MAX, pages.meta().pageSize())];
+                new byte[Math.max(PageTreeCursor.BUFFER_BYTES, pages.meta().pageSize())];
         this.pages = pages;
         this.target = target;
     }
@@ -154,7 +154,8 @@ final class TreeReader {
             }
             boolean dropped = bucket != null && target == null;
             if (dropped && block.isEmpty() && i > 0 && height == 0) {
-                int pagesMax = buffer.length / pages.meta().pageSize();
+                int pagesMax = Math.max(
+                        1, PageTreeCursor.BLOCK_BYTES_MAX / pages.meta().pageSize());
                 block.addAll(pages.read(Block.of(branch, i, pages.meta().end(), branch.count() - i, pagesMax), buffer));
             }
             var page = block.isEmpty() ? pages.read(child) : block.remove();

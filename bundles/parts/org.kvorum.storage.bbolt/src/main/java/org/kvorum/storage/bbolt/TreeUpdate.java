@@ -2,6 +2,7 @@
 package org.kvorum.storage.bbolt;
 
 import java.io.IOException;
+import java.util.function.Consumer;
 import org.kvorum.bytes.Bytes;
 
 /**
@@ -13,7 +14,7 @@ final class TreeUpdate {
     static final long NOWHERE = Long.MAX_VALUE;
 
     private final PageFile pages;
-    private final PageSpace space;
+    private final Consumer<TreePage> removed;
     private final TreeBuilder target;
     private final TreeChanges changes;
     private final int flags;
@@ -23,12 +24,19 @@ final class TreeUpdate {
      * Creates an update.
      *
      * @param pages the current state of the file
+     * @param removed receives the pages that the next state does not use
      * @param flags the flags of new records
      * @param moveFrom all pages with this id or a higher one are written again, to free the end of the file
      */
-    TreeUpdate(PageFile pages, PageSpace space, TreeBuilder target, TreeChanges changes, int flags, long moveFrom) {
+    TreeUpdate(
+            PageFile pages,
+            Consumer<TreePage> removed,
+            TreeBuilder target,
+            TreeChanges changes,
+            int flags,
+            long moveFrom) {
         this.pages = pages;
-        this.space = space;
+        this.removed = removed;
         this.target = target;
         this.changes = changes;
         this.flags = flags;
@@ -39,20 +47,28 @@ final class TreeUpdate {
     void apply(long root) throws IOException {
         var page = pages.read(root);
         var key = page.count() == 0 ? Bytes.EMPTY : page.key(0);
-        visit(page, key, height(page), Bytes.EMPTY);
+        visit(page, key, height(pages, page), Bytes.EMPTY);
     }
 
-    /** Adds the records of a page that is stored in the value of its bucket, with their changes. */
-    void applyInline(TreePage page) {
-        merge(page, Bytes.EMPTY);
+    /** Writes the next state of a bucket, which need not exist, and returns its value for the root tree. */
+    static Bytes bucket(
+            PageFile pages, Bytes name, TreeChanges changes, PageSink output, Consumer<TreePage> removed, long moveFrom)
+            throws IOException {
+        var old = pages.bucket(name);
+        var builder = new TreeBuilder(output);
+        var update = new TreeUpdate(pages, removed, builder, changes, 0, moveFrom);
+        if (old == null) {
+            update.mergeRest(Bytes.EMPTY);
+        } else if (old.inline() != null) {
+            update.merge(old.inline(), Bytes.EMPTY);
+        } else {
+            update.apply(old.root());
+        }
+        return builder.finishBucket(old == null ? 0 : old.sequence());
     }
 
-    /** Adds the changes to a tree without records. */
-    void applyToNothing() {
-        mergeRest(Bytes.EMPTY);
-    }
-
-    private int height(TreePage root) throws IOException {
+    /** Returns the number of levels below a page. */
+    static int height(PageFile pages, TreePage root) throws IOException {
         int height = 0;
         for (var page = root; !page.leaf(); page = pages.read(page.child(0))) {
             height++;
@@ -71,12 +87,12 @@ final class TreeUpdate {
             if (canStay(page) && target.addPage(0, key, page.id(), page.pages() > 1)) {
                 mergeRest(to);
             } else {
-                space.remove(page);
+                removed.accept(page);
                 merge(page, to);
             }
             return;
         }
-        space.remove(page);
+        removed.accept(page);
         for (int i = 0; i < page.count(); i++) {
             var next = i + 1 < page.count() ? page.key(i + 1) : to;
             long child = page.child(i);

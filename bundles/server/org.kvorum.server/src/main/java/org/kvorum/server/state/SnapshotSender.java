@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server.state;
 
+import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.HashMap;
@@ -9,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.kvorum.api.snapshot.SnapshotContent;
+import org.kvorum.api.storage.StorageException;
 import org.kvorum.api.transport.DatabaseSource;
 import org.kvorum.api.transport.Transport;
 import org.kvorum.concurrent.EventLoop;
@@ -157,8 +159,13 @@ public final class SnapshotSender {
         }
 
         @Override
-        public int read(ByteBuffer target) {
-            return content.read(target);
+        public int read(ByteBuffer target) throws IOException {
+            try {
+                return content.read(target);
+            } catch (StorageException e) {
+                // The backend has reported any corruption. The transport ends the transfer.
+                throw new IOException(e.getMessage(), e);
+            }
         }
 
         @Override

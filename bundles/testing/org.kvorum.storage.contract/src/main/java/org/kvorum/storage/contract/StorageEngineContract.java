@@ -202,6 +202,27 @@ public abstract class StorageEngineContract {
     }
 
     @Test
+    void scanReturnsWhatACursorReturns() {
+        var batch = new WriteBatch();
+        for (int i = 0; i < 300; i++) {
+            batch.put(A, key(i), Bytes.utf8(String.valueOf(i).repeat(i == 150 ? 100_000 : i % 7 * 1000)));
+        }
+        try (var store = open()) {
+            store.write(batch);
+            try (var view = store.view();
+                    var scan = view.scan(A, key(5), key(290));
+                    var other = view.scan(A, Bytes.EMPTY, Bytes.EMPTY)) {
+                for (var record : range(view, A, key(5), key(290)).entrySet()) {
+                    assertThat(scan.next() && other.next()).isTrue();
+                    assertThat(scan.key()).isEqualTo(record.getKey());
+                    assertThat(scan.value()).isEqualTo(record.getValue());
+                }
+                assertThat(scan.next()).isFalse();
+            }
+        }
+    }
+
+    @Test
     void cursorStaysAtTheEnd() {
         try (var store = open()) {
             store.write(numbered(A, 0, 3));
