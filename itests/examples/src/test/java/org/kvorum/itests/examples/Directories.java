@@ -6,7 +6,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Comparator;
-import java.util.Set;
 import java.util.stream.Stream;
 
 /** Copies of directories. */
@@ -17,10 +16,14 @@ final class Directories {
     static Path copy(Path source, Path target) throws IOException {
         delete(target);
         Files.createDirectories(target.getParent());
-        for (var path : listed(source)) {
-            var below = source.relativize(path);
-            if (!Set.of("target", "cache").contains(below.getName(0).toString())) {
-                Files.copy(path, target.resolve(below), StandardCopyOption.COPY_ATTRIBUTES);
+        Files.copy(source, target, StandardCopyOption.COPY_ATTRIBUTES);
+        // These are not even listed, because running members change the cache.
+        try (var children =
+                Files.newDirectoryStream(source, child -> !child.endsWith("target") && !child.endsWith("cache"))) {
+            for (var child : children) {
+                for (var path : listed(child)) {
+                    Files.copy(path, target.resolve(source.relativize(path)), StandardCopyOption.COPY_ATTRIBUTES);
+                }
             }
         }
         return target;

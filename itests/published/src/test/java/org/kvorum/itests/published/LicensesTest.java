@@ -148,11 +148,20 @@ final class LicensesTest {
 
     /** Leaves out the caches, and the two jars that only have a manifest. */
     private static List<Path> jarsOfTheDistribution() throws IOException {
-        try (var paths = Files.walk(Distribution.HOME)) {
-            return paths.filter(path ->
-                            Distribution.HOME.relativize(path).toString().matches("(?!cache/|lib/kvorum).*\\.jar"))
-                    .toList();
+        var jars = new ArrayList<Path>();
+        // The cache is not even listed, because running members change it.
+        try (var children = Files.newDirectoryStream(Distribution.HOME, child -> !child.endsWith("cache"))) {
+            for (var child : children) {
+                try (var paths = Files.walk(child)) {
+                    paths.filter(path -> Distribution.HOME
+                                    .relativize(path)
+                                    .toString()
+                                    .matches("(?!lib/kvorum).*\\.jar"))
+                            .forEach(jars::add);
+                }
+            }
         }
+        return jars;
     }
 
     private static Library libraryWith(Path jar, Map<Library, Path> libraries) throws IOException {
