@@ -65,7 +65,7 @@ final class ConditionService {
         return registration != null;
     }
 
-    /** Withdraws the condition for good. */
+    /** Withdraws the condition permanently. */
     synchronized void close() {
         closed = true;
         withdraw();

@@ -181,7 +181,10 @@ final class RemoteSession {
         @Override
         public void write(byte[] bytes, int offset, int length) throws IOException {
             for (int from = offset; from < offset + length; from += PIECE_BYTES) {
-                send(type, 0, Bytes.of(Arrays.copyOfRange(bytes, from, Math.min(offset + length, from + PIECE_BYTES))));
+                send(
+                        type,
+                        0,
+                        Bytes.wrap(Arrays.copyOfRange(bytes, from, Math.min(offset + length, from + PIECE_BYTES))));
             }
         }
     }

@@ -2,9 +2,7 @@
 package org.kvorum.shell;
 
 import java.io.BufferedInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.io.InputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -14,6 +12,7 @@ import java.util.List;
 import java.util.regex.Pattern;
 import org.apache.felix.service.command.Function;
 import org.apache.felix.service.command.Process;
+import org.kvorum.cli.command.Lines;
 
 /**
  * The tools for pipes. Those of Gogo change the bytes that pass, so that a pipe into {@code put} would store others.
@@ -71,11 +70,13 @@ final class TextTools {
         var pattern = Pattern.compile(Pattern.quote(words.get(0)), flags);
         var in = new BufferedInputStream(process.in());
         long count = 0;
-        for (var line = readLine(in); line.size() > 0; line = readLine(in)) {
-            if (pattern.matcher(line.toString(StandardCharsets.UTF_8)).find() != inverted) {
+        for (var line = Lines.bytes(in, Integer.MAX_VALUE);
+                line.length > 0;
+                line = Lines.bytes(in, Integer.MAX_VALUE)) {
+            if (pattern.matcher(new String(line, StandardCharsets.UTF_8)).find() != inverted) {
                 count++;
                 if (!counts) {
-                    line.writeTo(out);
+                    out.write(line);
                     out.flush();
                 }
             }
@@ -83,17 +84,5 @@ final class TextTools {
         if (counts) {
             out.println(count);
         }
-    }
-
-    /** Returns the next line with its end; nothing at the end of the input. */
-    private static ByteArrayOutputStream readLine(InputStream in) throws IOException {
-        var line = new ByteArrayOutputStream();
-        for (int next = in.read(); next >= 0; next = in.read()) {
-            line.write(next);
-            if (next == '\n') {
-                break;
-            }
-        }
-        return line;
     }
 }

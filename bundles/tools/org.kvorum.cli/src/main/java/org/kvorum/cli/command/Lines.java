@@ -2,6 +2,7 @@
 package org.kvorum.cli.command;
 
 import com.google.protobuf.ByteString;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
@@ -26,30 +27,33 @@ public final class Lines {
 
     /** Returns the next line without its line feed; empty at the end of the input, even if characters are left. */
     public Optional<String> next() {
-        var line = ByteString.newOutput();
-        return read(line) ? Optional.of(Utf8.text(line.toByteString())) : Optional.empty();
+        var line = read();
+        return line.endsWith("\n") ? Optional.of(line.substring(0, line.length() - 1)) : Optional.empty();
     }
 
     /** Returns the next line, which may lack its line feed. */
     public String last() {
-        var line = ByteString.newOutput();
-        read(line);
-        return Utf8.text(line.toByteString());
+        var line = read();
+        return line.endsWith("\n") ? line.substring(0, line.length() - 1) : line;
     }
 
-    /** Reads a line; returns whether it ends with a line feed. */
-    private boolean read(ByteString.Output line) {
+    private String read() {
         try {
-            for (int c = input.read(); c >= 0; c = input.read()) {
-                if (c == '\n') {
-                    return true;
-                }
-                line.write(c);
-            }
-            return false;
+            return Utf8.text(ByteString.copyFrom(bytes(input, Integer.MAX_VALUE)));
         } catch (IOException failure) {
             throw new CommandFailure(CommandFailure.INVALID_INPUT, String.valueOf(failure.getMessage()));
         }
+    }
+
+    /**
+     * Returns the next line with its line feed, or its first {@code bytesMax} bytes; nothing at the end of the input.
+     */
+    public static byte[] bytes(InputStream input, int bytesMax) throws IOException {
+        var line = new ByteArrayOutputStream();
+        for (int next = 0; next != '\n' && line.size() < bytesMax && (next = input.read()) >= 0; ) {
+            line.write(next);
+        }
+        return line.toByteArray();
     }
 
     /** Splits a line into words, which may be quoted. */

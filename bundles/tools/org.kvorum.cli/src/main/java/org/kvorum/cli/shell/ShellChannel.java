@@ -64,7 +64,7 @@ public final class ShellChannel implements Closeable {
         frame.put(code(type))
                 .putInt(number)
                 .putInt(data.length())
-                .put(data.toByteArray())
+                .put(data.asByteBuffer())
                 .flip();
         while (frame.hasRemaining()) {
             socket.write(frame);
@@ -91,7 +91,7 @@ public final class ShellChannel implements Closeable {
             throw new IOException("the peer does not use the protocol of kvorumctl shell");
         }
         return new ShellFrame(
-                FrameType.values()[type], number, Bytes.of(read(length).array()));
+                FrameType.values()[type], number, Bytes.wrap(read(length).array()));
     }
 
     private ByteBuffer read(int length) throws IOException {

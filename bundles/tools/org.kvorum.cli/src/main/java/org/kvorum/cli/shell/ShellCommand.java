@@ -2,7 +2,6 @@
 package org.kvorum.cli.shell;
 
 import java.io.BufferedInputStream;
-import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.channels.SocketChannel;
@@ -15,6 +14,7 @@ import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.RawArguments;
 import org.kvorum.cli.StandardStreams;
 import org.kvorum.cli.command.Invocation;
+import org.kvorum.cli.command.Lines;
 import org.kvorum.cli.command.Manual;
 import org.kvorum.cli.command.Subcommand;
 import org.kvorum.cli.flags.Flag;
@@ -23,8 +23,6 @@ import org.kvorum.support.ShellSocket;
 
 /** {@code shell}. */
 public final class ShellCommand {
-    private static final int PIECE_BYTES = 64 << 10;
-
     private ShellCommand() {}
 
     /** Returns the command. */
@@ -130,25 +128,14 @@ public final class ShellCommand {
 
     private static int script(ShellConnection shell, InputStream input) throws IOException {
         int code = 0;
-        for (var line = line(input, Integer.MAX_VALUE); line.length > 0; line = line(input, Integer.MAX_VALUE)) {
+        for (var line = Lines.bytes(input, Integer.MAX_VALUE);
+                line.length > 0;
+                line = Lines.bytes(input, Integer.MAX_VALUE)) {
             code = shell.execute(RawArguments.text(line).replaceFirst("\r?\n$", ""), 0);
             if (code != 0) {
                 break;
             }
         }
         return code;
-    }
-
-    /** Returns the next line with its end, or a part of a long one; nothing at the end of the input. */
-    static byte[] line(InputStream in) throws IOException {
-        return line(in, PIECE_BYTES);
-    }
-
-    private static byte[] line(InputStream in, int bytesMax) throws IOException {
-        var line = new ByteArrayOutputStream();
-        for (int next = 0; next != '\n' && line.size() < bytesMax && (next = in.read()) >= 0; ) {
-            line.write(next);
-        }
-        return line.toByteArray();
     }
 }

@@ -12,12 +12,15 @@ import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.cli.command.Lines;
 import org.kvorum.cli.shell.ShellChannel.FrameType;
 import org.kvorum.cli.shell.ShellChannel.ShellFrame;
 import org.kvorum.cli.text.Utf8;
 
 /** The client of a member's shell socket. */
 public final class SocketShell implements ShellConnection {
+    private static final int PIECE_BYTES = 64 << 10;
+
     private final ShellChannel channel;
     private final ShellUser user;
     private final String greeting;
@@ -60,7 +63,7 @@ public final class SocketShell implements ShellConnection {
 
     private static void print(OutputStream stream, ShellFrame frame) throws IOException {
         try {
-            stream.write(frame.data().toByteArray());
+            frame.data().writeTo(stream);
             stream.flush();
         } catch (IOException e) {
             throw new OutputException(e);
@@ -98,7 +101,7 @@ public final class SocketShell implements ShellConnection {
     /** Reads no further than the next line, because the lines after a command's input are commands again. */
     private Optional<Bytes> readLine() throws IOException {
         try {
-            return Optional.of(Bytes.of(ShellCommand.line(user.streams().input())))
+            return Optional.of(Bytes.wrap(Lines.bytes(user.streams().input(), PIECE_BYTES)))
                     .filter(line -> !line.isEmpty());
         } catch (InterruptedIOException ctrlC) {
             // The terminal has interrupted the command. An end of input could let a transaction run.
@@ -113,7 +116,7 @@ public final class SocketShell implements ShellConnection {
 
     @Override
     public int execute(String line, int columns) throws IOException {
-        channel.send(FrameType.EXECUTE, columns, Bytes.of(Utf8.bytes(line).toByteArray()));
+        channel.send(FrameType.EXECUTE, columns, Bytes.wrap(Utf8.bytes(line).toByteArray()));
         return awaitDone().number();
     }
 

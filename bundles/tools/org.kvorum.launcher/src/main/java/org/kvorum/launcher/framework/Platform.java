@@ -81,7 +81,7 @@ final class Platform {
         var configurations = settings.get(Setting.CONFIG_DIR);
         var directory = configurations.isEmpty() ? distribution.home().resolve("conf") : Path.of(configurations);
         boolean watched = Files.isDirectory(directory) && isSafe(directory);
-        var store = settings.ownDirectory().resolve("config").toAbsolutePath();
+        var store = configurationStore().toAbsolutePath();
         // without a directory, it would watch "load" in the working directory
         var source = watched ? directory.toAbsolutePath() : scratch.resolve("none");
         return Map.ofEntries(
@@ -149,7 +149,7 @@ final class Platform {
     /** Offers the socket to the shell bundle. Clients can connect before that bundle has started. */
     private boolean listen(BundleContext context) {
         try {
-            var socket = ShellSocket.listen(dataDirectory());
+            var socket = ShellSocket.listen(settings.dataDirectory());
             try (var old = shellSocket) {
                 shellSocket = socket;
                 if (old != null && shellService != null) {
@@ -158,9 +158,7 @@ final class Platform {
             }
             shellService = context.registerService(
                     ServerSocketChannel.class, socket, FrameworkUtil.asDictionary(Map.of("kvorum.shell", "true")));
-            LOG.atInfo()
-                    .addKeyValue("path", dataDirectory().resolve(ShellSocket.PATH))
-                    .log("serving the shell on a Unix socket");
+            LOG.atInfo().addKeyValue("path", socketPath()).log("serving the shell on a Unix socket");
             return true;
         } catch (IOException | UnsupportedOperationException | IllegalStateException e) {
             if (stopping.getCount() > 0) {
@@ -176,8 +174,7 @@ final class Platform {
     private void keepListening(BundleContext context) {
         try {
             for (boolean open = shellSocket != null; open && !stopping.await(2, TimeUnit.SECONDS); ) {
-                if (Files.isDirectory(settings.ownDirectory())
-                        && Files.notExists(dataDirectory().resolve(ShellSocket.PATH))) {
+                if (Files.isDirectory(settings.ownDirectory()) && Files.notExists(socketPath())) {
                     open = listen(context);
                 }
             }
@@ -186,8 +183,12 @@ final class Platform {
         }
     }
 
-    private Path dataDirectory() {
-        return Path.of(settings.get(Setting.DATA_DIR));
+    private Path socketPath() {
+        return settings.dataDirectory().resolve(ShellSocket.PATH);
+    }
+
+    private Path configurationStore() {
+        return settings.ownDirectory().resolve("config");
     }
 
     /** Cancels a start that is still waiting, and removes the socket. */
@@ -195,7 +196,7 @@ final class Platform {
         stopping.countDown();
         try (var socket = shellSocket) {
             if (socket != null) {
-                Files.deleteIfExists(dataDirectory().resolve(ShellSocket.PATH));
+                Files.deleteIfExists(socketPath());
             }
         } catch (IOException e) {
             LOG.atDebug().setCause(e).log("failed to remove the shell socket");
@@ -262,7 +263,7 @@ final class Platform {
         try {
             // Configuration Admin would let all users read it, and the data directory too if that is still missing.
             Files.createDirectories(
-                    settings.ownDirectory().resolve("config"),
+                    configurationStore(),
                     PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
         } catch (IOException | UnsupportedOperationException e) {
             LOG.atDebug().setCause(e).log("failed to create the directory for configurations");
