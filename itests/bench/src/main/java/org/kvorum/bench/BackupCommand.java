@@ -15,8 +15,8 @@ import picocli.CommandLine.Option;
         name = "backup",
         description =
                 "The cost of --backup-to for one member under a steady load, the lag of its backup, and the time of a"
-                        + " restore until the member serves. etcd restores a snapshot of the same data. kvorumutl"
-                        + " must be in the directory of --kvorum; etcdctl and etcdutl in that of --etcd.")
+                        + " restore until the member serves. Both servers restore a snapshot of the same data, and"
+                        + " Kvorum also its backup. kvorumctl and kvorumutl must be in the directory of --kvorum; etcdctl and etcdutl in that of --etcd.")
 final class BackupCommand extends CompareCommands.Base {
     private static final int FILL_BATCH = 100;
 

@@ -3,10 +3,12 @@ package org.kvorum.bench;
 
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.kvorum.bench.compare.Comparison;
 import org.kvorum.bench.compare.Kubernetes;
 import org.kvorum.bench.compare.Measurements;
@@ -115,6 +117,13 @@ final class KubernetesCommand extends PodCommand {
             description = "With --endpoints: the processes of the members, for their CPU and memory")
     private List<Long> pids = List.of();
 
+    @Option(
+            names = "--plot",
+            paramLabel = "FILE",
+            description = "Draw the CPU usage in each minute to this PNG file. Needs a run of more than ten minutes,"
+                    + " for which the table also has a row for each minute")
+    private @Nullable Path plot;
+
     @Override
     List<ServerKind> servers() throws IOException {
         return endpoints.isEmpty() ? super.servers() : List.of();
@@ -132,7 +141,12 @@ final class KubernetesCommand extends PodCommand {
                 largest || nodes.isEmpty() ? Search.of(firstNodes, maxNodes) : null,
                 new Timing(speedup, STEP_WARMUP, step, STEP_TIMEOUT));
         if (endpoints.isEmpty()) {
-            return comparison.kubernetes(kubernetes);
+            Measurements measurements = comparison.kubernetes(kubernetes);
+            if (plot != null) {
+                Plots.cpuByMinute(
+                        measurements, servers().stream().map(ServerKind::name).toList(), plot);
+            }
+            return measurements;
         }
         List<InetSocketAddress> members =
                 endpoints.stream().map(RunOptions::address).toList();

@@ -17,9 +17,11 @@ import org.knowm.xchart.VectorGraphicsEncoder;
 import org.knowm.xchart.VectorGraphicsEncoder.VectorGraphicsFormat;
 import org.knowm.xchart.XYChart;
 import org.knowm.xchart.XYChartBuilder;
+import org.knowm.xchart.internal.chartpart.Chart;
 import org.knowm.xchart.style.Styler.LegendPosition;
 import org.knowm.xchart.style.markers.SeriesMarkers;
 import org.kvorum.bench.compare.Cold;
+import org.kvorum.bench.compare.Kubernetes;
 import org.kvorum.bench.compare.Measurements;
 import org.kvorum.bench.compare.Metric;
 
@@ -28,6 +30,7 @@ final class Plots {
 
     private static final int WIDTH = 900;
     private static final int HEIGHT = 450;
+    private static final Color[] COLORS = {new Color(0x1f6feb), Color.GRAY};
 
     private Plots() {}
 
@@ -49,7 +52,7 @@ final class Plots {
                 .setYAxisDecimalPattern("#,##0")
                 .setPlotGridVerticalLinesVisible(false)
                 .setChartBackgroundColor(Color.WHITE)
-                .setSeriesColors(new Color[] {new Color(0x1f6feb), Color.GRAY});
+                .setSeriesColors(COLORS);
         for (String server : servers) {
             Map<String, Double> medians = table.medians(metric, server);
             medians.keySet().removeIf(Pattern.compile(rows).asPredicate().negate());
@@ -57,6 +60,32 @@ final class Plots {
                 chart.addSeries(server, List.copyOf(medians.keySet()), List.copyOf(medians.values()));
             }
         }
+        save(chart, file);
+    }
+
+    /** Writes a PNG file with the CPU usage during the Kubernetes load: one line for each server. */
+    static void cpuByMinute(Measurements measurements, List<String> servers, Path file) throws IOException {
+        XYChart chart = new XYChartBuilder()
+                .width(WIDTH)
+                .height(HEIGHT * 2 / 3)
+                .xAxisTitle("minute")
+                .yAxisTitle("CPU ms/s")
+                .build();
+        chart.getStyler()
+                .setYAxisMin(0.0)
+                .setXAxisDecimalPattern("0")
+                .setChartBackgroundColor(Color.WHITE)
+                .setSeriesColors(COLORS);
+        for (String server : servers) {
+            List<Double> usage = Kubernetes.cpuByMinute(measurements, server);
+            if (!usage.isEmpty()) {
+                chart.addSeries(server, usage).setMarker(SeriesMarkers.NONE);
+            }
+        }
+        save(chart, file);
+    }
+
+    private static void save(Chart<?, ?> chart, Path file) throws IOException {
         Files.createDirectories(file.toAbsolutePath().getParent());
         BitmapEncoder.saveBitmap(chart, file.toString(), BitmapEncoder.BitmapFormat.PNG);
     }

@@ -8,7 +8,6 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -18,6 +17,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.DoublePredicate;
+import java.util.stream.Stream;
 import org.kvorum.bench.load.Result;
 import org.kvorum.bench.load.Ticks;
 
@@ -118,24 +118,37 @@ public record Backups(int ratePerSecond, Duration warmup, Duration duration, lon
         cluster.start();
         cluster.awaitReady();
         narrator.finished("fill", loads.fill(cluster, narrator));
-        List<String> restore = new ArrayList<>(
-                cluster.kind().name().equals(ServerKind.KVORUM)
-                        ? backUp(cluster, narrator)
-                        : saveSnapshot(cluster, narrator));
-        restore.addAll(cluster.identity(0));
-        Comparison.delete(cluster.dataDirectories().toList().get(0));
+        boolean kvorum = cluster.kind().name().equals(ServerKind.KVORUM);
+        List<String> fromBackup = kvorum ? backUp(cluster, narrator) : List.of();
+        if (kvorum) {
+            cluster.start();
+            cluster.awaitReady();
+        } else {
+            writeLog(cluster, narrator);
+        }
+        String file = cluster.directory().resolve("snapshot.db").toString();
+        String tools = kvorum ? "kvorum" : "etcd";
+        run(List.of(tool(cluster, tools + "ctl"), "--endpoints", cluster.clientUrl(0), "snapshot", "save", file));
+        cluster.stop();
 
+        String row = loads.keySpace() + " keys of " + loads.valueBytes() + " B and " + logEntries + " puts, from ";
+        var snapshot = restore(cluster, List.of(tool(cluster, tools + "utl"), "snapshot", "restore", file), narrator);
+        measurements.add(row + "a snapshot", cluster.kind().name(), snapshot);
+        measurements.add(
+                row + "the backup", cluster.kind().name(), kvorum ? restore(cluster, fromBackup, narrator) : snapshot);
+    }
+
+    private static Map<Metric, Double> restore(Cluster cluster, List<String> command, Narrator narrator)
+            throws IOException, InterruptedException {
+        Comparison.delete(cluster.dataDirectories().toList().get(0));
         long begun = Ticks.nanos();
-        run(restore);
+        run(Stream.concat(command.stream(), cluster.identity(0).stream()).toList());
         double toolSeconds = (Ticks.nanos() - begun) / 1e9;
         cluster.start();
         double seconds = toolSeconds + cluster.awaitReady().allMillis() / 1e3;
         cluster.stop();
         narrator.note(String.format(Locale.ROOT, "restored in %.1f s, serves after %.1f s", toolSeconds, seconds));
-        measurements.add(
-                "restore of " + loads.keySpace() + " keys of " + loads.valueBytes() + " B and " + logEntries + " puts",
-                cluster.kind().name(),
-                Map.of(TOOL, toolSeconds, SERVES, seconds));
+        return Map.of(TOOL, toolSeconds, SERVES, seconds);
     }
 
     /** Makes a backup of one snapshot and the log after it, stops the member, and returns the command that restores. */
@@ -157,15 +170,6 @@ public record Backups(int ratePerSecond, Duration warmup, Duration duration, lon
             cluster.stop();
         }
         return List.of(tool(filled, "kvorumutl"), "restore", "--from", target(filled), "--latest");
-    }
-
-    /** Saves a snapshot after the same puts, stops the member, and returns the command that restores. */
-    private List<String> saveSnapshot(Cluster cluster, Narrator narrator) throws IOException, InterruptedException {
-        writeLog(cluster, narrator);
-        String file = cluster.directory().resolve("snapshot.db").toString();
-        run(List.of(tool(cluster, "etcdctl"), "--endpoints", cluster.clientUrl(0), "snapshot", "save", file));
-        cluster.stop();
-        return List.of(tool(cluster, "etcdutl"), "snapshot", "restore", file);
     }
 
     private void writeLog(Cluster cluster, Narrator narrator) throws IOException, InterruptedException {

@@ -35,6 +35,11 @@ public record Kubernetes(
         @Nullable Search search,
         Timing step) {
 
+    /** Two of Kubernetes' compaction intervals. */
+    private static final int STEADY_MINUTES = 10;
+
+    private static final String MINUTE = "minute ";
+
     private static final Metric NODES = new Metric("nodes", 0);
     private static final Metric WRITES = new Metric("writes/s", 0);
     private static final Metric WRITE = new Metric("write p99 ms", 1);
@@ -82,6 +87,7 @@ public record Kubernetes(
             for (int nodes : sizes) {
                 Outcome outcome = plane.run(nodes, timing);
                 measurements.add(row(nodes + " nodes", timing), store.name, values(outcome, store, narrator));
+                addMinutes(outcome, store.name, measurements);
                 if (!outcome.completed()) {
                     narrator.complain("too slow for " + nodes + " nodes; the run has ended early");
                 }
@@ -91,6 +97,36 @@ public record Kubernetes(
                         row("largest", step), store.name, largest(search, plane, store, measurements, narrator));
             }
         }
+    }
+
+    /** Adds a row for each minute of a long run, and one for its steady state. */
+    private static void addMinutes(Outcome outcome, String server, Measurements measurements) {
+        List<Meter.Reading> minutes = outcome.minutes();
+        int last = minutes.size() - 1;
+        if (last <= STEADY_MINUTES) {
+            return;
+        }
+        String size = outcome.nodes() + " nodes, ";
+        measurements.add(
+                size + "last " + STEADY_MINUTES + " minutes",
+                server,
+                cpu(minutes.get(last - STEADY_MINUTES), minutes.get(last)));
+        for (int minute = 1; minute <= last; minute++) {
+            measurements.add(size + MINUTE + minute, server, cpu(minutes.get(minute - 1), minutes.get(minute)));
+        }
+    }
+
+    private static Map<Metric, Double> cpu(Meter.Reading before, Meter.Reading after) {
+        Long micros = after.serverCpuMicrosSince(before);
+        return micros == null ? Map.of() : Map.of(CPU, micros / 1e3 / after.secondsSince(before));
+    }
+
+    /** Returns the CPU usage of a server in each minute, in ms/s; empty unless the runs were long. */
+    public static List<Double> cpuByMinute(Measurements measurements, String server) {
+        return measurements.medians(CPU, server).entrySet().stream()
+                .filter(row -> row.getKey().contains(MINUTE))
+                .map(Map.Entry::getValue)
+                .toList();
     }
 
     private Map<Metric, Double> largest(

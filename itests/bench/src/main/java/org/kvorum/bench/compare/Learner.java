@@ -23,6 +23,9 @@ import org.kvorum.bench.load.WireReader;
 final class Learner implements AutoCloseable {
 
     private static final Duration ANSWER_LIMIT = Duration.ofMinutes(1);
+    /** A learner of etcd 3.7 sometimes never applies its snapshot, and logs "too many requests" in a loop. */
+    private static final long CATCH_UP_MINUTES = 3;
+
     private static final long POLL_MILLIS = 50;
     private static final int APPLIED_INDEX = 7;
 
@@ -47,6 +50,7 @@ final class Learner implements AutoCloseable {
                 added -> added.find(2) ? added.enter(added).findNumber(1) : 0);
         long index = ask(Method.STATUS, out -> {}, status -> status.findNumber(APPLIED_INDEX));
         process = cluster.join(seat, directory);
+        caughtUp.orTimeout(CATCH_UP_MINUTES, TimeUnit.MINUTES);
         links = Links.open(List.of(process.address()), 1, 1);
         var unused = process.ended().thenAccept(message -> caughtUp.completeExceptionally(new IOException(message)));
         poll(links.all().get(0), index);

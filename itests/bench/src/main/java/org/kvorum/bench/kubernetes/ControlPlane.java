@@ -9,6 +9,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -37,7 +39,11 @@ public final class ControlPlane implements AutoCloseable {
     private static final Duration END_LIMIT = Duration.ofMinutes(2);
     private static final double COMPACTION_PHASE = 0.1;
 
+    /** An API server has a connection for each of its dozens of resources, and opens some before those of the load. */
+    private static final int IDLE_CONNECTIONS = 4;
+
     private final Engine engine;
+    private final Engine idle;
     private final Contents contents;
     private final Model model = new Model();
     private final EventLoop loop;
@@ -45,7 +51,8 @@ public final class ControlPlane implements AutoCloseable {
     private final AtomicLong answered = new AtomicLong();
     private final SplittableRandom balancer = new SplittableRandom(1);
 
-    private ControlPlane(Engine engine, Contents contents) {
+    private ControlPlane(Engine engine, Engine idle, Contents contents) {
+        this.idle = idle;
         this.engine = engine;
         this.contents = contents;
         this.loop = link(0, Resource.PODS).loop();
@@ -59,8 +66,18 @@ public final class ControlPlane implements AutoCloseable {
             Supplier<Optional<ProcessUsage>> usage,
             Progress progress)
             throws IOException, InterruptedException {
-        ControlPlane plane =
-                new ControlPlane(Engine.open(members, API_SERVERS * RESOURCES.size(), 1, usage, progress), contents);
+        Engine idle = Engine.open(members, members.size() * IDLE_CONNECTIONS, 1, usage, progress);
+        ControlPlane plane;
+        try {
+            for (Link link : idle.links().all()) {
+                Exchange.await(ApiServer.currentRevision(link), END_LIMIT, "a read");
+            }
+            plane = new ControlPlane(
+                    Engine.open(members, API_SERVERS * RESOURCES.size(), 1, usage, progress), idle, contents);
+        } catch (IOException | InterruptedException | RuntimeException failed) {
+            idle.close();
+            throw failed;
+        }
         try {
             Listing existing = new Listing(plane.link(0, Resource.PODS), "/registry/");
             Exchange.await(existing.nextPage(), END_LIMIT, "the first read");
@@ -100,6 +117,8 @@ public final class ControlPlane implements AutoCloseable {
 
         loop.submit(() -> begin(run, servers, leases, nodes, timing)).sync();
         Meter meter = engine.meter(answered::get);
+        List<Meter.Reading> minutes = new CopyOnWriteArrayList<>();
+        var sampling = loop.scheduleAtFixedRate(() -> minutes.add(meter.read()), 0, 1, TimeUnit.MINUTES);
         engine.await(run.aborted, timing.warmup(), nodes + " nodes (warming up)", meter);
         Meter.Reading before = meter.read();
         engine.await(run.aborted, timing.duration(), nodes + " nodes", meter);
@@ -107,6 +126,7 @@ public final class ControlPlane implements AutoCloseable {
 
         await(run, END_LIMIT, "the last answers", run::idle);
         await(run, END_LIMIT, "the last events", () -> all(servers, ApiServer::catchUp));
+        sampling.cancel(false);
         loop.submit(() -> servers.forEach(ApiServer::stop)).sync();
         run.ledger.requireComplete();
         return new Outcome(
@@ -118,7 +138,8 @@ public final class ControlPlane implements AutoCloseable {
                 p99(run.eventsSinceDue),
                 p99(run.reads),
                 before,
-                after);
+                after,
+                List.copyOf(minutes));
     }
 
     private void begin(Run run, List<ApiServer> servers, EventLeases leases, int nodes, Timing timing) {
@@ -151,5 +172,6 @@ public final class ControlPlane implements AutoCloseable {
     @Override
     public void close() {
         engine.close();
+        idle.close();
     }
 }

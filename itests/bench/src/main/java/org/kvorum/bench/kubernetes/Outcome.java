@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.bench.kubernetes;
 
+import java.util.List;
 import org.kvorum.bench.load.Meter;
 
 /**
@@ -14,6 +15,7 @@ import org.kvorum.bench.load.Meter;
  * @param readMillis from when a consistent read was due until the watch had reached the current revision
  * @param before the counters at the end of the warm-up; operations are writes
  * @param after the counters at the end of the measured time
+ * @param minutes the counters at the start of the load, and after each of its full minutes
  */
 public record Outcome(
         int nodes,
@@ -24,7 +26,8 @@ public record Outcome(
         double eventSinceDueMillis,
         double readMillis,
         Meter.Reading before,
-        Meter.Reading after) {
+        Meter.Reading after,
+        List<Meter.Reading> minutes) {
 
     private static final double WRITE_MILLIS_MAX = 100;
     private static final double EVENT_MILLIS_MAX = 50;
