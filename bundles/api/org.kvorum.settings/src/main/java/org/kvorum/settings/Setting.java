@@ -635,9 +635,9 @@ public final class Setting<T> {
             KVORUM_POLICY,
             "tls-provider",
             "auto",
-            "TLS provider of the client port: 'jdk', 'boringssl' or 'auto', which selects one based on the"
-                    + " certificates. BoringSSL uses less CPU for client certificates, but rejects some that"
-                    + " etcd accepts; such a client succeeds when it reconnects.");
+            "TLS provider: 'jdk', 'boringssl' or 'auto', which uses BoringSSL for certificates that are known to"
+                    + " suit it. BoringSSL uses less CPU, but rejects some certificates that etcd accepts. 'boringssl'"
+                    + " tries it for all clients; such a client then succeeds when it reconnects.");
     public static final Setting<String> LIMITS_FILE = text(
                     KVORUM_POLICY,
                     "limits-file",

@@ -3,21 +3,27 @@ package org.kvorum.tls;
 
 import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
 
-/** Reads the server name (SNI) for the log, because the engines forget it when a handshake fails. */
-final class ClientHello {
+/**
+ * The parts of a client's first message that are needed without an engine.
+ *
+ * @param serverName the name (SNI) for the log, because the engines forget it when a handshake fails; empty if there is
+ *     none
+ * @param protocols the offered application protocols (ALPN)
+ */
+record ClientHello(String serverName, List<String> protocols) {
     /** The headers of the record and the message, the version, and the random bytes. */
     private static final int FIXED_BYTES = 5 + 4 + 2 + 32;
 
     private static final int SERVER_NAME = 0;
+    private static final int PROTOCOLS = 16;
+    private static final int PROTOCOLS_MAX = 16;
     private static final int NAME_BYTES_MAX = 255;
 
-    private ClientHello() {}
-
-    /**
-     * Returns the name in the first bytes of a client, which may be incomplete or malformed; empty if they have none.
-     */
-    static String serverName(ByteBuf received) {
+    /** Reads the first bytes of a client, which may be incomplete or malformed. */
+    static ClientHello of(ByteBuf received) {
         var in = received.duplicate();
         take(in, FIXED_BYTES);
         // the session ID, the cipher suites and the compression methods
@@ -25,6 +31,8 @@ final class ClientHello {
         take(in, number(in, 2));
         take(in, number(in, 1));
         var extensions = take(in, number(in, 2));
+        var serverName = "";
+        var protocols = new ArrayList<String>();
         while (extensions.isReadable()) {
             int type = number(extensions, 2);
             var data = take(extensions, number(extensions, 2));
@@ -32,12 +40,17 @@ final class ClientHello {
                 // the length of the list, and the type of its only name
                 take(data, 3);
                 int length = number(data, 2);
-                return length <= Math.min(NAME_BYTES_MAX, data.readableBytes())
+                serverName = length <= Math.min(NAME_BYTES_MAX, data.readableBytes())
                         ? take(data, length).toString(StandardCharsets.US_ASCII)
                         : "";
+            } else if (type == PROTOCOLS) {
+                var names = take(data, number(data, 2));
+                while (names.isReadable() && protocols.size() < PROTOCOLS_MAX) {
+                    protocols.add(take(names, number(names, 1)).toString(StandardCharsets.US_ASCII));
+                }
             }
         }
-        return "";
+        return new ClientHello(serverName, protocols);
     }
 
     /** Reads this many bytes, or all that are left. */

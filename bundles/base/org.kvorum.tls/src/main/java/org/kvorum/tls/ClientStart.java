@@ -5,7 +5,6 @@ import io.netty.channel.ChannelDuplexHandler;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelPromise;
 import io.netty.channel.PendingWriteQueue;
-import io.netty.handler.ssl.SslContext;
 import java.nio.channels.ClosedChannelException;
 import java.util.concurrent.RejectedExecutionException;
 import org.jspecify.annotations.Nullable;
@@ -18,7 +17,7 @@ final class ClientStart extends ChannelDuplexHandler {
     private final String host;
     private final int port;
     private @Nullable PendingWriteQueue written;
-    private @Nullable SslContext context;
+    private @Nullable ReloadableContext loaded;
 
     ClientStart(ClientTls tls, String host, int port) {
         this.tls = tls;
@@ -35,7 +34,7 @@ final class ClientStart extends ChannelDuplexHandler {
                         if (failure != null) {
                             ctx.fireExceptionCaught(failure);
                         } else if (!ctx.isRemoved()) {
-                            context = made;
+                            loaded = made;
                             begin(ctx);
                         }
                     }));
@@ -51,10 +50,16 @@ final class ClientStart extends ChannelDuplexHandler {
     }
 
     private void begin(ChannelHandlerContext ctx) {
-        if (context == null || !ctx.channel().isActive()) {
+        if (loaded == null || !ctx.channel().isActive()) {
             return;
         }
+        var address = host + ":" + port;
+        var boringSsl = loaded.alternative();
+        var context = boringSsl != null && tls.choice().suitsServer(address) ? boringSsl : loaded.context();
         var handler = context.newHandler(ctx.alloc(), host, port, tls.workers());
+        if (boringSsl != null) {
+            tls.choice().observe(address, handler, ctx.channel());
+        }
         handler.setHandshakeTimeoutMillis(HANDSHAKE_MILLIS);
         // The new handler must come first, because it encrypts the data that this one has kept.
         ctx.pipeline().addBefore(ctx.name(), null, handler);

@@ -2,7 +2,6 @@
 package org.kvorum.tls;
 
 import io.netty.channel.ChannelHandler;
-import io.netty.handler.ssl.SslContext;
 import java.io.IOException;
 import java.time.InstantSource;
 import java.util.concurrent.CompletableFuture;
@@ -13,16 +12,21 @@ public final class ClientTls implements AutoCloseable {
     private final ClientTlsOptions options;
     private final FileBacked<ReloadableContext> files;
     private final ExecutorService workers = Workers.start();
+    private final ProviderChoice choice = new ProviderChoice(TlsProvider.AUTO);
 
     /**
      * Reads the files.
      *
+     * @param provider all but {@link TlsProvider#JDK} allow BoringSSL, for a server that has shown a certificate that
+     *     it supports
      * @throws IOException if a file is missing or not valid
      */
-    public ClientTls(ClientTlsOptions options, InstantSource clock) throws IOException {
+    public ClientTls(ClientTlsOptions options, TlsProvider provider, InstantSource clock) throws IOException {
         this.options = options;
         this.files = new FileBacked<>(
-                options.files().names(), contents -> ReloadableContext.forClient(options, contents, clock), clock);
+                options.files().names(),
+                contents -> ReloadableContext.forClient(options, provider, contents, clock),
+                clock);
     }
 
     /**
@@ -36,8 +40,12 @@ public final class ClientTls implements AutoCloseable {
         return new ClientStart(this, options.serverName().isEmpty() ? host : options.serverName(), port);
     }
 
-    CompletableFuture<SslContext> next() {
-        return CompletableFuture.supplyAsync(() -> files.current().context(), workers);
+    CompletableFuture<ReloadableContext> next() {
+        return CompletableFuture.supplyAsync(files::current, workers);
+    }
+
+    ProviderChoice choice() {
+        return choice;
     }
 
     ExecutorService workers() {

@@ -80,19 +80,14 @@ final class FirstBytes extends ByteToMessageDecoder {
         var remote = ctx.channel().remoteAddress() instanceof InetSocketAddress inet && inet.getAddress() != null
                 ? inet.getAddress().getHostAddress()
                 : "";
-        end.setServerName(ClientHello.serverName(internalBuffer()));
-        var second = loaded.second();
-        var attempts = tls.secondAttempts();
-        var context = second != null && attempts.contains(remote) ? second : loaded.context();
+        var hello = ClientHello.of(internalBuffer());
+        end.setServerName(hello.serverName());
+        var boringSsl = loaded.alternative();
+        var context =
+                boringSsl != null && tls.choice().suitsClient(remote, hello.protocols()) ? boringSsl : loaded.context();
         var handler = context.newHandler(ctx.alloc(), remote, -1, end.awaiting(ctx.channel(), tls.workers()));
-        if (second != null) {
-            handler.handshakeFuture().addListener(handshake -> {
-                if (handshake.isSuccess()) {
-                    attempts.succeeded(remote, handler.engine().getSession());
-                } else {
-                    attempts.failed(remote, handshake.cause());
-                }
-            });
+        if (boringSsl != null) {
+            tls.choice().observe(remote, handler, ctx.channel());
         }
         // The limit for the whole time is already running.
         handler.setHandshakeTimeoutMillis(0);

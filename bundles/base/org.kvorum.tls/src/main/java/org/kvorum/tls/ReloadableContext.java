@@ -24,11 +24,11 @@ import org.jspecify.annotations.Nullable;
  * remembers sessions, so a session that was verified with old files cannot be resumed with new ones.
  *
  * @param context makes the handlers of connections
- * @param second makes the handlers for clients that BoringSSL has failed on; {@code null} if the first context serves
- *     all
+ * @param alternative makes handlers with BoringSSL where a {@link ProviderChoice} allows it; {@code null} if the first
+ *     context serves all
  * @param end when the server certificate expires
  */
-record ReloadableContext(SslContext context, @Nullable SslContext second, Instant end) {
+record ReloadableContext(SslContext context, @Nullable SslContext alternative, Instant end) {
     private static final long SESSION_SECONDS = 3600;
 
     static ReloadableContext forServer(ServerTlsOptions options, FileContents contents, InstantSource clock)
@@ -43,17 +43,16 @@ record ReloadableContext(SslContext context, @Nullable SslContext second, Instan
                 .trustManager(
                         verifies ? new PeerVerifier.OfClients(options, contents, clock) : new EmptyTrustManager());
         finish(builder, options.protocols(), options.applicationProtocols());
-        boolean wanted =
-                options.provider() == TlsProvider.BORINGSSL || (options.provider() == TlsProvider.AUTO && !verifies);
-        boolean boringSsl = wanted && identity.suitsBoringSsl() && OpenSsl.isAvailable();
+        boolean boringSsl = options.provider() != TlsProvider.JDK && identity.suitsBoringSsl() && OpenSsl.isAvailable();
         return new ReloadableContext(
-                builder.sslProvider(boringSsl ? SslProvider.OPENSSL : SslProvider.JDK)
+                builder.sslProvider(boringSsl && !verifies ? SslProvider.OPENSSL : SslProvider.JDK)
                         .build(),
-                boringSsl && verifies ? builder.sslProvider(SslProvider.JDK).build() : null,
+                boringSsl && verifies ? builder.sslProvider(SslProvider.OPENSSL).build() : null,
                 identity.chain().get(0).getNotAfter().toInstant());
     }
 
-    static ReloadableContext forClient(ClientTlsOptions options, FileContents contents, InstantSource clock)
+    static ReloadableContext forClient(
+            ClientTlsOptions options, TlsProvider provider, FileContents contents, InstantSource clock)
             throws IOException, GeneralSecurityException {
         var builder = SslContextBuilder.forClient().sslProvider(SslProvider.JDK);
         CertificateReading.install();
@@ -62,11 +61,23 @@ record ReloadableContext(SslContext context, @Nullable SslContext second, Instan
         } else {
             builder.trustManager(new PeerVerifier(options.files(), contents, options.check(), clock));
         }
+        boolean boringSsl = provider != TlsProvider.JDK;
         if (!options.files().isAnonymous()) {
-            builder.keyManager(new SingleKeyManager(CertificateAndKey.of(options.files(), contents)));
+            var identity = CertificateAndKey.of(options.files(), contents);
+            builder.keyManager(new SingleKeyManager(identity));
+            boringSsl &= identity.suitsBoringSsl();
         }
-        finish(builder, options.protocols(), options.applicationProtocols());
-        return new ReloadableContext(builder.build(), null, Instant.MAX);
+        // A server of Go rejects a list in which it knows nothing.
+        var offered = boringSsl && options.applicationProtocols().isEmpty()
+                ? List.of("http/1.1", ProviderChoice.SUPPORTED_CERTIFICATE)
+                : options.applicationProtocols();
+        finish(builder, options.protocols(), offered);
+        return new ReloadableContext(
+                builder.build(),
+                boringSsl && OpenSsl.isAvailable()
+                        ? builder.sslProvider(SslProvider.OPENSSL).build()
+                        : null,
+                Instant.MAX);
     }
 
     private static void finish(SslContextBuilder builder, TlsProtocols protocols, List<String> applicationProtocols) {

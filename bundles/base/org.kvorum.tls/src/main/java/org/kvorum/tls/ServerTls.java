@@ -23,7 +23,7 @@ public final class ServerTls implements AutoCloseable {
     private final InstantSource clock;
     private final FileBacked<ReloadableContext> files;
     private final ExecutorService workers = Workers.start();
-    private final JdkFallback secondAttempts = new JdkFallback();
+    private final ProviderChoice choice;
     private volatile Instant end;
     private Instant nextWarning = Instant.MIN;
 
@@ -35,6 +35,7 @@ public final class ServerTls implements AutoCloseable {
      */
     public ServerTls(ServerTlsOptions options, String endpoint, InstantSource clock) throws IOException {
         this.endpoint = endpoint;
+        this.choice = new ProviderChoice(options.provider());
         this.clock = clock;
         this.files = new FileBacked<>(
                 options.files().names(), contents -> ReloadableContext.forServer(options, contents, clock), clock);
@@ -84,8 +85,8 @@ public final class ServerTls implements AutoCloseable {
         return workers;
     }
 
-    JdkFallback secondAttempts() {
-        return secondAttempts;
+    ProviderChoice choice() {
+        return choice;
     }
 
     String endpoint() {

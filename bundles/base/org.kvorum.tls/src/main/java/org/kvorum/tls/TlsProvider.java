@@ -2,13 +2,13 @@
 package org.kvorum.tls;
 
 /**
- * Selects the TLS implementation for a server. The JDK is used in any case if BoringSSL is not installed, or cannot use
- * the server's certificate.
+ * Selects the TLS implementation. The JDK is used in any case if BoringSSL is not installed, or cannot use the own
+ * certificate.
  */
 public enum TlsProvider {
     /**
-     * BoringSSL, unless clients send certificates: it rejects some that etcd accepts, and shows that only in the middle
-     * of the handshake.
+     * BoringSSL where the certificate of the other side is not needed, or is known to be supported. BoringSSL rejects
+     * some that etcd accepts.
      */
     AUTO,
 

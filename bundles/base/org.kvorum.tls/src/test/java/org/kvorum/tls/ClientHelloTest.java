@@ -24,9 +24,9 @@ final class ClientHelloTest {
     void findsTheNameAndConsumesNothing() throws Exception {
         var in = Unpooled.wrappedBuffer(hello(NAME));
 
-        assertThat(ClientHello.serverName(in)).isEqualTo(NAME);
+        assertThat(ClientHello.of(in).serverName()).isEqualTo(NAME);
         assertThat(in.readerIndex()).isZero();
-        assertThat(ClientHello.serverName(Unpooled.wrappedBuffer(hello("127.0.0.1"))))
+        assertThat(ClientHello.of(Unpooled.wrappedBuffer(hello("127.0.0.1"))).serverName())
                 .isEmpty();
     }
 
@@ -34,11 +34,12 @@ final class ClientHelloTest {
     void acceptsTruncatedAndMalformedBytes() throws Exception {
         var hello = hello(NAME);
         for (int i = 0; i < hello.length; i++) {
-            assertThat(ClientHello.serverName(Unpooled.wrappedBuffer(hello, 0, i)))
+            assertThat(ClientHello.of(Unpooled.wrappedBuffer(hello, 0, i)).serverName())
                     .isIn("", NAME);
             var changed = hello.clone();
             changed[i] = -1;
-            assertThat(ClientHello.serverName(Unpooled.wrappedBuffer(changed))).hasSizeLessThan(256);
+            assertThat(ClientHello.of(Unpooled.wrappedBuffer(changed)).serverName())
+                    .hasSizeLessThan(256);
         }
     }
 }

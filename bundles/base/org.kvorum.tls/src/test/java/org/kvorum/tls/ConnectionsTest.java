@@ -190,7 +190,7 @@ final class ConnectionsTest {
         // It keeps its sessions, because it verifies nothing.
         var resuming = new ClientTlsOptions(alice, "", true, CertificateCheck.NONE, protocols, List.of());
         try (var echo = new EchoServer(options);
-                var client = new ClientTls(resuming, InstantSource.system())) {
+                var client = new ClientTls(resuming, TlsProvider.AUTO, InstantSource.system())) {
             for (int i = 1; i <= 3; i++) {
                 assertThat(echo.ask(client)).isEqualTo("hello alice");
                 assertThat(checks).as(provider.name()).hasValue(i);
@@ -280,7 +280,7 @@ final class ConnectionsTest {
     void clientUsesChangedFiles() throws Exception {
         var alice = authority.issue("alice");
         try (var echo = new EchoServer(verifying(""));
-                var client = new ClientTls(as(alice), InstantSource.system())) {
+                var client = new ClientTls(as(alice), TlsProvider.AUTO, InstantSource.system())) {
             assertThat(echo.ask(client)).isEqualTo("hello alice");
             var bob = authority.issue("bob");
             Files.copy(bob.certificateFile(), alice.certificateFile(), StandardCopyOption.REPLACE_EXISTING);

@@ -17,6 +17,7 @@ import io.netty.channel.group.DefaultChannelGroup;
 import io.netty.channel.nio.NioIoHandler;
 import io.netty.channel.socket.nio.NioServerSocketChannel;
 import io.netty.channel.socket.nio.NioSocketChannel;
+import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
 import io.netty.handler.ssl.SslHandler;
 import io.netty.util.ReferenceCountUtil;
 import java.io.IOException;
@@ -24,6 +25,7 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -35,6 +37,7 @@ final class EchoServer implements AutoCloseable {
     private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final ChannelGroup connections = new DefaultChannelGroup(loop.next());
     private final ServerTls tls;
+    private boolean keeps;
     private final Channel listener;
 
     EchoServer(ServerTlsOptions options) throws IOException {
@@ -55,12 +58,25 @@ final class EchoServer implements AutoCloseable {
     /** Returns whether the next client gets the JDK. Waits until the server has seen the end of all connections. */
     boolean hasNotedFailure() throws Exception {
         connections.newCloseFuture().await();
-        return loop.submit(() -> tls.secondAttempts().contains("127.0.0.1")).get();
+        return loop.submit(() -> tls.choice().hasFallenBack("127.0.0.1")).get();
     }
 
     void forgetFailures() throws Exception {
         connections.newCloseFuture().await();
-        loop.submit(() -> tls.secondAttempts().forget("127.0.0.1")).get();
+        loop.submit(() -> tls.choice().forget("127.0.0.1")).get();
+    }
+
+    /** Returns whether each open connection, of either side, uses BoringSSL. */
+    List<Boolean> usesBoringSsl() {
+        return connections.stream()
+                .map(channel ->
+                        channel.pipeline().get(SslHandler.class).engine() instanceof ReferenceCountedOpenSslEngine)
+                .toList();
+    }
+
+    /** Lets the following calls of {@link #ask} leave their connections open. */
+    void keepConnections() {
+        keeps = true;
     }
 
     InetSocketAddress address() {
@@ -69,7 +85,7 @@ final class EchoServer implements AutoCloseable {
 
     /** Opens a connection, sends a text, and returns the response. */
     String ask(ClientTlsOptions options) throws IOException {
-        try (var client = new ClientTls(options, InstantSource.system())) {
+        try (var client = new ClientTls(options, TlsProvider.AUTO, InstantSource.system())) {
             return ask(client);
         }
     }
@@ -95,7 +111,9 @@ final class EchoServer implements AutoCloseable {
         } catch (InterruptedException e) {
             throw new AssertionError(e);
         } finally {
-            channel.close().awaitUninterruptibly();
+            if (!keeps || response.isCompletedExceptionally()) {
+                channel.close().awaitUninterruptibly();
+            }
         }
     }
 

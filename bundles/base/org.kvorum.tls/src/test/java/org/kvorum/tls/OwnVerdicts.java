@@ -41,6 +41,7 @@ final class OwnVerdicts extends Verdicts {
         var files = new TlsFiles("", "", trusted.toString(), "");
         return new ClientTls(
                 new ClientTlsOptions(files, "", false, CertificateCheck.NONE, TlsProtocols.DEFAULT, List.of()),
+                TlsProvider.AUTO,
                 InstantSource.system());
     }
 
@@ -75,7 +76,16 @@ final class OwnVerdicts extends Verdicts {
 
     @Override
     String dial(String host, Probe probe) throws Exception {
-        return dial(dialing, host, probe);
+        if (provider != TlsProvider.BORINGSSL) {
+            return dial(dialing, host, probe);
+        }
+        // As if the server had shown an ordinary certificate before. Its new one may need a second attempt.
+        var address = host + ":" + listener.getLocalPort();
+        dialing.choice().opened(address);
+        dialing.choice().forget(address);
+        var verdict = dial(dialing, host, probe);
+        loop.submit(() -> {}).sync();
+        return dialing.choice().hasFallenBack(address) ? dial(dialing, host, probe) : verdict;
     }
 
     private String dial(ClientTls client, String host, Probe probe) throws Exception {

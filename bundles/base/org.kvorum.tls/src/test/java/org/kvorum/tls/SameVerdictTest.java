@@ -88,9 +88,12 @@ final class SameVerdictTest {
 
     @ParameterizedTest
     @EnumSource(names = {"JDK", "BORINGSSL"})
-    void onTheClientPortWith(TlsProvider provider) throws Exception {
+    void withTheOtherProvider(TlsProvider provider) throws Exception {
         try (var own = new OwnVerdicts(directory, provider)) {
             // Only the part in which the default selects the other provider.
+            if (provider == TlsProvider.BORINGSSL) {
+                own.ofPeersAndServers();
+            }
             var verdicts = provider == TlsProvider.JDK ? own.ofOwnFiles() : own.ofClients();
             assertThat(differences(verdicts, SameVerdictTest::isSame)).isEmpty();
         }

@@ -57,7 +57,7 @@ public final class TestCertificates {
 
     /** Creates an authority. Its certificate is in the file {@code NAME.pem}. */
     public static TestCertificates authority(Path directory, String name) {
-        var pair = newKey();
+        var pair = newKey(256);
         var certificate =
                 sign(name, pair, name, pair.getPrivate(), 1, Instant.now().plus(DAY), true, List.of());
         return new TestCertificates(directory, store(directory, name, List.of(certificate), pair.getPrivate()));
@@ -65,7 +65,8 @@ public final class TestCertificates {
 
     /** Creates an intermediate authority, which this one has certified. */
     public TestCertificates intermediate(String name) {
-        return new TestCertificates(directory, issue(name, Instant.now().plus(DAY), true, List.of()));
+        return new TestCertificates(
+                directory, issue(name, newKey(256), Instant.now().plus(DAY), true, List.of()));
     }
 
     /** Returns the certificate of the authority. */
@@ -85,11 +86,15 @@ public final class TestCertificates {
 
     /** Issues a certificate with another end, which may have passed. */
     public Issued issueUntil(Instant end, String commonName, String... hosts) {
-        return issue(commonName, end, false, List.of(hosts));
+        return issue(commonName, newKey(256), end, false, List.of(hosts));
     }
 
-    private Issued issue(String commonName, Instant end, boolean authority, List<String> hosts) {
-        var pair = newKey();
+    /** Issues a certificate with a P-521 key, as etcd creates for {@code --peer-auto-tls}. */
+    public Issued issueP521(String commonName, String... hosts) {
+        return issue(commonName, newKey(521), Instant.now().plus(DAY), false, List.of(hosts));
+    }
+
+    private Issued issue(String commonName, KeyPair pair, Instant end, boolean authority, List<String> hosts) {
         var issuer = commonName(self.certificate());
         var certificate = sign(commonName, pair, issuer, self.key(), ++serial, end, authority, hosts);
         var chain = new ArrayList<>(List.of(certificate));
@@ -126,10 +131,10 @@ public final class TestCertificates {
         return certificate.getSubjectX500Principal().getName().substring("CN=".length());
     }
 
-    private static KeyPair newKey() {
+    private static KeyPair newKey(int bits) {
         try {
             var generator = KeyPairGenerator.getInstance("EC");
-            generator.initialize(256);
+            generator.initialize(bits);
             return generator.generateKeyPair();
         } catch (GeneralSecurityException e) {
             throw new AssertionError(e);

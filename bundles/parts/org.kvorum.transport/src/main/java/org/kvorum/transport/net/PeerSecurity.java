@@ -84,6 +84,11 @@ public final class PeerSecurity implements AutoCloseable {
                 settings.get(Setting.PEER_CERT_ALLOWED_CN), settings.get(Setting.PEER_CERT_ALLOWED_HOSTNAME));
     }
 
+    /** A peer does not retry each request, so BoringSSL is never forced. */
+    private TlsProvider provider() {
+        return settings.get(Setting.TLS_PROVIDER).equals("jdk") ? TlsProvider.JDK : TlsProvider.AUTO;
+    }
+
     private TlsProtocols protocols() {
         return new TlsProtocols(
                 settings.get(Setting.CIPHER_SUITES),
@@ -136,7 +141,7 @@ public final class PeerSecurity implements AutoCloseable {
                             allowed().and(address),
                             protocols(),
                             List.of(),
-                            TlsProvider.JDK),
+                            provider()),
                     "peer",
                     clock);
         }
@@ -157,7 +162,9 @@ public final class PeerSecurity implements AutoCloseable {
                     : new TlsFiles(
                             own, settings.get(Setting.PEER_CLIENT_KEY_FILE), files.authorities(), files.revocations());
             client = new ClientTls(
-                    new ClientTlsOptions(dialing, "", isSelfSigned(), allowed(), protocols(), List.of()), clock);
+                    new ClientTlsOptions(dialing, "", isSelfSigned(), allowed(), protocols(), List.of()),
+                    provider(),
+                    clock);
         }
         return client;
     }
