@@ -36,10 +36,19 @@ public final class RaftCodec {
 
     /** Writes the fields of a {@code raftpb.Entry}, {@link #entrySize} bytes, without a length prefix. */
     public static void writeEntry(WireWriter out, Entry entry) {
+        writeEntryHead(out, entry);
+        out.raw(entry.data());
+    }
+
+    /** Writes all of {@link #writeEntry} but the bytes of the entry's data, which come last. */
+    @SuppressWarnings("EnumOrdinal") // the ordinal is the number on the wire
+    public static void writeEntryHead(WireWriter out, Entry entry) {
         out.varintPresent(1, entry.type().ordinal())
                 .varintPresent(2, entry.term())
-                .varintPresent(3, entry.index())
-                .bytes(4, entry.data());
+                .varintPresent(3, entry.index());
+        if (!entry.data().isEmpty()) {
+            out.beginMessage(4, entry.data().length());
+        }
     }
 
     /** Returns how many bytes {@link #writeEntry} writes for the entry. */

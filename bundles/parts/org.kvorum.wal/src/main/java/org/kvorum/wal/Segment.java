@@ -20,6 +20,7 @@ import org.kvorum.api.wal.WalOptions;
  */
 final class Segment implements Closeable {
     private static final int STEP_BYTES = 1 << 20;
+    private static final int LARGE_WRITE_BYTES = 128 << 10;
 
     private final DiskFile file;
     private final long bytes;
@@ -112,7 +113,8 @@ final class Segment implements Closeable {
     }
 
     private void reserve(long end) throws IOException {
-        if (end > reserved && end < bytes) {
+        // A large write allocates its own blocks: zeros would double its bytes to save one update of the metadata.
+        if (end > reserved && end < bytes && end - position < LARGE_WRITE_BYTES) {
             long next = Math.min(bytes, end + zeros.capacity());
             file.write(zeros.clear().limit((int) (next - end)), end);
             reserved = next;

@@ -23,8 +23,6 @@ final class AppendEncoder implements StreamEncoder {
     static final int ENTRIES = 1;
     static final int WHOLE = 2;
 
-    private static final int DATA_TAG = 4 << 3 | 2;
-
     private final WireWriter scratch = new WireWriter(64);
     private long term;
     private long index;
@@ -60,18 +58,11 @@ final class AppendEncoder implements StreamEncoder {
     }
 
     /** Copies the data directly from the memory of the log to the buffer. */
-    @SuppressWarnings("EnumOrdinal") // the ordinal is the number on the wire
     private void writeEntries(List<Entry> entries, ByteBuf out) {
         out.writeLong(entries.size());
         for (var entry : entries) {
             var data = entry.data();
-            scratch.clear()
-                    .varintPresent(1, entry.type().ordinal())
-                    .varintPresent(2, entry.term())
-                    .varintPresent(3, entry.index());
-            if (!data.isEmpty()) {
-                scratch.rawVarint(DATA_TAG).rawVarint(data.length());
-            }
+            RaftCodec.writeEntryHead(scratch.clear(), entry);
             int size = scratch.length() + data.length();
             assert size == RaftCodec.entrySize(entry) : size;
             out.writeLong(size)
