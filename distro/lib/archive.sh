@@ -1,10 +1,11 @@
 # SPDX-License-Identifier: Apache-2.0
-# For bin/kvorum. Creates the archive that makes a start fast, if it is missing, and adds it to the options. Both kinds
-# come from a training run, a process that starts, serves some requests and exits:
+# For bin/kvorum and bin/kvorumutl. Finds the archive that makes a start fast, and sets archive_option. Creates a
+# missing one, unless read_only_cache is set. Both kinds come from a training run, a process that starts, serves some
+# requests and exits:
 #   classes   parsed and verified classes (class-data sharing). The first start creates it.
-#   trained   the ahead-of-time cache of JDK 25. It also lists the methods of common requests, which are then compiled
-#             during the start. Creating it takes too long for a start, so only KVORUM_ARCHIVE=only does that. The
-#             container image has one in lib/trained.
+#   trained   the ahead-of-time cache of JDK 25 and later. It also lists the methods of common requests, which are then
+#             compiled during the start. Creating it takes too long for a start, so only KVORUM_ARCHIVE=only does that.
+#             The container image has one in lib/trained.
 # docs/internals/decisions/0010-compile-during-the-start.md has the reasons for the options.
 
 # Runs Java with these options for the directory $scratch. It runs in the background, so that this script can handle
@@ -24,6 +25,12 @@ create_classes() {
 
 # Smaller objects. The cache and the member must agree on this.
 headers=-XX:+UseCompactObjectHeaders
+
+# The options of a member with the trained cache. The listed methods are compiled without waiting for their calls, and
+# less code of the framework is compiled. Profiling begins after 32,768 calls: not in the first seconds, but before the
+# callers are optimized.
+trained_options='-XX:+AOTCompileEagerly -XX:Tier3InvocationThreshold=1000
+ -XX:Tier2ProfileDelayFactor=1 -XX:Tier2InvokeNotifyFreqLog=15 -XX:Tier2BackedgeNotifyFreqLog=18'
 
 # A training run that sends each common request $1 times. It collects no profiles (tier 2), because its requests are not
 # those of real clients. Netty encrypts a test key in memory, which takes many seconds with the usual iterations.
@@ -59,8 +66,11 @@ create_trained() {
     train 40 -XX:Tier3InvocationThreshold=16 -XX:Tier0InvokeNotifyFreqLog=4 "-XX:CompileCommandFile=$scratch/commands" \
         -XX:AOTMode=record "-XX:AOTConfiguration=$scratch/training" || return
     training_run "$headers" -XX:-AOTAdapterCaching -XX:-AOTStubCaching \
-        -XX:AOTMode=create "-XX:AOTConfiguration=$scratch/training" "-XX:AOTCache=$scratch/archive" &&
-        mv -f "$scratch/early-classes" "$cache/early-classes"
+        -XX:AOTMode=create "-XX:AOTConfiguration=$scratch/training" "-XX:AOTCache=$scratch/archive" || return
+    mv -f "$scratch/early-classes" "$cache/early-classes"
+    # Some options are experimental, so a later JDK must prove with a trial start that they work.
+    # shellcheck disable=SC2086 # options are words
+    [ "$java_version" -eq 25 ] || training_run "$headers" $trained_options -XX:AOTMode=on "-XX:AOTCache=$scratch/archive"
 }
 
 # Returns whether the archive of a kind can be used, and sets state. An archive contains the paths of the jars.
@@ -82,7 +92,7 @@ abort_training() {
 # Creates the archive of a kind, if it is missing. Other members that start at the same time do not wait for it.
 provide() {
     kind=$1
-    if has "$kind" || [ "$kind $state" = 'classes failed' ] || [ ! -w "$cache" ]; then
+    if has "$kind" || [ "$kind $state" = 'classes failed' ] || [ ! -w "$cache" ] || [ -n "$read_only_cache" ]; then
         return
     fi
     # remove the lock and the files of a process that was killed
@@ -116,16 +126,17 @@ provide() {
     rm -rf "$scratch" "$cache/training"
 }
 
-# The JVM would ignore the trained cache with these options, or refuse to start. Later JDKs may not know its
-# experimental options.
+# The JVM would ignore the trained cache with these options, or refuse to start.
 suits_trained() {
     case "$KVORUM_JAVA_OPTS $JAVA_TOOL_OPTIONS $JDK_JAVA_OPTIONS" in
     *-javaagent* | *-agentlib* | *--add-* | *--enable-* | *FlightRecord* | *jmxremote* | *ZGC* | *Compressed* | *CompactObject* | \
         *-Xshare* | *SharedArchive* | *kvorum.isolated*) false ;;
-    *) [ "$java_version" -eq 25 ] ;;
+    *) [ "$java_version" -ge 25 ] ;;
     esac
 }
 
+archive_option=
+trained=
 if suits_trained; then
     if [ -r "$home/lib/trained/${cache##*/}/trained.archive" ]; then
         trained=$home/lib/trained/${cache##*/}
@@ -136,11 +147,7 @@ if suits_trained; then
 fi
 if [ -n "$trained" ]; then
     archive_option=-XX:AOTCache=$trained/trained.archive
-    add "$headers"
-    add -XX:+AOTCompileEagerly            # the listed methods are compiled without waiting for their calls
-    add -XX:Tier3InvocationThreshold=1000 # less code of the framework is compiled
-    # profiling begins after 32,768 calls: not in the first seconds, but before the callers are optimized
-    add -XX:Tier2ProfileDelayFactor=1 -XX:Tier2InvokeNotifyFreqLog=15 -XX:Tier2BackedgeNotifyFreqLog=18
+    options="$options $headers"
 else
     provide classes 'preparing the first start, which takes some seconds longer than the next ones'
     ! has classes || archive_option=-XX:SharedArchiveFile=$cache/classes.archive

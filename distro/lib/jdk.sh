@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # For the scripts in bin, which set $home. Finds a JDK and sets java_home and java_version; exits if there is none.
 # Sets cache to a private directory for the class archive, and opens closed standard streams. If there is no such
-# directory because others could change it, distrust has the reason.
+# directory because others could change it, distrust has the reason. With read_only_cache, none is created.
 
 # Returns whether only root and this user can change where an absolute path leads, as far as it exists; sets distrust if
 # not.
@@ -90,6 +90,7 @@ use_cache() {
     [ ! -d "$cache" ] || [ -O "$cache" ] || cache=$cache/kvorum-$user
     cache=$cache/$build-$java_release
     if [ ! -d "$cache" ]; then
+        [ -z "$read_only_cache" ] || return
         there=$cache
         while [ ! -d "$there/" ]; do there=${there%/*}; done
         there=$(cd -P "$there/" && pwd) && is_safe "${there%/}/" && is_safe "$cache" || return

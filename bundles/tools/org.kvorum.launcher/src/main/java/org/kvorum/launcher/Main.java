@@ -3,10 +3,13 @@ package org.kvorum.launcher;
 
 import java.io.IOException;
 import java.io.PrintStream;
+import java.net.URL;
+import java.net.URLClassLoader;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import org.kvorum.config.CommandLineAction;
@@ -28,7 +31,10 @@ import org.kvorum.sockets.ServiceManager;
 import org.osgi.framework.BundleException;
 import org.slf4j.LoggerFactory;
 
-/** The entry point. The start script sets {@code kvorum.home} and {@code kvorum.cache}, or {@code kvorum.proxy}. */
+/**
+ * The entry point. The start script sets {@code kvorum.home} and {@code kvorum.cache}, or {@code kvorum.proxy} or
+ * {@code kvorum.utl}: those executables have the same class path, so that they can use the same class-data cache.
+ */
 public final class Main {
     private static final int REFUSED = 1;
     private static final int MISUSED = 2;
@@ -41,11 +47,13 @@ public final class Main {
 
     /** Runs until the process exits. */
     public static void main(String[] args) throws InterruptedException, IOException, ReflectiveOperationException {
+        if (Boolean.getBoolean("kvorum.utl")) {
+            runMain("org.kvorum.utl.UtlMain", withJarsOf("lib/utl", "lib/ctl", "backup"), args);
+            return;
+        }
         StopSignal.raiseAfterShutdown();
         if (Boolean.getBoolean("kvorum.proxy")) {
-            Class.forName("org.kvorum.proxy.Proxies")
-                    .getMethod("main", String[].class)
-                    .invoke(null, (Object) args);
+            runMain("org.kvorum.proxy.Proxies", Main.class.getClassLoader(), args);
             return;
         }
         deleteStartMarker();
@@ -60,6 +68,25 @@ public final class Main {
         } else {
             start(reader, reader.read(List.of(args), System.getenv()), new NormalRun());
         }
+    }
+
+    private static void runMain(String name, ClassLoader loader, String[] args) throws ReflectiveOperationException {
+        Thread.currentThread().setContextClassLoader(loader);
+        Class.forName(name, true, loader).getMethod("main", String[].class).invoke(null, (Object) args);
+    }
+
+    /** Returns a class loader that adds the jars in directories of the distribution to the class path. */
+    private static ClassLoader withJarsOf(String... directories) throws IOException {
+        var urls = new ArrayList<URL>();
+        for (var directory : directories) {
+            try (var jars =
+                    Files.newDirectoryStream(Path.of(System.getProperty("kvorum.home", "."), directory), "*.jar")) {
+                for (var jar : jars) {
+                    urls.add(jar.toUri().toURL());
+                }
+            }
+        }
+        return new URLClassLoader(urls.toArray(URL[]::new), Main.class.getClassLoader());
     }
 
     /** The run of a real member, as opposed to a {@link TrainingRun}. */

@@ -153,7 +153,7 @@ class ScriptTest {
 
     @Test
     void aTrainingRunThatFailsIsTriedTwice(@TempDir Path jdk) throws Exception {
-        fakeJdk(jdk, 99, "echo tried >>'" + jdk + "/tries'; exit 1");
+        fakeJdk(jdk, 21, "echo tried >>'" + jdk + "/tries'; exit 1");
 
         for (int start = 0; start < 4; start++) {
             var ended = run(Map.of("KVORUM_JAVA_HOME", jdk.toString(), "KVORUM_ARCHIVE", "only"));
@@ -174,6 +174,31 @@ class ScriptTest {
             var ended = run(Map.of("KVORUM_JAVA_HOME", jdk.toString(), "KVORUM_ARCHIVE", "only"));
             assertThat(ended.err()).contains("trained.log in the cache directory has the reason");
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1})
+    void aLaterJdkUsesATrainedCacheOnlyAfterATrialStart(int statusOfTrial, @TempDir Path jdk) throws Exception {
+        fakeJdk(jdk, 99, """
+                for argument; do
+                    case $argument in
+                    -Dkvorum.training=*) echo made | tee "${argument#*=}/archive" >"${argument#*=}/early-classes" ;;
+                    -XX:+PrintTieredEvents) yes '0.1: [call level=2 [a.Put.often()V] @-1]' | head -n 32 ;;
+                    -XX:AOTMode=on) status=STATUS ;;
+                    esac
+                    echo "$argument"
+                done
+                exit ${status:-0}""".replace("STATUS", String.valueOf(statusOfTrial)));
+        var variables = new HashMap<>(Map.of(
+                "KVORUM_JAVA_HOME",
+                jdk.toString(),
+                "KVORUM_CACHE_DIR",
+                jdk.resolve("cache").toString()));
+        variables.put("KVORUM_ARCHIVE", "only");
+        assertThat(run(variables).status()).isZero();
+
+        variables.put("KVORUM_ARCHIVE", "");
+        assertThat(run(variables).out()).contains(statusOfTrial == 0 ? "-XX:AOTCache=" : "-XX:SharedArchiveFile=");
     }
 
     @Test

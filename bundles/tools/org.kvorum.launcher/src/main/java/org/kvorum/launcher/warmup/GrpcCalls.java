@@ -57,6 +57,14 @@ final class GrpcCalls implements Closeable {
         exchange(open(method), END_STREAM, message);
     }
 
+    /** Calls a method like {@link #call}, but waits for the end of all its responses. */
+    void callToEnd(String method, WireWriter message) throws IOException {
+        call(method, message);
+        while (nextFrame(stream) != HEADERS) {
+            // skip the data
+        }
+    }
+
     /** Begins a call and returns its stream. */
     int open(String method) {
         stream += 2;
@@ -103,17 +111,21 @@ final class GrpcCalls implements Closeable {
     }
 
     private void awaitMessage(int awaited) throws IOException {
+        if (nextFrame(awaited) != DATA) {
+            throw new IOException("the call on stream " + awaited + " ended without a response");
+        }
+    }
+
+    /** Skips to the next data of a stream, or to the headers that end it. Returns the type of that frame. */
+    private int nextFrame(int awaited) throws IOException {
         while (true) {
             int head = in.readInt();
             int flags = in.readUnsignedByte();
             int id = in.readInt();
             in.skipNBytes(head >>> 8);
             int type = head & 0xFF;
-            if (id == awaited && type == DATA) {
-                return;
-            }
-            if (id == awaited && type == HEADERS && (flags & END_STREAM) != 0) {
-                throw new IOException("the call on stream " + id + " ended without a response");
+            if (id == awaited && (type == DATA || (type == HEADERS && (flags & END_STREAM) != 0))) {
+                return type;
             }
         }
     }

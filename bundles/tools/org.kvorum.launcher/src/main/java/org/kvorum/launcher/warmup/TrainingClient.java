@@ -7,6 +7,7 @@ import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.cert.X509Certificate;
+import java.util.List;
 import javax.net.SocketFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
@@ -27,6 +28,8 @@ import org.slf4j.LoggerFactory;
 record TrainingClient(URI url, int times) {
     private static final Logger LOG = LoggerFactory.getLogger(TrainingClient.class);
     private static final Bytes VALUE = Bytes.utf8("v".repeat(256));
+    private static final int LARGE_VALUE_BYTES = 10_000;
+    private static final int LARGE_VALUES = 120;
     private static final long LEASE = 1;
     private static final long RETRY_MILLIS = 50;
 
@@ -76,6 +79,30 @@ record TrainingClient(URI url, int times) {
             calls.call("Lease/LeaseRevoke", message().varint(1, LEASE));
             calls.call("Maintenance/Status", message());
             calls.call("Cluster/MemberList", message());
+        }
+    }
+
+    /** Writes enough large values for each kind of long response. */
+    void largeValues() throws IOException {
+        var value = Bytes.wrap(new byte[LARGE_VALUE_BYTES]);
+        try (var calls = new GrpcCalls(connect())) {
+            for (int i = 0; i < LARGE_VALUES; i++) {
+                calls.call("KV/Put", keyed(i).bytes(2, value));
+            }
+            calls.call("KV/Range", allKeys().varint(3, LARGE_VALUES / 2));
+            for (var method : List.of("KV/Range", "KV/RangeStream")) {
+                calls.callToEnd(method, allKeys());
+            }
+            for (var method : List.of("Maintenance/HashKV", "Maintenance/Snapshot")) {
+                calls.callToEnd(method, message());
+            }
+        }
+    }
+
+    void addLearner(URI peerUrl) throws IOException {
+        try (var calls = new GrpcCalls(connect())) {
+            calls.call(
+                    "Cluster/MemberAdd", message().string(1, peerUrl.toString()).bool(2, true));
         }
     }
 

@@ -26,9 +26,9 @@ import org.slf4j.LoggerFactory;
  * A training run, from which the JDK learns what a member needs: members in an empty directory serve requests of each
  * common kind, and the process exits. {@code lib/archive.sh} starts it, and takes the cache that the JDK writes.
  *
- * <p>The first start waits for a short training run with a single member. The full training run also has clusters and
- * repeats the common requests, because the script finds the hot methods by their calls. It writes the
- * {@link EarlyClasses}.
+ * <p>The first start waits for a short training run with a single member. The full training run also has clusters and a
+ * snapshot transfer, and repeats the common requests, because the script finds the hot methods by their calls. It
+ * writes the {@link EarlyClasses}.
  *
  * <p>For {@code bin/kvorumctl}, the member only serves the training run of that command, in a child process.
  */
@@ -147,6 +147,9 @@ public final class TrainingRun implements LifecycleListener {
             var secure = restart(context, "https");
             secure.get();
             secure.http();
+            if (training) {
+                transfer(context);
+            }
         } catch (IOException | InterruptedException | RuntimeException e) {
             fail(e);
         }
@@ -197,6 +200,25 @@ public final class TrainingRun implements LifecycleListener {
             client(context, names.get(i), clientUrls.get(i)).putAndGet();
         }
         names.forEach(members(context)::withdraw);
+    }
+
+    /** Reads large values in bulk, and sends them to a new member in a snapshot. */
+    private void transfer(BundleContext context) throws IOException, InterruptedException {
+        var clientUrls = List.of(freeUrl("http"), freeUrl("http"));
+        var peerUrls = List.of(freeUrl("https"), freeUrl("https"));
+        var sender = flags("sender", clientUrls.get(0), peerUrls.get(0));
+        sender.put(Setting.SNAPSHOT_COUNT.flag(), "10");
+        sender.put(Setting.SNAPSHOT_CATCHUP_ENTRIES.flag(), "1");
+        members(context).define(sender);
+        var client = client(context, "sender", clientUrls.get(0));
+        client.largeValues();
+        client.addLearner(peerUrls.get(1));
+        var receiver = flags("receiver", clientUrls.get(1), peerUrls.get(1));
+        receiver.put(Setting.INITIAL_CLUSTER.flag(), "sender=" + peerUrls.get(0) + ",receiver=" + peerUrls.get(1));
+        receiver.put(Setting.INITIAL_CLUSTER_STATE.flag(), "existing");
+        members(context).define(receiver);
+        Readiness.await(context, "receiver");
+        List.of("receiver", "sender").forEach(members(context)::withdraw);
     }
 
     private TrainingClient restart(BundleContext context, String scheme) throws IOException, InterruptedException {
