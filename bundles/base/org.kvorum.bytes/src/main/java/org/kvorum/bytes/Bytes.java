@@ -48,7 +48,7 @@ public final class Bytes implements Comparable<Bytes> {
     /** Returns a copy of what remains in the buffer; the buffer's position does not move. */
     public static Bytes copyOf(ByteBuffer buffer) {
         var copy = new byte[buffer.remaining()];
-        buffer.duplicate().get(copy);
+        buffer.get(buffer.position(), copy);
         return wrap(copy);
     }
 

@@ -112,17 +112,6 @@ public final class WireWriter {
         return this;
     }
 
-    /**
-     * Leaves out the next bytes, and returns their position in {@link #backingArray()}, where the caller must write
-     * them after the last call of this writer.
-     */
-    public int gap(int bytes) {
-        ensure(bytes);
-        int start = length;
-        length += bytes;
-        return start;
-    }
-
     /** Appends a bare varint, with no tag. */
     public WireWriter rawVarint(long value) {
         if (array == COUNTING) {

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -120,6 +121,11 @@ final class LogFreeMember implements KvorumMember, MemberKeys {
             throw new UnsupportedOperationException(command.toString());
         }
         return respond(result);
+    }
+
+    @Override
+    public Executor readExecutor(RangeRequest request, Caller caller) {
+        return Runnable::run;
     }
 
     @Override

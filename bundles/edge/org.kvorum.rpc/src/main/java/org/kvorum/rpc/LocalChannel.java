@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc;
 
+import io.netty.buffer.ByteBuf;
 import java.net.SocketAddress;
 import java.util.ArrayDeque;
 import java.util.Map;
@@ -222,7 +223,7 @@ public final class LocalChannel implements RpcChannel, CallerChannels, AutoClose
         }
 
         @Override
-        public void part(Bytes content) {
+        public void part(ByteBuf content) {
             throw new UnsupportedOperationException("messages in the same process have one part");
         }
 

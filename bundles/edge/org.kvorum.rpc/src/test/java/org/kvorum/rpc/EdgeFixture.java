@@ -6,7 +6,9 @@ import io.grpc.netty.NettyChannelBuilder;
 import java.net.InetSocketAddress;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.concurrent.locks.LockSupport;
 import org.kvorum.http.EventLoops;
+import org.kvorum.http.call.ResponseBuffers;
 import org.kvorum.http.grpc.Mounts;
 import org.kvorum.rpc.endpoints.PageMounts;
 import org.kvorum.rpc.fake.FakeMember;
@@ -63,5 +65,9 @@ final class EdgeFixture implements AutoCloseable {
         channel.shutdownNow();
         edge.close();
         loops.close();
+        // Threads that produce responses may still be ending. The timeout of the test reports a leak.
+        while (ResponseBuffers.unreleased() != 0 && !Thread.currentThread().isInterrupted()) {
+            LockSupport.parkNanos(1_000_000);
+        }
     }
 }

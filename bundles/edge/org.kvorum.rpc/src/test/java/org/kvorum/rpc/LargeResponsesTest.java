@@ -14,20 +14,22 @@ import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse.BodyHandlers;
-import java.util.Iterator;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.client.rpc.MethodAccess;
 import org.kvorum.api.rpc.LargeMessage;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.RpcService;
+import org.kvorum.api.rpc.UnaryHandler;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
 import org.kvorum.proto.etcdserverpb.KVGrpc;
 import org.kvorum.proto.etcdserverpb.RangeRequest;
@@ -36,6 +38,7 @@ import org.kvorum.proto.etcdserverpb.RangeResponse;
 /** Long messages over real connections. They are produced only as fast as the client reads. */
 final class LargeResponsesTest {
     private static final int PAIR_BYTES = 100_000;
+    private static final String VALUE = "0123456789".repeat(PAIR_BYTES / 10);
     private static final long WAIT_SECONDS = 120;
 
     private final EdgeFixture fixture = new EdgeFixture();
@@ -55,7 +58,7 @@ final class LargeResponsesTest {
 
             assertThat(response.getKvsList())
                     .hasSize(pairs)
-                    .allMatch(pair -> pair.getValue().size() == PAIR_BYTES);
+                    .allMatch(pair -> pair.getValue().toStringUtf8().equals(VALUE));
             source.released.await();
         }
     }
@@ -115,6 +118,26 @@ final class LargeResponsesTest {
         source.released.await();
     }
 
+    /** Calls end in each state of their buffers. The fixture checks that all are released. */
+    @Test
+    void canceledCallsDoNotDisturbOthersOnTheirConnection() throws Exception {
+        mount((context, request, reply) -> reply.send(new Source((int) WireReader.findNumber(3, request))));
+        for (int round = 0; round < 30; round++) {
+            int pairs = round % 2 == 0 ? 8 : 30;
+            var request = RangeRequest.newBuilder().setLimit(pairs).build();
+            var calls = Stream.generate(
+                            () -> KVGrpc.newFutureStub(fixture.channel).range(request))
+                    .limit(6)
+                    .toList();
+            for (int i = 0; i < calls.size(); i += 2) {
+                assertThat(calls.get(i).get().getKvsList())
+                        .hasSize(pairs)
+                        .allMatch(pair -> pair.getValue().toStringUtf8().equals(VALUE));
+                calls.get(i + 1).cancel(true);
+            }
+        }
+    }
+
     @Test
     void aMessageBeyondTwoGigabytesIsRefused() {
         serve(30_000);
@@ -130,8 +153,12 @@ final class LargeResponsesTest {
     /** Answers ranges with the given number of pairs. */
     private Source serve(int pairs) {
         var source = new Source(pairs);
-        var method =
-                new RpcMethod.Unary("Range", MethodAccess.EVERYBODY, (context, request, reply) -> reply.send(source));
+        mount((context, request, reply) -> reply.send(source));
+        return source;
+    }
+
+    private void mount(UnaryHandler handler) {
+        var method = new RpcMethod.Unary("Range", MethodAccess.EVERYBODY, handler);
         // The last mounted service is used.
         fixture.mounts.mount(new RpcService() {
             @Override
@@ -144,12 +171,11 @@ final class LargeResponsesTest {
                 return List.of(method);
             }
         });
-        return source;
     }
 
     private static final class Source implements LargeMessage {
         private final Bytes pair = new WireWriter(PAIR_BYTES + 16)
-                .message(2, kv -> kv.bytes(5, Bytes.wrap(new byte[PAIR_BYTES])))
+                .message(2, kv -> kv.string(5, VALUE))
                 .toBytes();
         private final int pairs;
         private final AtomicLong produced = new AtomicLong();
@@ -180,16 +206,14 @@ final class LargeResponsesTest {
         }
 
         @Override
-        public Iterator<Bytes> parts() {
-            return IntStream.range(0, pairs)
-                    .mapToObj(number -> {
-                        if (number == failAt) {
-                            throw new IllegalStateException("the disk is gone");
-                        }
-                        produced.addAndGet(pair.length());
-                        return pair;
-                    })
-                    .iterator();
+        public void read(ByteBuffer target) {
+            while (pair.length() <= target.remaining() && produced.get() < length()) {
+                if (produced.get() / pair.length() == failAt) {
+                    throw new IllegalStateException("the disk is gone");
+                }
+                produced.addAndGet(pair.length());
+                target.put(pair.asByteBuffer());
+            }
         }
 
         @Override

@@ -12,7 +12,7 @@ interface PairReader {
     /** Returns the pairs of the rows, in their order. */
     default Bytes[] readAll(List<KeyState> rows) {
         var pairs = new Bytes[rows.size()];
-        read(rows, (index, pair) -> pairs[index] = pair.compact());
+        read(rows, (index, pair) -> pairs[index] = Bytes.copyOf(pair));
         return pairs;
     }
 }

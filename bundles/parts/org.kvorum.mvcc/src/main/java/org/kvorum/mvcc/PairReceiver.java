@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.mvcc;
 
-import org.kvorum.bytes.Bytes;
+import java.nio.ByteBuffer;
 
 /** Receives the encoded pairs of several rows, in any order. */
 interface PairReceiver {
@@ -11,5 +11,5 @@ interface PairReceiver {
      * @param index of its row
      * @param pair only valid during this call
      */
-    void accept(int index, Bytes pair);
+    void accept(int index, ByteBuffer pair);
 }

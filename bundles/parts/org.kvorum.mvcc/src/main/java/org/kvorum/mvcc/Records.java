@@ -134,7 +134,7 @@ final class Records {
 
     private void readWithoutValues(List<KeyState> rows, PairReceiver receiver) {
         for (int i = 0; i < rows.size(); i++) {
-            receiver.accept(i, readWithoutValue(rows.get(i)));
+            receiver.accept(i, readWithoutValue(rows.get(i)).asByteBuffer());
         }
     }
 
@@ -174,7 +174,7 @@ final class Records {
     private void read(List<KeyState> rows, PairReceiver receiver) {
         if (rows.size() <= FEW) {
             for (int i = 0; i < rows.size(); i++) {
-                receiver.accept(i, read(rows.get(i)));
+                receiver.accept(i, read(rows.get(i)).asByteBuffer());
             }
             return;
         }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.mvcc;
 
+import java.nio.ByteBuffer;
 import java.util.AbstractList;
 import java.util.Iterator;
 import java.util.List;
@@ -43,13 +44,13 @@ final class RowPairs extends AbstractList<Bytes> implements StoredPairs {
     }
 
     @Override
-    public void copyTo(int from, int to, byte[] target, int[] positions) {
+    public void copyTo(int from, int to, ByteBuffer target, int[] positions) {
         reader.read(rows.subList(from, to), (index, pair) -> {
-            if (pair.length() != lengths[from + index]) {
-                throw new IllegalStateException("a record has " + pair.length() + " bytes, but the index says "
+            if (pair.remaining() != lengths[from + index]) {
+                throw new IllegalStateException("a record has " + pair.remaining() + " bytes, but the index says "
                         + lengths[from + index] + ": restore the member from a snapshot");
             }
-            pair.copyTo(target, positions[index]);
+            target.put(positions[index], pair, pair.position(), pair.remaining());
         });
         if (to == rows.size()) {
             release();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.kvorum.mvcc.Bench.bytes;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -70,7 +71,7 @@ final class StoredPairsTest {
             }
             var target = new byte[end];
 
-            pairs.copyTo(from, to, target, positions);
+            pairs.copyTo(from, to, ByteBuffer.wrap(target), positions);
 
             for (int i = 0; i < positions.length; i++) {
                 var copy = Bytes.wrap(target, positions[i], pairs.length(from + i));

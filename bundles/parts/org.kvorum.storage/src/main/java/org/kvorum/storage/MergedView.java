@@ -65,7 +65,7 @@ final class MergedView implements StoreView {
                 indexes[stored.size()] = i;
                 stored.add(key);
             } else {
-                receiver.accept(i, BucketBuffer.isDeleted(buffered) ? null : buffered);
+                receiver.accept(i, BucketBuffer.isDeleted(buffered) ? null : buffered.asByteBuffer());
             }
         }
         state.engine().view().getAll(bucket, stored, (index, value) -> receiver.accept(indexes[index], value));

@@ -8,6 +8,7 @@ import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.snapshot.SnapshotContent;
 import org.kvorum.api.storage.Bucket;
+import org.kvorum.api.storage.BucketSize;
 import org.kvorum.api.storage.CorruptStoreException;
 import org.kvorum.api.storage.DatabaseSize;
 import org.kvorum.api.storage.ScrubResult;
@@ -74,6 +75,11 @@ final class ReportingStore implements Store {
     @Override
     public Optional<DatabaseSize> databaseSize() {
         return store.databaseSize();
+    }
+
+    @Override
+    public Optional<BucketSize> keysSize() {
+        return store.keysSize();
     }
 
     @Override

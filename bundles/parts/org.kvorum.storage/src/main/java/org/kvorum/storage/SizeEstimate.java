@@ -5,10 +5,12 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.Bucket;
+import org.kvorum.api.storage.BucketSize;
 import org.kvorum.api.storage.CorruptStoreException;
 import org.kvorum.api.storage.Store;
 import org.kvorum.api.storage.StoreView;
@@ -98,7 +100,10 @@ final class SizeEstimate {
         }
         boolean counted = !current || !(shared || store.isComplete());
         if (counted) {
-            Bucket.all().forEach(bucket -> accounts.count(bucket, view, binding));
+            for (var bucket : Bucket.all()) {
+                var known = bucket.equals(Bucket.KEY) ? store.keysSize() : Optional.<BucketSize>empty();
+                accounts.count(bucket, known.orElseGet(() -> measure(bucket, view)), view, binding);
+            }
         }
         accounts.exact = binding || (counted && !shared);
         var stamp = view.get(BUCKET, STAMP);
@@ -229,25 +234,33 @@ final class SizeEstimate {
         }
     }
 
-    private void count(Bucket bucket, StoreView view, boolean binding) {
-        var account = new Account(bucket);
-        try (var cursor = view.cursor(bucket, Bytes.EMPTY, Bytes.EMPTY)) {
+    private static BucketSize measure(Bucket bucket, StoreView view) {
+        long records = 0;
+        long bytes = 0;
+        var lastKey = Bytes.EMPTY;
+        try (var cursor = view.scan(bucket, Bytes.EMPTY, Bytes.EMPTY)) {
             while (cursor.next()) {
-                if (AppliedPosition.owns(bucket, cursor.key())) {
-                    continue;
+                if (!AppliedPosition.owns(bucket, cursor.key())) {
+                    lastKey = Bytes.wrap(cursor.key().toByteArray());
+                    records++;
+                    bytes += lastKey.length() + cursor.value().length();
                 }
-                account.lastKey = cursor.key();
-                account.bytes +=
-                        recordBytes(cursor.key().length(), cursor.value().length());
             }
         }
+        return new BucketSize(records, bytes, lastKey);
+    }
+
+    private void count(Bucket bucket, BucketSize size, StoreView view, boolean binding) {
+        var account = new Account(bucket);
+        account.bytes = size.records() * ELEMENT_HEADER + size.bytes();
+        account.lastKey = size.records() == 0 ? null : size.lastKey();
         var known = accounts.get(bucket);
         long written = known == null ? 0 : known.bytes;
         if (binding && written != account.bytes) {
             throw new CorruptStoreException("the bucket " + bucket.name() + " of the store has " + account.bytes
                     + " bytes of records, but " + written + " were written");
         }
-        account.lastKey = account.lastKey == null ? null : account.lastKey.compact();
+
         boolean outdated = view.get(BUCKET, Bytes.utf8(bucket.name())) != null;
         if (account.lastKey != null || outdated) {
             accounts.put(bucket, account);

@@ -243,7 +243,7 @@ final class BackendModelTest {
                 var found = new HashMap<Bytes, Bytes>();
                 view.getAll(bucket, keys, (index, value) -> {
                     if (value != null) {
-                        found.put(keys.get(index), value.compact());
+                        found.put(keys.get(index), Bytes.copyOf(value));
                     }
                 });
                 assertThat(found)

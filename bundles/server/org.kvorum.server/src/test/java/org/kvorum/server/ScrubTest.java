@@ -27,6 +27,7 @@ import org.kvorum.api.snapshot.BatchConsumer;
 import org.kvorum.api.snapshot.SnapshotContent;
 import org.kvorum.api.snapshot.SnapshotFormat;
 import org.kvorum.api.storage.Bucket;
+import org.kvorum.api.storage.Hints;
 import org.kvorum.api.storage.Store;
 import org.kvorum.api.storage.StoreView;
 import org.kvorum.api.telemetry.Sample;
@@ -124,8 +125,8 @@ class ScrubTest {
     /** Flips a bit in the first file that arrives. */
     private record CorruptingFormat(SnapshotFormat format, AtomicInteger files) implements SnapshotFormat {
         @Override
-        public Store open(Disk disk, Path file, long cacheBytesMax) throws IOException {
-            return format.open(disk, file, cacheBytesMax);
+        public Store open(Disk disk, Path file, long cacheBytesMax, Hints hints) throws IOException {
+            return format.open(disk, file, cacheBytesMax, hints);
         }
 
         @Override

@@ -22,11 +22,18 @@ final class CodeRulesTest {
 
     /** The classes that may have one, and why. */
     private static final Map<String, String> WITH_MUTABLE_STATICS = Map.of(
-            "Setting", "its table is filled only while the class is initialized",
-            "ApiMethod", "its table is filled only while the class is initialized",
-            "SystemEnvironment", "a process has one heap",
-            "FreePorts", "the servers of a process must not get the same port",
-            "BboltView", "a scratch buffer for each thread");
+            "Setting",
+            "its table is filled only while the class is initialized",
+            "ApiMethod",
+            "its table is filled only while the class is initialized",
+            "SystemEnvironment",
+            "a process has one heap",
+            "FreePorts",
+            "the servers of a process must not get the same port",
+            "PageBuffer",
+            "a pool of scratch buffers",
+            "ResponseBuffers",
+            "counts leaks for the tests");
 
     private static final Pattern UNWRAPPING = Pattern.compile("instanceof (Completion|Execution)Exception");
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.api.kv;
 
+import java.nio.ByteBuffer;
 import java.util.List;
 import org.kvorum.bytes.Bytes;
 import org.osgi.annotation.versioning.ProviderType;
@@ -21,14 +22,14 @@ public interface StoredPairs extends List<Bytes> {
     int length(int index);
 
     /**
-     * Copies successive pairs into an array. This is faster than the iteration, because no pair needs memory of its
-     * own. Like the iteration, do it once for each pair, in ascending order.
+     * Copies successive pairs into a buffer, whose position does not move. This is faster than the iteration, because
+     * no pair needs memory of its own. Like the iteration, do it once for each pair, in ascending order.
      *
      * @param from the index of the first pair
      * @param to the index after the last pair
-     * @param positions the position in the array for each of these pairs
+     * @param positions the index in the buffer for each of these pairs
      */
-    void copyTo(int from, int to, byte[] target, int[] positions);
+    void copyTo(int from, int to, ByteBuffer target, int[] positions);
 
     /** Allows compactions to delete the pairs. Thread-safe and idempotent. */
     void release();

@@ -2,6 +2,7 @@
 package org.kvorum.api.member;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.client.ErrorCode;
@@ -24,6 +25,9 @@ import org.osgi.annotation.versioning.ProviderType;
 public interface MemberKeys {
     /** Reads keys, linearizably unless the request is serializable. Completes immediately if that is safe and cheap. */
     CompletableFuture<RangeResult> range(RangeRequest request, Caller caller);
+
+    /** Returns the threads that may block to read the pairs of a {@link #range}. The reads of all users take turns. */
+    Executor readExecutor(RangeRequest request, Caller caller);
 
     /** Runs a transaction: locally if it only reads, otherwise through the log. */
     CompletableFuture<WriteResult> txn(TxnRequest request, Caller caller);

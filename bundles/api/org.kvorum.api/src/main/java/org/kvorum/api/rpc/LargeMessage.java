@@ -1,9 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.api.rpc;
 
-import java.util.Iterator;
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.kvorum.api.client.rpc.ResponseStream;
 import org.kvorum.bytes.Bytes;
 import org.osgi.annotation.versioning.ConsumerType;
+import org.osgi.annotation.versioning.ProviderType;
 
 /** An encoded message that is too large to hold in memory: its parts are produced while it is sent. */
 @ConsumerType
@@ -11,7 +14,7 @@ public interface LargeMessage {
     /** Returns the total length of the parts in bytes. */
     long length();
 
-    /** Returns the approximate length of the longest part in bytes. */
+    /** Returns the length in bytes of the longest part, which {@link #read} cannot split. */
     long partBytesMax();
 
     /** Returns approximately how much memory the message uses until it is released. */
@@ -19,23 +22,46 @@ public interface LargeMessage {
         return 0;
     }
 
-    /** Returns the parts in their order. Called once, on a thread that may block. */
-    Iterator<Bytes> parts();
+    /**
+     * Appends the next parts to the buffer, as many as fit. May block. One thread at a time.
+     *
+     * @param target with space for {@link #partBytesMax}, or for the rest of the message. It is only lent for this call
+     */
+    void read(ByteBuffer target);
 
-    /** Called when the message is not read any more, sent or not. Thread-safe. */
+    /** Called when the message is not read any more, sent or not. Thread-safe and idempotent. */
     void release();
+
+    /** A stream that can read messages directly into its own buffers. */
+    @ProviderType
+    interface Receiver {
+        /** See {@link LargeMessage#send}. */
+        void send(List<? extends LargeMessage> messages);
+    }
+
+    /**
+     * Reads messages on the caller's thread, releases them, and sends them together. If reading throws an exception,
+     * the caller must end the stream.
+     */
+    static void send(List<? extends LargeMessage> messages, ResponseStream stream) {
+        try {
+            if (stream instanceof Receiver receiver) {
+                receiver.send(messages);
+            } else {
+                messages.forEach(message -> stream.send(message.gather()));
+            }
+        } finally {
+            messages.forEach(LargeMessage::release);
+        }
+    }
 
     /** Returns the whole message as one array, and releases it. */
     default Bytes gather() {
         try {
-            var whole = new byte[Math.toIntExact(length())];
-            int at = 0;
-            for (var parts = parts(); parts.hasNext(); ) {
-                var part = parts.next();
-                part.copyTo(whole, at);
-                at += part.length();
-            }
-            return Bytes.wrap(whole);
+            var whole = ByteBuffer.allocate(Math.toIntExact(length()));
+            read(whole);
+            assert !whole.hasRemaining();
+            return Bytes.wrap(whole.array());
         } finally {
             release();
         }

@@ -7,6 +7,8 @@ import java.util.List;
 import java.util.Map;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.storage.Bucket;
+import org.kvorum.api.storage.Hints;
+import org.kvorum.api.storage.StorageEngine;
 import org.kvorum.api.storage.Store;
 import org.kvorum.api.storage.StoreView;
 import org.kvorum.bytes.Bytes;
@@ -40,8 +42,9 @@ public interface SnapshotFormat {
      * @param sizeBytes the size of the snapshot in it, without data after that
      * @param buckets all its buckets, also the empty ones, in byte order of their names
      * @param meta the records of {@link Bucket#META}
+     * @param findings for {@link StorageEngine#adopt}, which then need not read the file again
      */
-    record Outline(long sizeBytes, List<Bucket> buckets, Map<Bytes, Bytes> meta) {
+    record Outline(long sizeBytes, List<Bucket> buckets, Map<Bytes, Bytes> meta, StorageEngine.Findings findings) {
         public Outline {
             meta = Map.copyOf(meta);
             buckets = List.copyOf(buckets);
@@ -65,8 +68,9 @@ public interface SnapshotFormat {
      * Checks a file, locks it, and opens it as a store that changes it in place. The store never syncs the file.
      *
      * @param cacheBytesMax the maximum memory for its cache
+     * @param hints where the store saves what lets a member open the file faster
      * @throws SnapshotException if the file is corrupt or has another format
      * @throws IOException if it is missing or locked, or cannot be read
      */
-    Store open(Disk disk, Path file, long cacheBytesMax) throws IOException;
+    Store open(Disk disk, Path file, long cacheBytesMax, Hints hints) throws IOException;
 }

@@ -3,6 +3,7 @@ package org.kvorum.api.storage;
 
 import java.nio.file.Path;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Disk;
 import org.osgi.annotation.versioning.ConsumerType;
 
@@ -47,11 +48,20 @@ public interface StorageEngine {
      * Checks a database file of etcd completely, and opens it in place as a store. Only an engine that keeps its store
      * in such a file can do that; the default returns empty, and the member then copies the records into a new store.
      *
+     * @param findings of an earlier check of this file, which may replace that of this call; {@code null} if there was
+     *     none
      * @param options its directory is the one into which the caller moves the file, while the store is open
      * @throws CorruptStoreException if the file is corrupt
      * @throws StorageException if it cannot be opened
      */
-    default Optional<Store> adopt(Path database, StoreOptions options) {
+    default Optional<Store> adopt(Path database, @Nullable Findings findings, StoreOptions options) {
         return Optional.empty();
     }
+
+    /**
+     * What a check has learned about a database file, such as the checksums of its pages. Only the engine of that
+     * format can use it, and only once.
+     */
+    @ConsumerType
+    interface Findings {}
 }

@@ -46,6 +46,13 @@ public interface Store extends AutoCloseable {
     }
 
     /**
+     * Returns the size of {@link Bucket#KEY} if the engine knows it without reading the records. Called by the writer.
+     */
+    default Optional<BucketSize> keysSize() {
+        return Optional.empty();
+    }
+
+    /**
      * Returns whether the space of deleted records returns to the disk without {@link #reclaim}. Quota and status then
      * count only the records that exist.
      */

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.api.storage;
 
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +27,8 @@ public interface StoreView extends AutoCloseable {
      */
     default void getAll(Bucket bucket, List<Bytes> keys, ValueReceiver receiver) {
         for (int i = 0; i < keys.size(); i++) {
-            receiver.accept(i, get(bucket, keys.get(i)));
+            var value = get(bucket, keys.get(i));
+            receiver.accept(i, value == null ? null : value.asByteBuffer());
         }
     }
 
@@ -37,10 +39,10 @@ public interface StoreView extends AutoCloseable {
          * Receives the value of one key.
          *
          * @param index of the key in the list
-         * @param value {@code null} if the key does not exist. Only valid during this call, because the engine may use
-         *     the same memory for the next one.
+         * @param value the remaining bytes, which must not be changed; {@code null} if the key does not exist. Only
+         *     valid during this call, because the engine may use the same memory for the next one.
          */
-        void accept(int index, @Nullable Bytes value);
+        void accept(int index, @Nullable ByteBuffer value);
     }
 
     /**

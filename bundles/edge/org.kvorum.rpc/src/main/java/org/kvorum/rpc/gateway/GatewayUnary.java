@@ -13,9 +13,9 @@ import org.kvorum.api.rpc.LargeMessage;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.UnaryReply;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.http.grpc.Backpressure;
 import org.kvorum.http.grpc.LargeMessageSender;
 import org.kvorum.http.grpc.MountedMethod;
-import org.kvorum.http.grpc.PacedOutput;
 import org.kvorum.http.web.HttpBody;
 import org.kvorum.http.web.HttpExchange;
 
@@ -24,8 +24,8 @@ final class GatewayUnary extends GatewayCall implements UnaryReply, LargeMessage
     private final RpcMethod.Unary method;
     private final HttpBody body;
 
-    /** The output of a streamed response; {@code null} if it is sent in one piece. */
-    private volatile @Nullable PacedOutput paced;
+    /** The backpressure of a streamed response; {@code null} if it is sent in one piece. */
+    private volatile @Nullable Backpressure paced;
 
     /** A deadline may expire before the handler responds. */
     private final AtomicBoolean answered = new AtomicBoolean();
@@ -155,9 +155,10 @@ final class GatewayUnary extends GatewayCall implements UnaryReply, LargeMessage
         exchange.header("Grpc-Metadata-Content-Type", "application/grpc");
         exchange.begin(200, "application/json");
         try {
-            var out = gateway.largeResponses.output(exchange::part, exchange::isReady, this);
-            paced = out;
-            var input = CodedInputStream.newInstance(new PartsInput(response.parts()));
+            var backpressure = gateway.largeResponses.backpressure(exchange::isReady, this);
+            paced = backpressure;
+            var out = new PacedOutput(backpressure, exchange::part);
+            var input = CodedInputStream.newInstance(new PartsInput(response));
             new JsonStream(input, out).write(descriptor.getOutputType());
             out.flush();
             exchange.end();

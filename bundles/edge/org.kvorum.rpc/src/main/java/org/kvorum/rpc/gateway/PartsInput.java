@@ -2,16 +2,22 @@
 package org.kvorum.rpc.gateway;
 
 import java.io.InputStream;
-import java.util.Iterator;
-import org.kvorum.bytes.Bytes;
+import java.nio.ByteBuffer;
+import org.kvorum.api.rpc.LargeMessage;
 
 /** Reads the parts of a long message as one stream. */
 final class PartsInput extends InputStream {
-    private final Iterator<Bytes> parts;
-    private Bytes part = Bytes.EMPTY;
+    private static final int PIECE_BYTES = 256 * 1024;
 
-    PartsInput(Iterator<Bytes> parts) {
-        this.parts = parts;
+    private final LargeMessage message;
+    private final ByteBuffer piece;
+    private long remaining;
+
+    PartsInput(LargeMessage message) {
+        this.message = message;
+        this.remaining = message.length();
+        this.piece = ByteBuffer.allocate((int) Math.min(remaining, Math.max(PIECE_BYTES, message.partBytesMax())))
+                .flip();
     }
 
     @Override
@@ -22,15 +28,15 @@ final class PartsInput extends InputStream {
 
     @Override
     public int read(byte[] target, int offset, int length) {
-        while (part.isEmpty()) {
-            if (!parts.hasNext()) {
+        if (!piece.hasRemaining()) {
+            if (remaining == 0) {
                 return -1;
             }
-            part = parts.next();
+            message.read(piece.clear());
+            remaining -= piece.flip().remaining();
         }
-        int count = Math.min(length, part.length());
-        System.arraycopy(part.backingArray(), part.backingOffset(), target, offset, count);
-        part = part.slice(count, part.length());
+        int count = Math.min(length, piece.remaining());
+        piece.get(target, offset, count);
         return count;
     }
 }

@@ -6,6 +6,7 @@ import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.kv.StoredPairs;
 import org.kvorum.api.kv.TxnOpResult;
 import org.kvorum.api.kv.WriteResult;
+import org.kvorum.api.rpc.LargeMessage;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireWriter;
 
@@ -27,21 +28,21 @@ final class KvResponses {
     }
 
     /** Returns a chunk of a stream that is not the last one. It contains only pairs. */
-    static Bytes chunk(List<Bytes> pairs) {
+    static LargeMessage chunk(List<Bytes> pairs) {
         return chunk(new WireWriter(0), pairs, false, 0);
     }
 
     /** Returns the chunk that ends a stream. */
-    Bytes lastChunk(long revision, List<Bytes> pairs, boolean more, long count) {
+    LargeMessage lastChunk(long revision, List<Bytes> pairs, boolean more, long count) {
         return chunk(headers.begin(revision, 0), pairs, more, count);
     }
 
-    private static Bytes chunk(WireWriter header, List<Bytes> pairs, boolean more, long count) {
+    private static LargeMessage chunk(WireWriter header, List<Bytes> pairs, boolean more, long count) {
         var range = new PairsMessage()
                 .fields(header)
                 .pairs(2, pairs)
                 .fields(new WireWriter(TAIL).bool(3, more).varint(4, count));
-        return new PairsMessage().message(1, range).gather();
+        return new PairsMessage().message(1, range);
     }
 
     Bytes put(long revision, WriteResult.Put put) {

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc.service;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Iterator;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
 import org.kvorum.api.kv.StoredPairs;
 import org.kvorum.api.rpc.LargeMessage;
 import org.kvorum.bytes.Bytes;
@@ -17,12 +16,14 @@ import org.kvorum.bytes.WireWriter;
 final class PairsMessage implements LargeMessage {
     private static final int TAG_AND_LENGTH = 12;
 
-    /** The size of the pieces in which pairs are read; a piece ends with the pair that reaches it. */
-    private static final int PIECE_BYTES = 256 * 1024;
-
     private final List<Segment> segments = new ArrayList<>();
     private long length;
     private long partBytesMax;
+
+    /** The segment that {@link #read} continues with, and the pair in it. */
+    private int nextSegment;
+
+    private int nextPair;
 
     /** A part of the message: either bytes, or a repeated field with pairs. */
     private sealed interface Segment {
@@ -35,19 +36,30 @@ final class PairsMessage implements LargeMessage {
                 return 1 + WireWriter.varintSize(length) + length;
             }
 
-            /**
-             * Appends successive pairs. The writer must have space for all that follows, because its array must not be
-             * replaced.
-             */
-            void write(int from, int to, WireWriter out) {
+            /** Appends the pairs from an index on, as many as fit. Returns the index of the next one. */
+            int read(int from, ByteBuffer target) {
+                int to = from;
+                for (int space = target.remaining(); to < pairs.size() && (space -= size(to)) >= 0; ) {
+                    to++;
+                }
                 var positions = new int[to - from];
+                int at = target.position();
                 for (int i = from; i < to; i++) {
                     int length = pairs.length(i);
-                    positions[i - from] = out.rawVarint((long) field << 3 | 2)
-                            .rawVarint(length)
-                            .gap(length);
+                    target.put(at++, (byte) (field << 3 | 2));
+                    int rest = length;
+                    for (; rest >= 0x80; rest >>>= 7) {
+                        target.put(at++, (byte) (rest | 0x80));
+                    }
+                    target.put(at++, (byte) rest);
+                    positions[i - from] = at;
+                    at += length;
                 }
-                pairs.copyTo(from, to, out.backingArray(), positions);
+                if (from < to) {
+                    pairs.copyTo(from, to, target, positions);
+                }
+                target.position(at);
+                return to;
             }
         }
     }
@@ -115,28 +127,20 @@ final class PairsMessage implements LargeMessage {
     }
 
     @Override
-    public Iterator<Bytes> parts() {
-        return new Parts();
-    }
-
-    /**
-     * Returns the whole message. Faster than to collect its parts, because all pairs are read in one pass, directly
-     * into the buffer.
-     */
-    @Override
-    public Bytes gather() {
-        try {
-            var whole = new WireWriter(Math.toIntExact(length + WireWriter.VARINT_BYTES_MAX));
-            for (var segment : segments) {
-                if (segment instanceof Segment.Pairs stored) {
-                    stored.write(0, stored.pairs().size(), whole);
-                } else {
-                    whole.raw(((Segment.Whole) segment).bytes());
+    public void read(ByteBuffer target) {
+        for (; nextSegment < segments.size(); nextSegment++, nextPair = 0) {
+            if (segments.get(nextSegment) instanceof Segment.Pairs stored) {
+                nextPair = stored.read(nextPair, target);
+                if (nextPair < stored.pairs().size()) {
+                    return;
                 }
+            } else {
+                var bytes = ((Segment.Whole) segments.get(nextSegment)).bytes();
+                if (target.remaining() < bytes.length()) {
+                    return;
+                }
+                target.put(bytes.backingArray(), bytes.backingOffset(), bytes.length());
             }
-            return whole.toBytes();
-        } finally {
-            release();
         }
     }
 
@@ -146,46 +150,6 @@ final class PairsMessage implements LargeMessage {
             if (segment instanceof Segment.Pairs stored) {
                 stored.pairs().release();
             }
-        }
-    }
-
-    /** Returns the parts: bytes between the pairs, and pieces with many pairs each. */
-    private final class Parts implements Iterator<Bytes> {
-        private final Iterator<Segment> rest = segments.iterator();
-        private Segment.@Nullable Pairs current;
-        private int nextPair;
-
-        @Override
-        public boolean hasNext() {
-            return current != null || rest.hasNext();
-        }
-
-        @Override
-        public Bytes next() {
-            if (current != null) {
-                return piece(current);
-            }
-            var segment = rest.next();
-            if (segment instanceof Segment.Pairs stored) {
-                current = stored.pairs().isEmpty() ? null : stored;
-                nextPair = 0;
-                return Bytes.EMPTY;
-            }
-            return ((Segment.Whole) segment).bytes();
-        }
-
-        private Bytes piece(Segment.Pairs stored) {
-            int from = nextPair;
-            int bytes = 0;
-            while (nextPair < stored.pairs().size() && bytes < PIECE_BYTES) {
-                bytes += stored.size(nextPair++);
-            }
-            if (nextPair == stored.pairs().size()) {
-                current = null;
-            }
-            var piece = new WireWriter(bytes + WireWriter.VARINT_BYTES_MAX);
-            stored.write(from, nextPair, piece);
-            return piece.toBytes();
         }
     }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc.service;
 
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.StatusCode;
@@ -12,6 +13,7 @@ import org.kvorum.api.env.FailPoints;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.member.AdmissionRequest;
 import org.kvorum.api.member.KvorumMember;
+import org.kvorum.api.rpc.LargeMessage;
 import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.KeyValue;
@@ -107,7 +109,10 @@ final class RangeStream implements RequestStream {
     }
 
     private void take(RangeRequest request, CompletableFuture<RangeResult> result) {
-        var unused = result.thenAccept(read -> chunk(request, KvService.rows(read)))
+        // The result may be complete already, and the event loop must not read the values.
+        var unused = result.thenAcceptAsync(
+                        read -> chunk(request, KvService.rows(read)),
+                        member.keys().readExecutor(request, context.caller()))
                 .whenComplete(UnexpectedErrors.logged((sent, failure) -> {
                     if (failure != null) {
                         out.fail(RpcException.of(failure));
@@ -124,19 +129,21 @@ final class RangeStream implements RequestStream {
         sent += rows.kvs().size();
         boolean limitReached = request.limit() > 0 && sent >= request.limit();
         if (!rows.more() || limitReached) {
-            out.send(responses.lastChunk(revision, rows.kvs(), rows.more(), before + rows.count()));
+            LargeMessage.send(
+                    List.of(responses.lastChunk(revision, rows.kvs(), rows.more(), before + rows.count())), out);
             out.complete();
             return;
         }
+        // Read this first: sending releases the pairs, and a compaction may then delete them.
+        var last = KeyValue.decode(rows.kvs().get(rows.kvs().size() - 1)).key();
         var message = KvResponses.chunk(rows.kvs());
-        out.send(message);
+        LargeMessage.send(List.of(message), out);
         if (message.length() < chunkBytes / 2) {
             chunkKeys *= 2;
         } else if (message.length() > chunkBytes * 2) {
             chunkKeys = Math.max(1, chunkKeys / 2);
         }
         chunkKeys = limited(request, chunkKeys);
-        var last = KeyValue.decode(rows.kvs().get(rows.kvs().size() - 1)).key();
         long pinned = request.revision() > 0 ? request.revision() : revision;
         var next = part(request, last.concat(ZERO), pinned, true);
         whenReady(() -> take(request, member.keys().range(next, context.caller())));

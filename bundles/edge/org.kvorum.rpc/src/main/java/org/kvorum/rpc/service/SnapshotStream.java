@@ -4,12 +4,14 @@ package org.kvorum.rpc.service;
 import java.nio.ByteBuffer;
 import java.security.MessageDigest;
 import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.rpc.RequestStream;
 import org.kvorum.api.client.rpc.ResponseStream;
 import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.api.member.KvorumMember;
+import org.kvorum.api.rpc.LargeMessage;
 import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.snapshot.SnapshotContent;
 import org.kvorum.bytes.Bytes;
@@ -34,7 +36,7 @@ final class SnapshotStream implements RequestStream {
     /** The most pieces of a run, so that other tasks of the same loop do not wait too long. */
     private static final int RUN_PIECES = 8;
 
-    private static final int MESSAGE_OVERHEAD_BYTES = 64;
+    private static final int FIELD_BYTES = 32;
 
     private final KvorumMember member;
     private final RpcContext context;
@@ -143,7 +145,7 @@ final class SnapshotStream implements RequestStream {
         }
         if (finished) {
             finish();
-            out.send(message(digest.getDigestLength(), blob -> blob.put(digest.digest())));
+            LargeMessage.send(List.of(new Chunk(digest.getDigestLength(), blob -> blob.put(digest.digest()))), out);
             out.complete();
             return;
         }
@@ -166,20 +168,20 @@ final class SnapshotStream implements RequestStream {
             if (isOver() || !out.isReady()) {
                 return false;
             }
-            var messages = new ArrayList<Bytes>();
+            var messages = new ArrayList<Chunk>();
             while (messages.size() < PIECE_CHUNKS && 0 < remainingBytes) {
                 messages.add(nextChunk(source));
             }
-            messages.forEach(out::send);
+            LargeMessage.send(messages, out);
         }
         return remainingBytes == 0;
     }
 
-    /** Reads the next chunk directly into its message. */
-    private Bytes nextChunk(SnapshotContent source) {
+    /** Returns the next chunk, which is read directly into the buffer of the transport. */
+    private Chunk nextChunk(SnapshotContent source) {
         int length = (int) Math.min(CHUNK_BYTES, remainingBytes);
         remainingBytes -= length;
-        return message(length, blob -> {
+        return new Chunk(length, blob -> {
             var target = blob.duplicate();
             while (target.hasRemaining()) {
                 if (source.read(target) < 0) {
@@ -190,14 +192,44 @@ final class SnapshotStream implements RequestStream {
         });
     }
 
-    private Bytes message(int length, Consumer<ByteBuffer> blob) {
-        var message = new WireWriter(length + version.length() + MESSAGE_OVERHEAD_BYTES);
-        int start = message.varint(SnapshotResponse.REMAINING_BYTES_FIELD_NUMBER, remainingBytes)
-                .beginMessage(SnapshotResponse.BLOB_FIELD_NUMBER, length)
-                .gap(length);
-        message.string(SnapshotResponse.VERSION_FIELD_NUMBER, version);
-        blob.accept(ByteBuffer.wrap(message.backingArray(), start, length));
-        return message.toBytesInPlace();
+    /** A response. */
+    private final class Chunk implements LargeMessage {
+        private final Bytes head;
+        private final int blobBytes;
+        private final Consumer<ByteBuffer> blob;
+        private final Bytes tail = new WireWriter(FIELD_BYTES)
+                .string(SnapshotResponse.VERSION_FIELD_NUMBER, version)
+                .toBytesInPlace();
+
+        /** @param blob fills the space for the blob */
+        Chunk(int blobBytes, Consumer<ByteBuffer> blob) {
+            this.head = new WireWriter(FIELD_BYTES)
+                    .varint(SnapshotResponse.REMAINING_BYTES_FIELD_NUMBER, remainingBytes)
+                    .beginMessage(SnapshotResponse.BLOB_FIELD_NUMBER, blobBytes)
+                    .toBytesInPlace();
+            this.blobBytes = blobBytes;
+            this.blob = blob;
+        }
+
+        @Override
+        public long length() {
+            return (long) head.length() + blobBytes + tail.length();
+        }
+
+        @Override
+        public long partBytesMax() {
+            return length();
+        }
+
+        @Override
+        public void read(ByteBuffer target) {
+            target.put(head.asByteBuffer());
+            blob.accept(target.slice(target.position(), blobBytes));
+            target.position(target.position() + blobBytes).put(tail.asByteBuffer());
+        }
+
+        @Override
+        public void release() {}
     }
 
     private synchronized boolean isOver() {

@@ -146,6 +146,11 @@ public final class FakeMember
     }
 
     @Override
+    public Executor readExecutor(RangeRequest request, Caller caller) {
+        return Runnable::run;
+    }
+
+    @Override
     public CompletableFuture<Void> joined() {
         return joined;
     }

@@ -64,16 +64,16 @@ public final class BboltEngine implements StorageEngine {
 
     @Override
     public Store open(StoreOptions options) {
-        return openFile(options.directory().resolve(FILE), options);
+        return openFile(options.directory().resolve(FILE), null, options);
     }
 
     @Override
-    public Optional<Store> adopt(Path database, StoreOptions options) {
-        return Optional.of(openFile(database, options));
+    public Optional<Store> adopt(Path database, @Nullable Findings findings, StoreOptions options) {
+        return Optional.of(openFile(database, findings instanceof CheckedFile checked ? checked : null, options));
     }
 
     /** Opens the file of the directory, which is created if it is missing, or a file that will replace it. */
-    private Store openFile(Path file, StoreOptions options) {
+    private Store openFile(Path file, @Nullable CheckedFile checked, StoreOptions options) {
         if (disk == null) {
             throw new IllegalStateException("the engine " + ENGINE + " has no disk: call on(disk) before open");
         }
@@ -82,7 +82,7 @@ public final class BboltEngine implements StorageEngine {
             if (file.equals(place)) {
                 create(disk, options.directory());
             }
-            return openLocked(disk, file, place, options);
+            return openLocked(disk, file, place, checked, options);
         } catch (DiskLockedException e) {
             throw new StorageException(
                     "cannot open the database " + file
@@ -109,13 +109,14 @@ public final class BboltEngine implements StorageEngine {
      *
      * @param place the name of the file in messages
      */
-    static Store openLocked(Disk disk, Path path, Path place, StoreOptions options) throws IOException {
+    static Store openLocked(Disk disk, Path path, Path place, @Nullable CheckedFile checked, StoreOptions options)
+            throws IOException {
         var lock = disk.lock(path);
         @Nullable DiskFile file = null;
         @Nullable Store store = null;
         try {
             file = disk.openForWriting(path);
-            store = BboltStore.open(file, place, lock, options);
+            store = BboltStore.open(file, place, lock, checked, options);
             return store;
         } finally {
             if (store == null) {

@@ -14,6 +14,7 @@ import org.kvorum.api.snapshot.BatchConsumer;
 import org.kvorum.api.snapshot.SnapshotContent;
 import org.kvorum.api.snapshot.SnapshotFormat;
 import org.kvorum.api.storage.Bucket;
+import org.kvorum.api.storage.Hints;
 import org.kvorum.api.storage.Store;
 import org.kvorum.api.storage.StoreOptions;
 import org.kvorum.api.storage.StoreView;
@@ -41,9 +42,8 @@ public final class BboltFormat implements SnapshotFormat {
         try (var source = disk.openForReading(file)) {
             var pages = PageFile.open(source, file);
             pages.checkBothMetaPages();
-            var reader = new TreeReader(pages, null);
-            reader.read();
-            return new Outline(pages.meta().end() * pages.meta().pageSize(), reader.buckets(), meta(pages));
+            var checked = new TreeReader(pages, null).read();
+            return new Outline(pages.meta().end() * pages.meta().pageSize(), checked.buckets(), meta(pages), checked);
         }
     }
 
@@ -69,10 +69,11 @@ public final class BboltFormat implements SnapshotFormat {
     }
 
     @Override
-    public Store open(Disk disk, Path file, long cacheBytesMax) throws IOException {
+    public Store open(Disk disk, Path file, long cacheBytesMax, Hints hints) throws IOException {
         if (!disk.exists(file)) {
             throw new NoSuchFileException(file.toString());
         }
-        return BboltEngine.openLocked(disk, file, file, new StoreOptions(file, cacheBytesMax, false));
+        return BboltEngine.openLocked(
+                disk, file, file, null, new StoreOptions(file, cacheBytesMax, false, hints.unread()));
     }
 }

@@ -12,6 +12,7 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.DiskFile;
 import org.kvorum.api.snapshot.SnapshotException;
 import org.kvorum.api.storage.Bucket;
+import org.kvorum.api.storage.BucketSize;
 import org.kvorum.api.storage.CorruptStoreException;
 import org.kvorum.api.storage.DatabaseSize;
 import org.kvorum.api.storage.Hints;
@@ -71,6 +72,9 @@ final class BboltStore implements Store {
 
     private boolean failed;
 
+    /** Known until the bucket changes. */
+    private @Nullable BucketSize keysSize;
+
     /** The seal begins with the first batch, in which the backend takes note that other software has written. */
     private boolean sealing;
 
@@ -89,7 +93,7 @@ final class BboltStore implements Store {
             StoreOptions options,
             PageCache cache,
             PageFile state,
-            PageSpace space) {
+            CheckedFile checked) {
         this.file = file;
         this.path = path;
         this.lock = lock;
@@ -97,7 +101,8 @@ final class BboltStore implements Store {
         this.hints = options.hints();
         this.foundSealed = state.meta().seal() != Meta.NO_SEAL;
         this.sealing = foundSealed;
-        this.space = space;
+        this.space = new PageSpace(checked.used(), checked.sums(), checked.pagesRead());
+        this.keysSize = checked.keys();
         this.state = state;
         this.end = state.meta().end();
         this.usedPages = space.usedPages();
@@ -108,37 +113,43 @@ final class BboltStore implements Store {
     /**
      * Opens the database without changing it. Walks all its trees: the free pages are those that no tree uses. A list
      * of free pages has no checksum, so it is neither read nor written.
+     *
+     * @param earlier replaces the walk if it is of the same state. Each page is still compared with it when it is read
      */
-    static BboltStore open(DiskFile file, Path path, AutoCloseable lock, StoreOptions options) throws IOException {
+    static BboltStore open(
+            DiskFile file, Path path, AutoCloseable lock, @Nullable CheckedFile earlier, StoreOptions options)
+            throws IOException {
         long cached = options.cacheBytesMax() / CACHE_DIVISOR / Layout.PAGE_BYTES;
         var cache = new PageCache((int) Math.min(1 << 24, cached));
         var state = PageFile.open(file, path);
-        var hinted = hintedSpace(state, options.hints());
-        var space = hinted == null ? space(new TreeReader(state, null)) : hinted;
+        var checked = earlier != null && earlier.meta().equals(state.meta()) ? earlier : check(state, options.hints());
         if (state.meta().seal() == Meta.NO_SEAL) {
             LOG.atInfo()
                     .addKeyValue("path", path)
                     .log("the database was last written by etcd or one of its tools, so it has no checksums;"
                             + " computing them from its current content");
         }
-        return new BboltStore(file, path, lock, options, cache, state.verifiedBy(space.sums(), cache), space);
+        return new BboltStore(file, path, lock, options, cache, state.verifiedBy(checked.sums(), cache), checked);
     }
 
-    /** Returns {@code null} if there is no hint that the seal validates. */
-    private static @Nullable PageSpace hintedSpace(PageFile state, Hints hints) {
+    /** Uses the hint, if there is one that the seal validates. */
+    private static CheckedFile check(PageFile state, Hints hints) throws IOException {
         try {
             var hint = PageHint.read(hints, state.meta());
-            return hint == null ? null : space(TreeReader.hinted(state, hint));
+            if (hint != null) {
+                return TreeReader.hinted(state, hint).read();
+            }
         } catch (IOException e) {
             LOG.atInfo()
                     .addKeyValue("reason", e.getMessage())
                     .log("the page hint file does not match the database; reading all pages");
-            return null;
         }
+        return new TreeReader(state, null).read();
     }
 
-    private static PageSpace space(TreeReader reader) throws IOException {
-        return new PageSpace(reader.read(), reader.sums(), reader.pagesRead());
+    @Override
+    public Optional<BucketSize> keysSize() {
+        return Optional.ofNullable(keysSize);
     }
 
     @Override
@@ -149,6 +160,9 @@ final class BboltStore implements Store {
     @Override
     public void write(WriteBatch batch) {
         var changes = TreeChanges.byBucket(batch);
+        if (keysSize != null && changes.containsKey(Bytes.utf8(Bucket.KEY.name()))) {
+            keysSize = null;
+        }
         if (!changes.isEmpty()) {
             commit(changes, TreeUpdate.NOWHERE);
         }

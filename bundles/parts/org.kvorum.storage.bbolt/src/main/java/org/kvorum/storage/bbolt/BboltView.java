@@ -17,14 +17,6 @@ import org.kvorum.bytes.Bytes;
 
 /** A view of one state of the file. */
 final class BboltView implements StoreView {
-    /**
-     * For the leaf of a single record. Leaves are not cached: the system has them already, and most of their records
-     * are old revisions.
-     */
-    private static final ThreadLocal<byte[]> LEAF = ThreadLocal.withInitial(() -> new byte[Layout.PAGE_BYTES]);
-
-    /** For the leaves of many records. Taken out while it is used, because a receiver may read, too. */
-    private static final ThreadLocal<byte @Nullable []> BLOCK = new ThreadLocal<>();
 
     private final PageFile pages;
     private final OpenViews views;
@@ -43,18 +35,18 @@ final class BboltView implements StoreView {
 
     @Override
     public @Nullable Bytes get(Bucket bucket, Bytes key) {
+        // Leaves are not cached: the system has them already, and most of their records are old revisions.
+        var buffer = takeBuffer();
         try {
-            if (LEAF.get().length < pages.meta().pageSize()) {
-                LEAF.set(new byte[pages.meta().pageSize()]);
-            }
-            var buffer = LEAF.get();
             var page = root(bucket);
             while (page != null && !page.leaf()) {
                 page = pages.read(page.child(page.childFor(key)), buffer, 1);
             }
-            return page == null ? null : value(page, key, buffer);
+            return page == null ? null : value(page, key);
         } catch (IOException e) {
             throw failure(e);
+        } finally {
+            buffer.release();
         }
     }
 
@@ -68,12 +60,13 @@ final class BboltView implements StoreView {
                 receiver.accept(
                         i,
                         cursor != null && cursor.find(keys.get(i))
-                                ? cursor.leaf().value(cursor.index())
+                                ? cursor.leaf().valueBuffer(cursor.index())
                                 : null);
             }
-            BLOCK.set(block);
         } catch (IOException e) {
             throw failure(e);
+        } finally {
+            block.release();
         }
     }
 
@@ -95,17 +88,14 @@ final class BboltView implements StoreView {
             return new BboltCursor(
                     root == null ? null : PageTreeCursor.overwriting(pages, root, from, to, block),
                     this,
-                    () -> BLOCK.set(block));
+                    block::release);
         } catch (IOException e) {
             throw failure(e);
         }
     }
 
-    private byte[] takeBuffer() {
-        var block = BLOCK.get();
-        BLOCK.set(null);
-        int bytes = Math.max(PageTreeCursor.BUFFER_BYTES, pages.meta().pageSize());
-        return block == null || block.length < bytes ? new byte[bytes] : block;
+    private PageBuffer takeBuffer() {
+        return PageBuffer.take(pages.meta().pageSize());
     }
 
     /** A file with many free pages is smaller if it is built from the records. */
@@ -130,15 +120,12 @@ final class BboltView implements StoreView {
         return content.inline() == null ? pages.read(content.root()) : content.inline();
     }
 
-    /** Returns a copy of the value, unless it fills most of an array that is not used again. */
-    private static @Nullable Bytes value(TreePage leaf, Bytes key, byte[] reused) {
+    private static @Nullable Bytes value(TreePage leaf, Bytes key) {
         int index = leaf.firstFrom(key);
         if (index == leaf.count() || leaf.compareKey(index, key) != 0) {
             return null;
         }
-        var value = leaf.value(index);
-        var array = value.backingArray();
-        return array == reused || value.length() < array.length / 2 ? Bytes.wrap(value.toByteArray()) : value;
+        return leaf.keptValue(index);
     }
 
     StorageException failure(IOException cause) {

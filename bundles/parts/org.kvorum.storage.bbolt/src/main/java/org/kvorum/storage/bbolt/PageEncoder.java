@@ -3,13 +3,14 @@ package org.kvorum.storage.bbolt;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.util.Arrays;
 import java.util.List;
 import java.util.zip.CRC32C;
 import org.kvorum.bytes.Bytes;
 
 /** Encodes leaf and branch pages. */
 final class PageEncoder {
+    private static final byte[] ZEROS = new byte[Layout.PAGE_BYTES];
+
     private PageEncoder() {}
 
     /** Returns the size of a page with these elements. */
@@ -53,14 +54,22 @@ final class PageEncoder {
         return List.of(start.rewind(), value.asByteBuffer(), ByteBuffer.allocate((int) (total - bytes(items))));
     }
 
-    /** Appends a page with its overflow pages to the target, whose unused bytes may have any content. */
-    static void encode(long id, int flags, List<Item> items, int pages, int pageBytes, ByteBuffer target) {
-        int start = target.position();
-        var page = target.slice(start, pages * pageBytes).order(ByteOrder.LITTLE_ENDIAN);
-        write(page, id, flags, items, pages - 1L);
-        int unused = target.arrayOffset() + start + page.position();
-        Arrays.fill(target.array(), unused, unused + page.remaining(), (byte) 0);
-        target.position(start + page.capacity());
+    /**
+     * Appends a leaf with its overflow pages to the target, whose unused bytes may have any content.
+     *
+     * @return its {@link TreePage#checksum}
+     */
+    static int append(long id, List<Item> items, int pages, int pageBytes, ByteBuffer target) {
+        var page = target.slice(target.position(), pages * pageBytes).order(ByteOrder.LITTLE_ENDIAN);
+        write(page, id, Layout.LEAF, items, pages - 1L);
+        var crc = new CRC32C();
+        crc.update(page.flip());
+        page.limit(page.capacity());
+        while (page.hasRemaining()) {
+            page.put(ZEROS, 0, Math.min(ZEROS.length, page.remaining()));
+        }
+        target.position(target.position() + page.capacity());
+        return (int) crc.getValue();
     }
 
     private static void write(ByteBuffer page, long id, int flags, List<Item> items, long overflow) {

@@ -20,8 +20,7 @@ import org.kvorum.bytes.Bytes;
  * pages are known in advance, so the meta pages can come first.
  */
 final class PageExport implements SnapshotContent {
-    private static final int READ_PAGES = 64;
-    private static final Bytes ZEROS = Bytes.wrap(new byte[Layout.PAGE_BYTES]);
+    private static final int READ_PAGES = PageBuffer.BLOCK_BYTES_MAX / Layout.PAGE_BYTES;
 
     private final PageFile pages;
     private final Function<IOException, StorageException> failure;
@@ -29,15 +28,11 @@ final class PageExport implements SnapshotContent {
     /** The ids of the pages to copy, without their overflow pages. */
     private final BitSet copied = new BitSet();
 
+    private final ByteBuffer zeros = ByteBuffer.allocate(Layout.PAGE_BYTES);
     private final ByteBuffer metaPages;
     private final List<ByteBuffer> appended;
     private final long sizeBytes;
-    private final byte[] buffer = new byte[2 * READ_PAGES * Layout.PAGE_BYTES];
 
-    /** The part of the file that is in the buffer, and its position. */
-    private Bytes ahead = Bytes.EMPTY;
-
-    private long aheadStart;
     private ByteBuffer piece = ByteBuffer.allocate(0);
     private long position;
     private Iterator<ByteBuffer> rest = Collections.emptyIterator();
@@ -98,38 +93,41 @@ final class PageExport implements SnapshotContent {
     @Override
     public int read(ByteBuffer target) {
         long before = position;
+        var buffer = PageBuffer.take(Layout.PAGE_BYTES);
+
         try {
             while (target.hasRemaining() && position < sizeBytes) {
                 if (!piece.hasRemaining()) {
-                    piece = nextPiece();
+                    piece = nextPiece(buffer, Math.min(READ_PAGES, target.remaining() / Layout.PAGE_BYTES));
                 }
                 int count = Math.min(piece.remaining(), target.remaining());
-                target.put(piece.slice(piece.position(), count));
+                target.put(target.position(), piece, piece.position(), count).position(target.position() + count);
                 piece.position(piece.position() + count);
                 position += count;
             }
         } catch (IOException e) {
             throw failure.apply(e);
+        } finally {
+            // A slow reader must not hold direct memory.
+            piece = piece.isDirect() ? Bytes.copyOf(piece).asByteBuffer() : piece;
+            buffer.release();
         }
         return position == before && target.hasRemaining() ? -1 : (int) (position - before);
     }
 
-    private ByteBuffer nextPiece() throws IOException {
+    private ByteBuffer nextPiece(PageBuffer buffer, int pagesWanted) throws IOException {
         if (position >= pages.meta().end() * Layout.PAGE_BYTES) {
             return rest.next().duplicate();
         }
         int id = (int) (position / Layout.PAGE_BYTES);
         int inPage = (int) (position % Layout.PAGE_BYTES);
         if (inPage > 0 || !copied.get(id)) {
-            return ZEROS.slice(inPage, Layout.PAGE_BYTES).asByteBuffer();
+            return zeros.clear().position(inPage);
         }
-        if (position + Layout.PAGE_BYTES > aheadStart + ahead.length()) {
-            ahead = pages.readAhead(id, buffer, READ_PAGES);
-            aheadStart = position;
+        if (buffer.end() <= position) {
+            pages.readAhead(id, buffer, pagesWanted);
         }
-        return pages.pageIn(id, ahead.slice((int) (position - aheadStart), ahead.length()))
-                .bytes()
-                .asByteBuffer();
+        return pages.pageIn(id, buffer).bytes();
     }
 
     @Override
@@ -137,8 +135,6 @@ final class PageExport implements SnapshotContent {
         position = 0;
         piece = metaPages.duplicate();
         rest = appended.iterator();
-        ahead = Bytes.EMPTY;
-        aheadStart = 0;
     }
 
     @Override

@@ -97,22 +97,23 @@ final class PageFile {
         if (cached != null) {
             return cached;
         }
-        var page = pageIn(id, extended(Bytes.EMPTY, id * meta.pageSize(), meta.pageSize()));
+        var page = pageIn(id, extended(Bytes.EMPTY, id * meta.pageSize(), meta.pageSize()), null);
         cache.offer(page);
         return page;
     }
 
     /**
-     * Reads a page like {@link #read(long)}, but a leaf is read into the array if it fits, and is not cached.
+     * Reads a page like {@link #read(long)}, but a leaf is read into the buffer if it fits, and is not cached.
      *
      * @param pagesExpected a guess of its length, which saves a second read
      */
-    TreePage read(long id, byte[] buffer, int pagesExpected) throws IOException {
+    TreePage read(long id, PageBuffer buffer, int pagesExpected) throws IOException {
         var cached = cache.find(id);
         if (cached != null) {
             return cached;
         }
-        var page = pageIn(id, readAhead(id, buffer, pagesExpected));
+        readAhead(id, buffer, pagesExpected);
+        var page = pageIn(id, buffer);
         if (page.leaf()) {
             return page;
         }
@@ -121,14 +122,18 @@ final class PageFile {
         return kept;
     }
 
-    /** Reads unchecked bytes from a page on: at least that page, and more as far as the array and the file reach. */
-    Bytes readAhead(long id, byte[] buffer, int pagesMax) throws IOException {
-        var target = ByteBuffer.wrap(buffer, 0, (int) Math.min(buffer.length, (long) pagesMax * meta.pageSize()));
-        int count = Math.max(0, source.read(target, id * meta.pageSize()));
-        if (count < meta.pageSize()) {
-            fill(source, file, target.limit(meta.pageSize()), id * meta.pageSize() + count);
+    /** Fills the buffer with unchecked pages: this one, and more as far as the buffer and the state reach. */
+    void readAhead(long id, PageBuffer buffer, int pagesMax) throws IOException {
+        buffer.restart(id * meta.pageSize());
+        long pages = Math.max(1, Math.min(pagesMax, meta.end() - id));
+        fillTo(buffer, Math.min(buffer.endMax(), (id + pages) * meta.pageSize()));
+    }
+
+    private void fillTo(PageBuffer buffer, long end) throws IOException {
+        long from = buffer.end();
+        if (from < end) {
+            fill(source, file, buffer.extendTo(end), from);
         }
-        return Bytes.wrap(buffer, 0, target.position());
     }
 
     /** Returns the checksum of a page of this state. */
@@ -136,27 +141,57 @@ final class PageFile {
         return Objects.requireNonNull(sums).of((int) id);
     }
 
-    /** Reads a block into the array in one read, and checks its pages, without caching them. */
-    List<TreePage> read(Block block, byte[] buffer) throws IOException {
+    /**
+     * Reads a block in one read, and checks its pages, without caching them.
+     *
+     * @param buffer {@code null} for pages that stay valid
+     */
+    List<TreePage> read(Block block, @Nullable PageBuffer buffer) throws IOException {
         int pageSize = meta.pageSize();
-        int length = block.pages() * pageSize;
         long first = block.id(0);
-        fill(source, file, ByteBuffer.wrap(buffer, 0, length), first * pageSize);
+        var bytes = buffer == null ? extended(Bytes.EMPTY, first * pageSize, block.pages() * pageSize) : Bytes.EMPTY;
+        if (buffer != null) {
+            readAhead(first, buffer, block.pages());
+        }
         var pages = new ArrayList<TreePage>(block.count());
         for (int i = 0; i < block.count(); i++) {
-            int start = (int) (block.id(i) - first) * pageSize;
-            pages.add(pageIn(block.id(i), Bytes.wrap(buffer, start, length - start)));
+            long id = block.id(i);
+            pages.add(
+                    buffer == null
+                            ? pageIn(id, bytes.slice((int) (id - first) * pageSize, bytes.length()), null)
+                            : pageIn(id, buffer));
         }
         return pages;
     }
 
-    /**
-     * Returns the checked page that begins with these bytes of the file, which are at least one page. Its rest may be
-     * read into their array.
-     */
-    TreePage pageIn(long id, Bytes bytes) throws IOException {
+    /** Returns the checked page that begins in the buffer. It gets an array of its own if it does not fit. */
+    TreePage pageIn(long id, PageBuffer buffer) throws IOException {
+        int pageSize = meta.pageSize();
+        int at = buffer.indexOf(id * pageSize);
+        long overflow = Integer.toUnsignedLong(buffer.intAt(at + Layout.OVERFLOW_AT));
+        if (overflow == 0) {
+            return pageIn(id, buffer.onHeap(at, pageSize), buffer);
+        }
+        var header = TreePage.Header.of(buffer.onHeap(at, Layout.PAGE_HEADER_BYTES));
+        long end = (id + overflow + 1) * pageSize;
+        if (header.flags() != Layout.LEAF || header.count() == 0 || buffer.endMax() < end) {
+            return pageIn(id, Bytes.copyOf(buffer.window(at, pageSize)), null);
+        }
         try {
-            return checked(id, bytes);
+            long room = room(id, header);
+            fillTo(buffer, end);
+            var table = buffer.onHeap(at, header.tableEnd());
+            TreePage.end(table, header, room);
+            return verified(TreePage.of(table, header, buffer));
+        } catch (CorruptPageException e) {
+            throw failure(id, e);
+        }
+    }
+
+    /** Returns the checked page that begins with these bytes of the file, which are at least one page. */
+    private TreePage pageIn(long id, Bytes bytes, @Nullable PageBuffer buffer) throws IOException {
+        try {
+            return checked(id, bytes, buffer);
         } catch (CorruptPageException e) {
             throw failure(id, e);
         }
@@ -196,9 +231,24 @@ final class PageFile {
     }
 
     /** Checks a page, and reads its overflow pages as far as they are used. */
-    private TreePage checked(long id, Bytes page) throws IOException, CorruptPageException {
+    private TreePage checked(long id, Bytes page, @Nullable PageBuffer buffer)
+            throws IOException, CorruptPageException {
         long start = id * meta.pageSize();
         var header = TreePage.Header.of(page);
+        long room = room(id, header);
+        var bytes = extended(page, start, header.tableEnd());
+        long end = TreePage.end(bytes, header, room);
+        if (end > Integer.MAX_VALUE - Long.BYTES) {
+            throw new CorruptPageException(Layout.OVERFLOW_AT, "holds " + end + " bytes, more than fit into memory");
+        }
+        if (header.count() == 0) {
+            checkEmpty(bytes.slice(0, meta.pageSize()));
+        }
+        return verified(TreePage.of(extended(bytes, start, (int) end), header, buffer));
+    }
+
+    /** Checks the header of a page, and returns the size of the page with its overflow pages. */
+    private long room(long id, TreePage.Header header) throws CorruptPageException {
         header.check(id);
         if (header.overflow() >= meta.end() - id) {
             throw new CorruptPageException(
@@ -209,24 +259,19 @@ final class PageFile {
             throw new CorruptPageException(
                     Layout.COUNT_AT, header.count() + " elements do not fit into " + room + " bytes");
         }
-        var bytes = extended(page, start, header.tableEnd());
-        long end = TreePage.end(bytes, header, room);
-        if (end > Integer.MAX_VALUE - Long.BYTES) {
-            throw new CorruptPageException(Layout.OVERFLOW_AT, "holds " + end + " bytes, more than fit into memory");
-        }
-        if (header.count() == 0) {
-            checkEmpty(bytes.slice(0, meta.pageSize()));
-        }
-        var whole = extended(bytes, start, (int) end);
+        return room;
+    }
+
+    /** Compares the checksum of a page, or checks the order of its keys if that is unknown. */
+    private TreePage verified(TreePage page) throws CorruptPageException {
         if (sums == null) {
-            return TreePage.of(whole, header);
+            return page.ordered();
         }
-        var found = TreePage.written(whole);
-        if (!sums.matches(found)) {
+        if (!sums.matches(page)) {
             throw new CorruptPageException(
                     0, "its checksum has changed since it was written, or since the member started");
         }
-        return found;
+        return page;
     }
 
     /**
@@ -250,15 +295,10 @@ final class PageFile {
         if (length <= known) {
             return bytes;
         }
-        // An array that has space after the bytes is a buffer of the caller.
-        boolean fits = length <= bytes.backingArray().length - bytes.backingOffset();
-        var array = fits ? bytes.backingArray() : new byte[length];
-        int offset = fits ? bytes.backingOffset() : 0;
-        if (!fits) {
-            bytes.copyTo(array, 0);
-        }
-        fill(source, file, ByteBuffer.wrap(array, offset + known, length - known), start + known);
-        return Bytes.wrap(array, offset, length);
+        var array = new byte[length];
+        bytes.copyTo(array, 0);
+        fill(source, file, ByteBuffer.wrap(array, known, length - known), start + known);
+        return Bytes.wrap(array);
     }
 
     private static Meta newest(DiskFile source, Path file) throws IOException {

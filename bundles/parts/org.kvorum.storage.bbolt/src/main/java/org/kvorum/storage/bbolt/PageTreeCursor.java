@@ -10,10 +10,6 @@ import org.kvorum.bytes.Bytes;
 
 /** Iterates over the records of a tree. */
 final class PageTreeCursor {
-    static final int BLOCK_BYTES_MAX = 64 * 1024;
-
-    /** The size of a buffer for a block and the overflow pages of its last leaf. */
-    static final int BUFFER_BYTES = 2 * BLOCK_BYTES_MAX;
 
     private final PageFile pages;
     private final Bytes to;
@@ -34,7 +30,7 @@ final class PageTreeCursor {
      * Receives all leaves, one after the other; {@code null} if each needs memory of its own, because records must stay
      * valid.
      */
-    private final byte @Nullable [] buffer;
+    private final @Nullable PageBuffer buffer;
 
     private TreePage leaf;
     private int index;
@@ -62,7 +58,7 @@ final class PageTreeCursor {
         this(pages, root, from, to, null);
     }
 
-    private PageTreeCursor(PageFile pages, TreePage root, Bytes from, Bytes to, byte @Nullable [] buffer)
+    private PageTreeCursor(PageFile pages, TreePage root, Bytes from, Bytes to, @Nullable PageBuffer buffer)
             throws IOException {
         this.pages = pages;
         this.to = to;
@@ -74,10 +70,8 @@ final class PageTreeCursor {
     /**
      * Creates a cursor whose keys and values are only valid until it moves, because it reads all leaves into the same
      * memory.
-     *
-     * @param buffer with space for a page, and for {@link #BLOCK_BYTES_MAX}
      */
-    static PageTreeCursor overwriting(PageFile pages, TreePage root, Bytes from, Bytes to, byte[] buffer)
+    static PageTreeCursor overwriting(PageFile pages, TreePage root, Bytes from, Bytes to, PageBuffer buffer)
             throws IOException {
         return new PageTreeCursor(pages, root, from, to, buffer);
     }
@@ -200,12 +194,16 @@ final class PageTreeCursor {
             int pageSize = pages.meta().pageSize();
             int countMax = Math.max(1, Math.min(last + 1 - branch.next, successive / 2));
             var next = Block.of(
-                    branch.page, branch.next, pages.meta().end(), countMax, Math.max(1, BLOCK_BYTES_MAX / pageSize));
+                    branch.page,
+                    branch.next,
+                    pages.meta().end(),
+                    countMax,
+                    Math.max(1, PageBuffer.BLOCK_BYTES_MAX / pageSize));
             if (next.count() == 1) {
                 // may be in the cache
                 return read(id);
             }
-            block.addAll(pages.read(next, buffer == null ? new byte[next.pages() * pageSize] : buffer));
+            block.addAll(pages.read(next, buffer));
         }
         return block.remove();
     }

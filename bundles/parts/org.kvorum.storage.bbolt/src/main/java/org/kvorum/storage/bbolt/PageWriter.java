@@ -7,7 +7,6 @@ import java.nio.ByteBuffer;
 import java.util.List;
 import org.kvorum.api.env.DiskFile;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.Castagnoli;
 
 /**
  * Writes the pages of one transaction after the other into free space of the file. Adjacent pages reach the file in one
@@ -20,7 +19,7 @@ final class PageWriter implements PageSink {
     private final int pageBytes;
     private final PageSpace space;
     private final PageCache cache;
-    private final ByteBuffer piece = ByteBuffer.allocate(PIECE_BYTES);
+    private final ByteBuffer piece = ByteBuffer.allocateDirect(PIECE_BYTES);
     private long pieceStart;
 
     PageWriter(DiskFile file, int pageBytes, PageSpace space, PageCache cache) {
@@ -51,9 +50,7 @@ final class PageWriter implements PageSink {
             if (flags == Layout.LEAF && pages * pageBytes <= PIECE_BYTES) {
                 // Not cached: most leaves are not read soon, and pages that live for seconds are expensive garbage.
                 makeSpace(position, (int) pages * pageBytes);
-                int start = piece.position();
-                PageEncoder.encode(id, flags, items, (int) pages, pageBytes, piece);
-                space.written(id, (int) pages, true, Castagnoli.update(0, piece.array(), start, (int) bytes));
+                space.written(id, (int) pages, true, PageEncoder.append(id, items, (int) pages, pageBytes, piece));
                 return id;
             }
             var buffers = PageEncoder.encode(id, flags, items, pages, pageBytes);

@@ -7,8 +7,9 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.util.Arrays;
 import java.util.Objects;
+import java.util.zip.CRC32C;
+import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.Castagnoli;
 
 /**
  * A leaf or branch page whose table is valid: the elements fill it without gaps, and the keys are in ascending order.
@@ -25,6 +26,9 @@ final class TreePage {
     private final boolean leaf;
     private final int count;
     private final int pages;
+
+    /** The buffer that has the page, if any. The array of a page with overflow pages then lacks the values. */
+    private final @Nullable PageBuffer buffer;
 
     /**
      * The header of a page.
@@ -62,7 +66,8 @@ final class TreePage {
         }
     }
 
-    private TreePage(Bytes bytes, Header header) {
+    private TreePage(Bytes bytes, Header header, @Nullable PageBuffer buffer) {
+        this.buffer = buffer;
         this.array = bytes.backingArray();
         this.offset = bytes.backingOffset();
         this.id = header.id();
@@ -117,22 +122,27 @@ final class TreePage {
         return end;
     }
 
-    /** Returns the page after checking the order of its keys. */
-    static TreePage of(Bytes bytes, Header header) throws CorruptPageException {
-        var page = new TreePage(bytes, header);
-        for (int i = 1; i < page.count(); i++) {
-            if (compare(
-                            page.array,
-                            page.keyStart(i - 1),
-                            page.keySize(i - 1),
-                            page.array,
-                            page.keyStart(i),
-                            page.keySize(i))
-                    >= 0) {
-                throw new CorruptPageException(page.keyAt(i), "key " + i + " is not greater than the previous key");
-            }
+    /**
+     * Returns a page whose table is checked.
+     *
+     * @param bytes all used bytes; for a leaf with overflow pages in a buffer, the table is enough
+     */
+    static TreePage of(Bytes bytes, Header header, @Nullable PageBuffer buffer) {
+        var page = new TreePage(bytes, header, buffer);
+        for (int i = 0; buffer != null && page.pages > 1 && i < page.count; i++) {
+            buffer.onHeap(page.keyStart(i), page.keySize(i));
         }
         return page;
+    }
+
+    /** Checks the order of the keys, and returns this page. */
+    TreePage ordered() throws CorruptPageException {
+        for (int i = 1; i < count; i++) {
+            if (compare(array, keyStart(i - 1), keySize(i - 1), array, keyStart(i), keySize(i)) >= 0) {
+                throw new CorruptPageException(keyAt(i), "key " + i + " is not greater than the previous key");
+            }
+        }
+        return this;
     }
 
     /** Returns the leaf page inside the value of a bucket. */
@@ -155,20 +165,17 @@ final class TreePage {
         if (end != bytes.length()) {
             throw new CorruptPageException(end, "it has " + (bytes.length() - end) + " bytes too many");
         }
-        return of(bytes, header);
+        return of(bytes, header, null).ordered();
     }
 
-    /**
-     * Returns a page without checking the order of its keys: this process has just encoded it, or compares its
-     * checksum.
-     */
+    /** Returns a page without checking the order of its keys: this process has encoded or checked it. */
     static TreePage written(Bytes bytes) {
-        return new TreePage(bytes, Header.of(bytes));
+        return new TreePage(bytes, Header.of(bytes), null);
     }
 
     /** Returns an equal page with its own array. */
     TreePage copy() {
-        return written(Bytes.wrap(Arrays.copyOfRange(array, offset, offset + usedBytes())));
+        return written(Bytes.copyOf(bytes()));
     }
 
     boolean leaf() {
@@ -190,14 +197,29 @@ final class TreePage {
         return last < 0 ? Layout.PAGE_HEADER_BYTES : valueAt(last) + valueSize(last);
     }
 
-    /** Returns the used bytes. */
-    Bytes bytes() {
-        return Bytes.wrap(array, offset, usedBytes());
+    /** Returns the used bytes, which are valid until the next call of any method of a page in the same buffer. */
+    ByteBuffer bytes() {
+        return window(0, usedBytes());
+    }
+
+    /** Returns a value without a copy, valid like {@link #bytes}. */
+    ByteBuffer valueBuffer(int index) {
+        return window(valueAt(index), valueSize(index));
+    }
+
+    private ByteBuffer window(int at, int length) {
+        return buffer == null ? ByteBuffer.wrap(array, offset + at, length) : buffer.window(offset + at, length);
     }
 
     /** Returns the CRC-32C of the used bytes. */
     int checksum() {
-        return Castagnoli.update(0, array, offset, usedBytes());
+        var crc = new CRC32C();
+        if (buffer == null || pages == 1) {
+            crc.update(array, offset, usedBytes());
+        } else {
+            crc.update(bytes());
+        }
+        return (int) crc.getValue();
     }
 
     /** Returns the index of the first element whose key is not less than the given one. */
@@ -264,7 +286,9 @@ final class TreePage {
     }
 
     Bytes value(int index) {
-        return Bytes.wrap(array, offset + valueAt(index), valueSize(index));
+        return buffer == null || pages == 1
+                ? Bytes.wrap(array, offset + valueAt(index), valueSize(index))
+                : buffer.onHeap(offset + valueAt(index), valueSize(index));
     }
 
     /** Returns the position of the key in the page. */
@@ -275,6 +299,12 @@ final class TreePage {
     /** Returns the position of the value in the page. */
     int valueAt(int index) {
         return keyAt(index) + keySize(index);
+    }
+
+    /** Returns a value that stays valid: a copy, unless it fills most of an array that is not used again. */
+    Bytes keptValue(int index) {
+        boolean shared = buffer == null && pages > 1 && array.length / 2 <= valueSize(index);
+        return shared ? value(index) : Bytes.copyOf(valueBuffer(index));
     }
 
     boolean bucket(int index) {

@@ -11,6 +11,7 @@ import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.storage.Bucket;
+import org.kvorum.api.storage.BucketSize;
 import org.kvorum.bytes.Bytes;
 
 /** Reads the root and the tree of each bucket in order, and checks everything that a {@link PageHint} does not know. */
@@ -26,7 +27,7 @@ final class TreeReader {
     private final List<Bucket> buckets = new ArrayList<>();
 
     /** For all leaves of buckets, if no target keeps their records. */
-    private final byte[] buffer;
+    private final PageBuffer buffer;
 
     /**
      * The pages that were read. A second reference to a page means that the tree is corrupt and may contain a cycle.
@@ -36,13 +37,17 @@ final class TreeReader {
     private @Nullable PageHint hint;
     private long pagesRead;
 
+    // the size of the bucket of keys
+    private long keys;
+    private long keyBytes;
+    private Bytes lastKey = Bytes.EMPTY;
+
     /** The depth of the leaves of the keys; negative until the first one was read. */
     private int keysDepth = -1;
 
     /** Creates a reader; without a target, it only checks the file. */
     TreeReader(PageFile pages, @Nullable RecordConsumer target) {
-        this.buffer =
-                new byte[Math.max(PageTreeCursor.BUFFER_BYTES, pages.meta().pageSize())];
+        this.buffer = PageBuffer.take(pages.meta().pageSize());
         this.pages = pages;
         this.target = target;
     }
@@ -59,34 +64,26 @@ final class TreeReader {
         void accept(Bucket bucket, Bytes key, Bytes value) throws IOException;
     }
 
-    /** Reads all buckets and returns the pages that they use, including the root. */
-    BitSet read() throws IOException {
+    /** Reads all buckets. Call it once. */
+    CheckedFile read() throws IOException {
         if (!pages.contains(pages.root())) {
             throw pages.failure(
                     0, new CorruptPageException(32, "the root is page " + Long.toUnsignedString(pages.root())));
         }
         walk(pages.read(pages.root()), Bytes.EMPTY, Bytes.EMPTY, 0, null);
+        buffer.release();
         long seal = pages.meta().seal();
         if (seal != Meta.NO_SEAL && seal != sums.total()) {
             throw pages.failure(
                     "the checksum of all pages does not match that in the meta page: a page has changed since it was written");
         }
-        return used;
-    }
-
-    /** Returns all buckets in order, after {@link #read}. */
-    List<Bucket> buckets() {
-        return buckets;
-    }
-
-    /** Returns the number of pages that {@link #read} has not skipped. */
-    long pagesRead() {
-        return pagesRead;
-    }
-
-    /** Returns the checksums of the pages, after {@link #read}. */
-    PageSums sums() {
-        return sums;
+        return new CheckedFile(
+                pages.meta(),
+                used,
+                sums,
+                pagesRead,
+                buckets,
+                hint == null ? new BucketSize(keys, keyBytes, lastKey) : null);
     }
 
     /**
@@ -154,8 +151,8 @@ final class TreeReader {
             }
             boolean dropped = bucket != null && target == null;
             if (dropped && block.isEmpty() && i > 0 && height == 0) {
-                int pagesMax = Math.max(
-                        1, PageTreeCursor.BLOCK_BYTES_MAX / pages.meta().pageSize());
+                int pagesMax =
+                        Math.max(1, PageBuffer.BLOCK_BYTES_MAX / pages.meta().pageSize());
                 block.addAll(pages.read(Block.of(branch, i, pages.meta().end(), branch.count() - i, pagesMax), buffer));
             }
             var page = block.isEmpty() ? pages.read(child) : block.remove();
@@ -228,6 +225,11 @@ final class TreeReader {
     }
 
     private void records(Bucket bucket, TreePage leaf) throws IOException, CorruptPageException {
+        if (bucket.equals(Bucket.KEY) && leaf.count() > 0) {
+            keys += leaf.count();
+            keyBytes += leaf.usedBytes() - leaf.keyAt(0);
+            lastKey = Bytes.wrap(leaf.key(leaf.count() - 1).toByteArray());
+        }
         for (int i = 0; i < leaf.count(); i++) {
             if (leaf.bucket(i)) {
                 throw new CorruptPageException(leaf.elementAt(i), "bucket " + bucket.name() + " holds another bucket");

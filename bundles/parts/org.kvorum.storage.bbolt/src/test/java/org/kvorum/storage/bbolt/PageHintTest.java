@@ -161,8 +161,10 @@ final class PageHintTest {
         try (var file = disk.openForReading(FILE)) {
             var pages = PageFile.open(file, FILE);
             var hinted = TreeReader.hinted(pages, Objects.requireNonNull(PageHint.read(hints, pages.meta())));
-            assertThat(hinted.read()).isEqualTo(new TreeReader(pages, null).read());
-            return hinted.pagesRead();
+            var checked = hinted.read();
+            assertThat(checked.used())
+                    .isEqualTo(new TreeReader(pages, null).read().used());
+            return checked.pagesRead();
         }
     }
 }

@@ -112,7 +112,10 @@ final class PowerFailureTest {
         var file = OPTIONS.directory().resolve(BboltEngine.FILE);
         try (var source = disk.openForReading(file)) {
             var pages = PageFile.open(source, file);
-            assertThat(new TreeReader(pages, (bucket, key, value) -> {}).read().length())
+            assertThat(new TreeReader(pages, (bucket, key, value) -> {})
+                            .read()
+                            .used()
+                            .length())
                     .isLessThanOrEqualTo((int) pages.meta().end());
         }
     }

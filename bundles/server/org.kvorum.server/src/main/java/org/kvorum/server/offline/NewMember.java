@@ -96,7 +96,10 @@ final class NewMember {
         var bootstrap = BootstrapEntries.of(changes);
         var dropped = new ArrayList<String>();
         Snapshot snapshot;
-        try (var backend = LogReplay.openBackend(parts, Offline.openStore(parts, database), new InlineLoop())) {
+        // With the page hint file, the first start need not check the database again before it reads the keys.
+        disk.createDirectories(options.ownDirectory());
+        try (var backend = LogReplay.openBackend(
+                parts, Offline.openStore(parts, database, options.hints(disk)), new InlineLoop())) {
             if (history != null) {
                 dropped.addAll(new Alarms(backend, Metrics.none()).dropAll());
             }
@@ -111,7 +114,6 @@ final class NewMember {
         }
         Offline.sync(disk, database);
         writeLog(bootstrap, snapshot, history == null ? cluster.clusterId() : history.clusterId);
-        disk.createDirectories(options.ownDirectory());
         SmallFiles.replace(disk, new EngineRecord(disk, options.ownDirectory()).restoredMark(), "");
         if (history != null) {
             SmallFiles.replace(disk, options.ownDirectory().resolve(OfflineTools.TIMELINE_FILE), history.timeline);

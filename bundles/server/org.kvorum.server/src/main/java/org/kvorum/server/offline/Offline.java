@@ -10,6 +10,7 @@ import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.MemoryBudget.Share;
 import org.kvorum.api.offline.OfflineState;
 import org.kvorum.api.offline.OfflineTools;
+import org.kvorum.api.storage.Hints;
 import org.kvorum.api.storage.Store;
 import org.kvorum.server.start.MemberParts;
 import org.kvorum.settings.MemberSettings;
@@ -30,7 +31,7 @@ public record Offline(MemberParts parts, @Nullable InitialCluster initialMembers
     @Override
     public OfflineState open(Path database) throws IOException {
         var disk = parts.environment().disk();
-        var store = openStore(parts, database);
+        var store = openStore(parts, database, Hints.NONE);
         try {
             return new LogReplay(parts, store, database.toString(), () -> sync(disk, database));
         } catch (RuntimeException e) {
@@ -63,10 +64,10 @@ public record Offline(MemberParts parts, @Nullable InitialCluster initialMembers
     }
 
     /** Opens a database with a small cache, which fits beside those of a running member. */
-    static Store openStore(MemberParts parts, Path database) throws IOException {
+    static Store openStore(MemberParts parts, Path database, Hints hints) throws IOException {
         var environment = parts.environment();
         return parts.databases()
-                .open(environment.disk(), database, environment.memory().part(Share.RECORD_CACHE));
+                .open(environment.disk(), database, environment.memory().part(Share.RECORD_CACHE), hints);
     }
 
     static void sync(Disk disk, Path path) throws IOException {

@@ -2,6 +2,7 @@
 package org.kvorum.server.request;
 
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.client.rpc.ApiMethod;
@@ -40,6 +41,11 @@ public record KeyRequests(
                         caller,
                         !request.serializable(),
                         permitted -> reads.range(request, permitted));
+    }
+
+    @Override
+    public Executor readExecutor(RangeRequest request, Caller caller) {
+        return reads.executor(request, caller);
     }
 
     @Override

@@ -3,6 +3,7 @@ package org.kvorum.server.request;
 
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
@@ -43,7 +44,16 @@ public record Reads(
      * The large reads of a user in one group of keys share a place in the queue, so that they do not delay those of
      * others.
      */
-    private record Owner(String username, Bytes keys) {}
+    private record Owner(String username, Bytes keys) {
+        static Owner of(RangeRequest request, Caller caller) {
+            return new Owner(caller.username(), KeyGroup.of(request.key()));
+        }
+    }
+
+    Executor executor(RangeRequest request, Caller caller) {
+        var owner = Owner.of(request, caller);
+        return task -> largeReads.execute(owner, task);
+    }
 
     CompletableFuture<RangeResult> range(RangeRequest request, Caller caller) {
         long begun = times.now();
@@ -54,7 +64,7 @@ public record Reads(
                         .track(read(
                                 request.serializable(),
                                 store.estimateKeys(request),
-                                new Owner(caller.username(), KeyGroup.of(request.key())),
+                                Owner.of(request, caller),
                                 () -> permitted(request, caller, () -> times.range(() -> store.range(request))))));
     }
 

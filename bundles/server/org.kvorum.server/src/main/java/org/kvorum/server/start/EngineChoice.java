@@ -5,6 +5,7 @@ import java.io.IOException;
 import org.kvorum.api.env.MemoryBudget.Share;
 import org.kvorum.api.member.Corruption;
 import org.kvorum.api.member.StartException;
+import org.kvorum.api.storage.Hints;
 import org.kvorum.api.storage.StorageEngine;
 import org.kvorum.server.settings.ServerSettings;
 import org.kvorum.server.state.ConsistentIndex;
@@ -66,7 +67,7 @@ final class EngineChoice {
         }
         long index;
         try (var store = parts.databases()
-                .open(disk, database, parts.environment().memory().part(Share.RECORD_CACHE))) {
+                .open(disk, database, parts.environment().memory().part(Share.RECORD_CACHE), Hints.NONE)) {
             index = ConsistentIndex.of(store).index();
         }
         // Otherwise an etcd has run on it.

@@ -10,6 +10,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.storage.Hints;
 import org.kvorum.api.storage.StorageEngine;
@@ -132,9 +133,12 @@ public final class EngineStores {
      * Opens a received database in place, if the engine can. Its name is that of the file, which must be next to etcd's
      * database. Call {@link #takeOver} before the state changes.
      */
-    Optional<Named> adopt(Path received) {
+    Optional<Named> adopt(Path received, StorageEngine.@Nullable Findings findings) {
         return isOfEtcd()
-                ? engine.adopt(received, new StoreOptions(directoryOfEtcd(), cacheBytesMax, fsync, hints.unread()))
+                ? engine.adopt(
+                                received,
+                                findings,
+                                new StoreOptions(directoryOfEtcd(), cacheBytesMax, fsync, hints.unread()))
                         .map(store -> new Named(store, String.valueOf(received.getFileName())))
                 : Optional.empty();
     }

@@ -5,11 +5,14 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HexFormat;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.snapshot.SnapshotException;
 import org.kvorum.api.snapshot.SnapshotFormat;
 import org.kvorum.api.storage.Bucket;
+import org.kvorum.api.storage.StorageEngine;
 import org.kvorum.api.storage.Store;
 import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.bytes.Bytes;
@@ -19,10 +22,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The database files that leaders have sent. Each file name contains the log index of the state in it. Also makes
  * stores of them. All methods block.
- *
- * @param engineStores returns the stores of the engine in use
  */
-public record ReceivedDatabases(Disk disk, Path directory, SnapshotFormat format, Supplier<EngineStores> engineStores) {
+public final class ReceivedDatabases {
     private static final Logger LOG = LoggerFactory.getLogger(ReceivedDatabases.class);
 
     private static final String SUFFIX = ".snap.db";
@@ -33,24 +34,51 @@ public record ReceivedDatabases(Disk disk, Path directory, SnapshotFormat format
     /** Other buckets, such as the counters of a backend, describe the sender's file. */
     private static final Set<Bucket> BUCKETS = Set.copyOf(Bucket.all());
 
+    private final Disk disk;
+    private final Path directory;
+    private final SnapshotFormat format;
+    private final Supplier<EngineStores> engineStores;
+
+    /** The last check, until its file is loaded. */
+    private final AtomicReference<@Nullable Check> lastCheck = new AtomicReference<>();
+
+    private record Check(long index, StorageEngine.Findings findings) {}
+
+    /**
+     * Creates the object.
+     *
+     * @param engineStores returns the stores of the engine in use
+     */
+    ReceivedDatabases(Disk disk, Path directory, SnapshotFormat format, Supplier<EngineStores> engineStores) {
+        this.disk = disk;
+        this.directory = directory;
+        this.format = format;
+        this.engineStores = engineStores;
+    }
+
     /**
      * Checks a file that has just arrived. After the log has its snapshot record, it cannot be rejected any more. While
      * an etcd applies its log again after a start, it may send a database that is ahead of the snapshot.
      *
      * @param index the log index of the snapshot
      */
-    public static void check(SnapshotFormat format, Disk disk, Path file, long index) throws IOException {
-        var meta = format.check(disk, file).meta();
+    public static StorageEngine.Findings check(SnapshotFormat format, Disk disk, Path file, long index)
+            throws IOException {
+        var outline = format.check(disk, file);
+        var meta = outline.meta();
         requireIndex(
                 ConsistentIndex.number(meta.get(ConsistentIndex.INDEX)),
                 meta.containsKey(STORAGE_VERSION),
                 index,
                 file);
+        return outline.findings();
     }
 
     /** See {@link #check(SnapshotFormat, Disk, Path, long)}. */
     public void check(Path file, long index) throws IOException {
-        check(format, disk, file, index);
+        var findings = check(format, disk, file, index);
+        // An existing file stays, so this one is never loaded.
+        lastCheck.set(exists(index) ? null : new Check(index, findings));
     }
 
     boolean exists(long index) throws IOException {
@@ -70,7 +98,8 @@ public record ReceivedDatabases(Disk disk, Path directory, SnapshotFormat format
         }
         LOG.atInfo().addKeyValue("path", path.toString()).log("applying snapshot: reading the received database");
         var stores = engineStores.get();
-        var adopted = stores.adopt(path);
+        var check = lastCheck.getAndSet(null);
+        var adopted = stores.adopt(path, check != null && check.index == at.index() ? check.findings : null);
         if (adopted.isEmpty()) {
             return new EngineStores.Named(fill(stores, at, path), stores.name(at.index()));
         }

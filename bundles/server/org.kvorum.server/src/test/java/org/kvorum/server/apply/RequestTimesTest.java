@@ -3,6 +3,7 @@ package org.kvorum.server.apply;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.AbstractList;
 import java.util.List;
@@ -128,7 +129,7 @@ final class RequestTimesTest {
         }
 
         @Override
-        public void copyTo(int from, int to, byte[] target, int[] positions) {
+        public void copyTo(int from, int to, ByteBuffer target, int[] positions) {
             throw new AssertionError("read");
         }
 

@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -16,6 +17,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.snapshot.SnapshotException;
 import org.kvorum.api.storage.Bucket;
+import org.kvorum.api.storage.BucketSize;
 import org.kvorum.api.storage.CorruptStoreException;
 import org.kvorum.api.storage.Hints;
 import org.kvorum.api.storage.Store;
@@ -93,6 +95,33 @@ class ReceivedDatabasesTest {
         assertThatThrownBy(() -> received().load(AT))
                 .isInstanceOf(CorruptStoreException.class)
                 .hasMessageContainingAll(file.toString(), "checksum");
+    }
+
+    @Test
+    void aCheckedFileIsNotReadAgainButStillVerified() throws IOException {
+        var large = Bytes.utf8("large".repeat(2_000));
+        var records = new WriteBatch();
+        IntStream.range(0, 10).forEach(i -> records.put(Bucket.KEY, Bytes.bigEndian(i), large));
+        var file = receive(AT, records.put(Bucket.KEY, Bytes.bigEndian(5), Bytes.utf8("LARGE".repeat(2_000))));
+        var arriving = Files.move(file, member.resolve("arriving"));
+        var received = received();
+        received.check(arriving, AT.index());
+        Files.writeString(
+                file,
+                Files.readString(arriving, StandardCharsets.ISO_8859_1).replaceFirst("LARGE", "small"),
+                StandardCharsets.ISO_8859_1);
+
+        try (var store = received.load(AT).store();
+                var view = store.view()) {
+            assertThat(store.keysSize())
+                    .contains(new BucketSize(
+                            11, 10L * (Long.BYTES + large.length()) + KEY.length() + VALUE.length(), KEY));
+            assertThat(view.get(Bucket.KEY, Bytes.bigEndian(9))).isEqualTo(large);
+            assertThatThrownBy(() -> view.get(Bucket.KEY, Bytes.bigEndian(5)))
+                    .isInstanceOf(CorruptStoreException.class);
+            store.write(new WriteBatch().delete(Bucket.KEY, KEY));
+            assertThat(store.keysSize()).isEmpty();
+        }
     }
 
     @Test

@@ -913,7 +913,7 @@ public abstract class StorageEngineContract {
         var values = new TreeMap<Integer, @Nullable Bytes>();
         view.getAll(bucket, keys, (index, value) -> {
             assertThat(values).doesNotContainKey(index);
-            values.put(index, value == null ? null : Bytes.wrap(value.toByteArray()));
+            values.put(index, value == null ? null : Bytes.copyOf(value));
         });
         assertThat(values).hasSameSizeAs(keys);
         return new ArrayList<>(values.values());

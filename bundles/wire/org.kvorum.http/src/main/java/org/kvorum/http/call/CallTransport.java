@@ -1,7 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.http.call;
 
+import io.netty.buffer.ByteBuf;
 import java.net.SocketAddress;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.client.StatusCode;
@@ -65,8 +67,14 @@ public interface CallTransport {
     /** Begins a message of this length. Its content follows with {@link #part}. */
     void begin(int length);
 
-    /** Sends the next part of the message that was begun last. */
-    void part(Bytes content);
+    /** Sends the next part of the message that was begun last. Takes over the buffer, also if the call has ended. */
+    void part(ByteBuf content);
+
+    /** Sends a message that consists of these buffers, and takes them over. */
+    default void send(List<ByteBuf> parts) {
+        begin(parts.stream().mapToInt(ByteBuf::readableBytes).sum());
+        parts.forEach(this::part);
+    }
 
     /**
      * Ends the call.

@@ -1,10 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.http.grpc;
 
-import java.util.Iterator;
+import java.nio.ByteBuffer;
 import org.kvorum.api.auth.ClientCall;
 import org.kvorum.api.rpc.LargeMessage;
-import org.kvorum.bytes.Bytes;
 
 /** A long response. For the limits, its call lasts until it is released. */
 record CountedMessage(LargeMessage message, ClientCall call) implements LargeMessage {
@@ -24,18 +23,8 @@ record CountedMessage(LargeMessage message, ClientCall call) implements LargeMes
     }
 
     @Override
-    public Iterator<Bytes> parts() {
-        return message.parts();
-    }
-
-    /** The message may have a faster way than to collect its parts. */
-    @Override
-    public Bytes gather() {
-        try {
-            return message.gather();
-        } finally {
-            call.end();
-        }
+    public void read(ByteBuffer target) {
+        message.read(target);
     }
 
     @Override

@@ -6,12 +6,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import java.util.function.Consumer;
 import org.kvorum.api.client.StatusCode;
 import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.api.rpc.LargeMessage;
 import org.kvorum.api.rpc.RpcContext;
-import org.kvorum.bytes.Bytes;
+import org.kvorum.http.call.ResponseBuffers;
 import org.kvorum.http.call.ServerErrors;
 import org.kvorum.sockets.UnexpectedErrors;
 import org.osgi.annotation.versioning.ConsumerType;
@@ -31,6 +30,9 @@ public final class LargeMessageSender implements AutoCloseable {
     private static final int THREADS_MAX = 64;
     private static final int WAITING_MAX = 10_000;
     private static final Duration WAIT_MAX = Duration.ofSeconds(30);
+
+    /** The buffers for all long messages, also for those of streams. */
+    final ResponseBuffers buffers;
 
     private final ServerErrors errors;
     private final Duration waitMax;
@@ -55,8 +57,8 @@ public final class LargeMessageSender implements AutoCloseable {
         boolean isCancelled();
 
         /**
-         * Sends the message through an {@linkplain #output output}. Blocks until the whole message is sent. Must not
-         * throw.
+         * Sends the message with {@linkplain #backpressure backpressure}. Blocks until the whole message is sent. Must
+         * not throw.
          */
         void stream(LargeMessage message);
 
@@ -71,6 +73,7 @@ public final class LargeMessageSender implements AutoCloseable {
 
     /** Creates the budget. Messages that are not sent after {@code waitMax} are rejected. */
     LargeMessageSender(long bytesMax, ServerErrors errors, Duration waitMax) {
+        this.buffers = new ResponseBuffers(bytesMax);
         this.errors = errors;
         this.waitMax = waitMax;
         this.kibibytes = Math.max(kibibytes(STREAM_BYTES), kibibytes(bytesMax));
@@ -90,15 +93,14 @@ public final class LargeMessageSender implements AutoCloseable {
     }
 
     /**
-     * Returns the output for {@link Sink#stream}.
+     * Returns the backpressure for {@link Sink#stream}.
      *
-     * @param pieces sends a piece
      * @param ready returns whether the connection can take more
      */
-    public PacedOutput output(Consumer<Bytes> pieces, BooleanSupplier ready, RpcContext call) {
-        var output = new PacedOutput(producers, threads::isContended, pieces, ready, call);
-        call.onCancel(output::wake);
-        return output;
+    public Backpressure backpressure(BooleanSupplier ready, RpcContext call) {
+        var backpressure = new Backpressure(producers, threads::isContended, ready, call);
+        call.onCancel(backpressure::wake);
+        return backpressure;
     }
 
     /** Sends a message of any length while it is produced, on another thread. */

@@ -1,11 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.http.grpc;
 
+import io.netty.buffer.ByteBuf;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.StatusCode;
 import org.kvorum.api.client.rpc.RequestStream;
 import org.kvorum.api.client.rpc.ResponseStream;
 import org.kvorum.api.client.rpc.RpcException;
+import org.kvorum.api.rpc.LargeMessage;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.http.call.CallTransport;
@@ -16,7 +19,7 @@ import org.kvorum.sockets.UnexpectedErrors;
  * A streaming call. Requests arrive on the event loop of the connection. Any thread may send responses; the lock
  * serializes them.
  */
-final class StreamCall extends GrpcCall implements ResponseStream, Interceptor.Stream {
+final class StreamCall extends GrpcCall implements ResponseStream, LargeMessage.Receiver, Interceptor.Stream {
     /** A stream is not ready while more bytes than this wait in the transport. */
     private static final int READY_BYTES = 256 * 1024;
 
@@ -168,6 +171,28 @@ final class StreamCall extends GrpcCall implements ResponseStream, Interceptor.S
                 counted.responded(length);
                 call.send(head, shared);
                 mounted.metrics().sent(length);
+            }
+        }
+    }
+
+    @Override
+    public void send(List<? extends LargeMessage> messages) {
+        if (call.isInProcess()) {
+            // A client in the same process receives each message as one object.
+            messages.forEach(message -> send(message.gather()));
+            return;
+        }
+        var read = methods.largeResponses.buffers.read(messages);
+        synchronized (sending) {
+            for (int i = 0; i < read.size(); i++) {
+                int length = Math.toIntExact(messages.get(i).length());
+                if (closed) {
+                    read.get(i).forEach(ByteBuf::release);
+                } else {
+                    call.send(read.get(i));
+                    counted.responded(length);
+                    mounted.metrics().sent(length);
+                }
             }
         }
     }

@@ -2,6 +2,7 @@
 package org.kvorum.http.grpc;
 
 import java.io.IOException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.client.StatusCode;
@@ -24,8 +25,8 @@ final class UnaryCall extends GrpcCall implements UnaryReply, LargeMessageSender
     /** The client. It is identified only once, because that may mean to verify a signature. */
     private @Nullable Caller caller;
 
-    /** The output of a streamed response; {@code null} if it is sent in one piece. */
-    private volatile @Nullable PacedOutput paced;
+    /** The backpressure of a streamed response; {@code null} if it is sent in one piece. */
+    private volatile @Nullable Backpressure paced;
 
     /** Releases the memory that was reserved for the response. */
     private volatile @Nullable Runnable whenSent;
@@ -96,10 +97,6 @@ final class UnaryCall extends GrpcCall implements UnaryReply, LargeMessageSender
     public void send(Bytes response) {
         counted.responded(response.length());
         counted.end();
-        respond(response);
-    }
-
-    private void respond(Bytes response) {
         call.respond(response);
         mounted.metrics().sent(response.length());
         ended(null, response.length());
@@ -120,14 +117,25 @@ final class UnaryCall extends GrpcCall implements UnaryReply, LargeMessageSender
         Runnable free = () -> answers.free(length);
         whenSent = free;
         onCancel(free);
-        Bytes whole;
+        sendWhole(response);
+    }
+
+    private void sendWhole(LargeMessage response) {
+        int length = Math.toIntExact(response.length());
         try {
-            whole = response.gather();
+            if (call.isInProcess()) {
+                // A client in the same process receives the message as one object.
+                call.respond(response.gather());
+            } else {
+                call.send(methods.largeResponses.buffers.read(List.of(response)).get(0));
+                call.end(StatusCode.OK, "");
+            }
         } catch (RuntimeException e) {
             fail(RpcException.of(e));
             return;
         }
-        respond(whole);
+        mounted.metrics().sent(length);
+        ended(null, length);
     }
 
     @Override
@@ -157,21 +165,22 @@ final class UnaryCall extends GrpcCall implements UnaryReply, LargeMessageSender
             return;
         }
         if (call.isInProcess()) {
-            // A client in the same process receives the message as one object.
-            respond(response.gather());
+            sendWhole(response);
             return;
         }
-        var out = methods.largeResponses.output(call::part, call::isReady, this);
-        paced = out;
+        var backpressure = methods.largeResponses.backpressure(call::isReady, this);
+        paced = backpressure;
         call.readyBytes(READY_BYTES);
         int length = Math.toIntExact(response.length());
         RpcException error = null;
         try {
             call.begin(length);
-            for (var parts = response.parts(); parts.hasNext(); ) {
-                parts.next().writeTo(out);
+            for (long remaining = length; remaining > 0; ) {
+                backpressure.awaitReady();
+                var piece = methods.largeResponses.buffers.next(response, remaining);
+                remaining -= piece.readableBytes();
+                call.part(piece);
             }
-            out.flush();
             call.end(StatusCode.OK, "");
             mounted.metrics().sent(length);
         } catch (IOException | RuntimeException e) {

@@ -54,19 +54,33 @@ final class FrameReader {
      */
     void read(ByteBuf bytes) throws Http2Error {
         try {
-            var in = rest == null ? shared : rest;
-            int length = bytes.readableBytes();
-            int index = in.extend(length);
-            bytes.readBytes(in.array(), index, length);
-            frames(in);
-            keepRest(in);
+            // Only the bytes that complete a frame join its beginning, so that this never grows beyond one frame.
+            while (rest != null && bytes.isReadable() && !connection.isClosing()) {
+                read(bytes, Math.min(bytes.readableBytes(), missing(rest)), rest);
+            }
+            if (rest == null) {
+                read(bytes, bytes.readableBytes(), shared);
+            }
             countParts();
         } finally {
             shared.clear();
         }
     }
 
-    private void keepRest(FrameInput in) {
+    /** Returns how many more bytes the next step of {@link #frames} needs. */
+    private int missing(FrameInput in) {
+        if (!hasPreface) {
+            return Frames.PREFACE.length - in.remaining();
+        }
+        return Frames.HEADER_BYTES
+                + (in.remaining() < Frames.HEADER_BYTES ? 0 : in.u24(in.position()))
+                - in.remaining();
+    }
+
+    private void read(ByteBuf bytes, int length, FrameInput in) throws Http2Error {
+        int index = in.extend(length);
+        bytes.readBytes(in.array(), index, length);
+        frames(in);
         if (in.remaining() == 0) {
             rest = null;
         } else if (rest == null) {

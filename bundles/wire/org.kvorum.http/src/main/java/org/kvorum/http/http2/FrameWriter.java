@@ -24,6 +24,9 @@ final class FrameWriter {
     /** Larger buffers are handed to the socket. */
     private static final int WRITE_BYTES = 64 * 1024;
 
+    /** The same for bytes that are not copied. */
+    private static final int GATHERED_BYTES = 192 * 1024;
+
     /** After this, it is the turn of the next stream. */
     private static final int TURN_BYTES = 64 * 1024;
 
@@ -32,7 +35,7 @@ final class FrameWriter {
     /**
      * Collects frames until {@link #write}. It is shared with other connections, so it must be empty after an event.
      */
-    final FrameOutput out = buffers.output;
+    final FrameOutput out = buffers.output.frames;
 
     final HeaderWriter heads = new HeaderWriter();
 
@@ -134,8 +137,12 @@ final class FrameWriter {
             expected = true;
         }
         // While requests are being read, the connection looks for their responses afterwards.
-        if (first && !connection.isReading()) {
-            connection.executeWithoutFlush(takeSubmitted);
+        if (first && !connection.isReading() && !connection.executeWithoutFlush(takeSubmitted)) {
+            synchronized (submission) {
+                submitted.forEach(OutboundItem::release);
+                submitted.clear();
+                expected = false;
+            }
         }
     }
 
@@ -238,14 +245,14 @@ final class FrameWriter {
             window -= length;
             left -= length;
             keepalive.sent();
-            call.write(out, length);
+            call.write(buffers.output, length);
         }
         return true;
     }
 
     /** Returns whether the socket can take more. Hands large buffers to it. */
     private boolean isWritable() {
-        if (out.length() >= WRITE_BYTES) {
+        if (buffers.output.copiedBytes() >= WRITE_BYTES || buffers.output.directBytes() >= GATHERED_BYTES) {
             flush();
         }
         var channel = connection.channel();
@@ -315,9 +322,8 @@ final class FrameWriter {
     /** Hands the collected frames to the channel. */
     void write() {
         if (out.length() > 0) {
-            var ctx = connection.context();
-            var unused = ctx.write(buffers.takeOutput(ctx.alloc()), ctx.voidPromise());
             flushNeeded = true;
+            buffers.writeOutput(connection.context());
         }
     }
 

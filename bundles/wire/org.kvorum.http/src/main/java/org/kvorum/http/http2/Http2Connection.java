@@ -132,12 +132,14 @@ public final class Http2Connection extends ChannelInboundHandlerAdapter {
         });
     }
 
-    /** Runs a task on the event loop that flushes its frames itself. Any thread. */
-    void executeWithoutFlush(Runnable task) {
+    /** Runs a task on the event loop that flushes its frames itself. Returns whether it will run. Any thread. */
+    boolean executeWithoutFlush(Runnable task) {
         try {
             context().executor().execute(task);
+            return true;
         } catch (RejectedExecutionException e) {
             // The event loop has stopped, and this connection with it. The caller continues.
+            return false;
         }
     }
 

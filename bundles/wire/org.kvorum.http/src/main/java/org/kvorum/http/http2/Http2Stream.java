@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.http.http2;
 
+import io.netty.buffer.ByteBuf;
 import io.netty.channel.Channel;
 import java.net.SocketAddress;
 import java.util.Map;
@@ -9,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.StatusCode;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.frames.FrameInput;
-import org.kvorum.frames.FrameOutput;
 import org.kvorum.frames.Frames;
 import org.kvorum.http.call.CallEvents;
 import org.kvorum.http.call.CallTransport;
@@ -174,6 +174,11 @@ final class Http2Stream implements CallTransport, WebExchange {
     @Override
     public void begin(int length) {
         submit(OutboundItem.begin(this, length));
+    }
+
+    @Override
+    public void part(ByteBuf content) {
+        submit(OutboundItem.part(this, content));
     }
 
     @Override
@@ -362,6 +367,7 @@ final class Http2Stream implements CallTransport, WebExchange {
     /** Adds an output. Returns {@code false} if the call has ended already. */
     boolean add(OutboundItem output) {
         if (over || ending) {
+            output.release();
             return false;
         }
         ending = output.ends();
@@ -403,7 +409,7 @@ final class Http2Stream implements CallTransport, WebExchange {
     }
 
     /** Writes the next {@code length} bytes; there must be as many. */
-    void write(FrameOutput out, int length) {
+    void write(GatheringOutput out, int length) {
         int left = length;
         for (var output = next(); left > 0 && output != null; output = next()) {
             messageLeft += output.messageBytes();
@@ -444,7 +450,9 @@ final class Http2Stream implements CallTransport, WebExchange {
         connection.writer.unread(-pending);
         pending = 0;
         held = null;
-        first = null;
+        for (; first != null; first = first.next) {
+            first.release();
+        }
         last = null;
     }
 }

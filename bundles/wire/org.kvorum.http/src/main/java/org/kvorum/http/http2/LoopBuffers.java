@@ -4,9 +4,9 @@ package org.kvorum.http.http2;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.ByteBufAllocator;
 import io.netty.buffer.UnpooledByteBufAllocator;
+import io.netty.channel.ChannelHandlerContext;
 import io.netty.util.concurrent.FastThreadLocal;
 import org.kvorum.frames.FrameInput;
-import org.kvorum.frames.FrameOutput;
 
 /**
  * The buffers that all connections of one event loop share. A connection uses them only while it handles an event, so
@@ -34,7 +34,7 @@ final class LoopBuffers {
     };
 
     final FrameInput input = new FrameInput(ARRAY_BYTES);
-    final FrameOutput output = new FrameOutput(ARRAY_BYTES);
+    final GatheringOutput output = new GatheringOutput(ARRAY_BYTES);
     private final ByteBuf received = ALLOCATOR.directBuffer(SOCKET_BYTES, SOCKET_BYTES);
     private final ByteBuf sent = ALLOCATOR.directBuffer(SOCKET_BYTES, SOCKET_BYTES);
 
@@ -50,11 +50,14 @@ final class LoopBuffers {
         return share(received, SOCKET_BYTES, allocator);
     }
 
-    /** Returns a buffer with the collected output, and clears that. */
-    ByteBuf takeOutput(ByteBufAllocator allocator) {
-        var buffer = share(sent, output.length(), allocator).writeBytes(output.array(), 0, output.length());
-        output.clear();
-        return buffer;
+    /** Hands the collected output to the channel, and clears it. */
+    void writeOutput(ChannelHandlerContext ctx) {
+        try {
+            output.writeTo(ctx, share(sent, output.copiedBytes(), ctx.alloc()));
+        } finally {
+            // If there was no memory, the next connection must not get this output.
+            output.discard();
+        }
     }
 
     /**

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.http.http2;
 
+import io.netty.buffer.ByteBuf;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.StatusCode;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.frames.FrameOutput;
 
 /** A part of the output of a call: a message, a part of one, the end of the call, or a message and the end. */
 final class OutboundItem {
@@ -24,6 +24,9 @@ final class OutboundItem {
     private final @Nullable StatusCode code;
     private final String text;
     private int written;
+
+    /** The unwritten content instead of the other two; {@code null} if there is none, or it is released. */
+    private @Nullable ByteBuf buffer;
 
     /** The next output of the same call. */
     @Nullable
@@ -64,13 +67,28 @@ final class OutboundItem {
         return new OutboundItem(stream, content, Bytes.EMPTY, NONE, false, null, "");
     }
 
+    /** Returns a part that owns the buffer until it is written or {@linkplain #release released}. */
+    static OutboundItem part(Http2Stream stream, ByteBuf content) {
+        var part = part(stream, Bytes.EMPTY);
+        part.buffer = content;
+        return part;
+    }
+
     static OutboundItem end(Http2Stream stream, StatusCode code, String text) {
         return new OutboundItem(stream, Bytes.EMPTY, Bytes.EMPTY, NONE, false, code, text);
     }
 
     /** Returns how many bytes of content are not written yet. */
     int remaining() {
-        return prefixBytes + content.length() + rest.length() - written;
+        return buffer == null ? prefixBytes + content.length() + rest.length() - written : buffer.readableBytes();
+    }
+
+    /** Discards the content that is not written yet. */
+    void release() {
+        if (buffer != null) {
+            buffer.release();
+            buffer = null;
+        }
     }
 
     /** Returns the length of the message that begins with the next byte, 0 if none does. */
@@ -96,7 +114,16 @@ final class OutboundItem {
     }
 
     /** Writes at most {@code max} bytes of the content. Returns how many. */
-    int write(FrameOutput out, int max) {
+    int write(GatheringOutput output, int max) {
+        if (buffer != null) {
+            int count = Math.min(buffer.readableBytes(), max);
+            output.append(buffer.readRetainedSlice(count));
+            if (!buffer.isReadable()) {
+                release();
+            }
+            return count;
+        }
+        var out = output.frames;
         int start = written;
         int end = start + Math.min(remaining(), max);
         if (start == 0 && prefixBytes > 0 && end >= prefixBytes) {
@@ -108,16 +135,16 @@ final class OutboundItem {
             out.u8(written == 0 ? (gzip ? 1 : 0) : messageLength >>> (8 * (PREFIX_BYTES - 1 - written)));
             written++;
         }
-        copy(out, content, prefixBytes, end);
-        copy(out, rest, prefixBytes + content.length(), end);
+        copy(output, content, prefixBytes, end);
+        copy(output, rest, prefixBytes + content.length(), end);
         return end - start;
     }
 
     /** Continues to write a part that begins at {@code partStart} of this output, at most up to {@code end}. */
-    private void copy(FrameOutput out, Bytes part, int partStart, int end) {
+    private void copy(GatheringOutput out, Bytes part, int partStart, int end) {
         int count = Math.min(end, partStart + part.length()) - written;
         if (count > 0) {
-            out.bytes(part.backingArray(), part.backingOffset() + written - partStart, count);
+            out.append(part.backingArray(), part.backingOffset() + written - partStart, count);
             written += count;
         }
     }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.http.grpc;
 
+import io.netty.buffer.ByteBuf;
 import java.net.SocketAddress;
 import java.util.ArrayList;
 import java.util.List;
@@ -92,7 +93,9 @@ final class FakeCall implements CallTransport {
     public void begin(int length) {}
 
     @Override
-    public void part(Bytes content) {}
+    public void part(ByteBuf content) {
+        content.release();
+    }
 
     @Override
     public void end(StatusCode code, String text) {

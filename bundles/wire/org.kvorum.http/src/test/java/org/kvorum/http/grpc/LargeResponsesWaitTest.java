@@ -4,9 +4,8 @@ package org.kvorum.http.grpc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.time.Duration;
-import java.util.Iterator;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Predicate;
@@ -14,7 +13,6 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.api.rpc.LargeMessage;
-import org.kvorum.bytes.Bytes;
 import org.kvorum.http.call.ServerErrors;
 
 /** Long messages that wait for others, whose clients read nothing. */
@@ -94,8 +92,7 @@ final class LargeResponsesWaitTest {
         public void stream(LargeMessage message) {
             started.complete(this);
             try {
-                answers.output(piece -> {}, () -> reads, new FakeCall().context())
-                        .write(new byte[64 * 1024]);
+                answers.backpressure(() -> reads, new FakeCall().context()).awaitReady();
             } catch (IOException stopped) {
                 // the test has ended
             }
@@ -117,8 +114,8 @@ final class LargeResponsesWaitTest {
         }
 
         @Override
-        public Iterator<Bytes> parts() {
-            return List.<Bytes>of().iterator();
+        public void read(ByteBuffer target) {
+            throw new AssertionError("its sink reads nothing");
         }
 
         @Override

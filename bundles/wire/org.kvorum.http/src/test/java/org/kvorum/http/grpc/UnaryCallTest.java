@@ -3,9 +3,8 @@ package org.kvorum.http.grpc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Collections;
-import java.util.Iterator;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.auth.Caller;
@@ -66,33 +65,29 @@ final class UnaryCallTest {
     }
 
     @Test
-    void letsALongMessageGatherItself() {
+    void endsTheCallAfterALongMessage() {
         var events = new ArrayList<String>();
         var message = new LargeMessage() {
             @Override
             public long length() {
-                return 0;
+                return 1;
             }
 
             @Override
             public long partBytesMax() {
-                return 0;
+                return 1;
             }
 
             @Override
-            public Iterator<Bytes> parts() {
-                events.add("parts");
-                return Collections.emptyIterator();
+            public void read(ByteBuffer target) {
+                events.add("read");
+                target.put((byte) 1);
             }
 
             @Override
-            public Bytes gather() {
-                events.add("gather");
-                return Bytes.EMPTY;
+            public void release() {
+                events.add("release");
             }
-
-            @Override
-            public void release() {}
         };
         var contexts = new ArrayList<CallContext>();
         var read =
@@ -104,7 +99,7 @@ final class UnaryCallTest {
         read.onMessage(InboundMessage.of(Bytes.EMPTY));
         read.onHalfClose();
 
-        assertThat(events).containsExactly("gather");
+        assertThat(events).containsExactly("read", "release");
         assertThat(contexts.get(0).counted().hasEnded()).isTrue();
     }
 

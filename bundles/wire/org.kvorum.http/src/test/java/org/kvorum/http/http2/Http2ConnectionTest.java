@@ -16,7 +16,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.api.client.StatusCode;
 import org.kvorum.api.env.MemoryBudget;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.frames.FrameOutput;
 import org.kvorum.frames.Frames;
 import org.kvorum.http.call.CallEvents;
 import org.kvorum.http.call.CallTransport;
@@ -195,12 +194,12 @@ final class Http2ConnectionTest {
         client.open(1, NONE);
         var text = Bytes.utf8("-abc-defg-");
         var output = OutboundItem.message((Http2Stream) call(0).exchange, text.slice(1, 4), text.slice(5, 9));
-        var out = new FrameOutput(1);
+        var out = new GatheringOutput(1);
         while (output.remaining() > 0) {
             assertThat(output.write(out, pieceBytes)).isBetween(1, pieceBytes);
         }
 
-        assertThat(Bytes.wrap(out.array(), 0, out.length())).isEqualTo(Bytes.utf8("\0\0\0\0\7abcdefg"));
+        assertThat(Bytes.wrap(out.frames.array(), 0, out.frames.length())).isEqualTo(Bytes.utf8("\0\0\0\0\7abcdefg"));
     }
 
     @Test
@@ -209,7 +208,7 @@ final class Http2ConnectionTest {
         var exchange = call(0).exchange;
         exchange.readyBytes(1_000);
         exchange.begin(70_000);
-        exchange.part(Bytes.wrap(new byte[70_000]));
+        exchange.part(Unpooled.directBuffer().writeZero(70_000));
         assertThat(exchange.isReady()).isFalse();
         sent();
         assertThat(exchange.isReady()).as("the window is smaller").isFalse();
