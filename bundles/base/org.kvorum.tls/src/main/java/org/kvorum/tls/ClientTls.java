@@ -12,7 +12,7 @@ public final class ClientTls implements AutoCloseable {
     private final ClientTlsOptions options;
     private final FileBacked<ReloadableContext> files;
     private final ExecutorService workers = Workers.start();
-    private final ProviderChoice choice = new ProviderChoice(TlsProvider.AUTO);
+    private final ProviderChoice choice;
 
     /**
      * Reads the files.
@@ -23,6 +23,7 @@ public final class ClientTls implements AutoCloseable {
      */
     public ClientTls(ClientTlsOptions options, TlsProvider provider, InstantSource clock) throws IOException {
         this.options = options;
+        this.choice = new ProviderChoice(TlsProvider.AUTO, clock);
         this.files = new FileBacked<>(
                 options.files().names(),
                 contents -> ReloadableContext.forClient(options, provider, contents, clock),

@@ -4,11 +4,16 @@ package org.kvorum.tls;
 import io.netty.channel.Channel;
 import io.netty.handler.ssl.ReferenceCountedOpenSslEngine;
 import io.netty.handler.ssl.SslHandler;
+import java.security.cert.CertificateException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
 import java.util.HashMap;
-import java.util.LinkedHashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import javax.net.ssl.SSLPeerUnverifiedException;
+import javax.net.ssl.SSLSession;
 
 /**
  * Knows for which remote addresses BoringSSL can be used. It supports only some certificates, and shows that when it is
@@ -28,15 +33,24 @@ final class ProviderChoice {
 
     private static final int ADDRESSES_MAX = 1024;
 
+    /**
+     * A handshake also fails if a connection breaks. The retry of an unsupported client comes within this time, and
+     * shows its certificate.
+     */
+    private static final Duration AFTER_FAILURE = Duration.ofMinutes(1);
+
     private final TlsProvider provider;
 
-    /** The addresses that get the JDK; the oldest comes first. */
-    private final Set<String> unsupported = new LinkedHashSet<>();
+    private final InstantSource clock;
+
+    /** The addresses that get the JDK, and until when; the oldest comes first. */
+    private final Map<String, Instant> unsupported = new LinkedHashMap<>();
 
     /** The number of open connections whose certificates BoringSSL supports. */
     private final Map<String, Integer> supported = new HashMap<>();
 
-    ProviderChoice(TlsProvider provider) {
+    ProviderChoice(TlsProvider provider, InstantSource clock) {
+        this.clock = clock;
         this.provider = provider;
     }
 
@@ -47,7 +61,7 @@ final class ProviderChoice {
      * @param protocols the application protocols that it offers
      */
     synchronized boolean suitsClient(String address, List<String> protocols) {
-        return !unsupported.contains(address)
+        return !hasFallenBack(address)
                 && (provider == TlsProvider.BORINGSSL
                         || protocols.contains(SUPPORTED_CERTIFICATE)
                         || (protocols.equals(List.of("h2"))
@@ -56,7 +70,7 @@ final class ProviderChoice {
 
     /** Returns whether a connection to a server uses BoringSSL: another one must have shown its certificate. */
     synchronized boolean suitsServer(String address) {
-        return !unsupported.contains(address) && supported.containsKey(address);
+        return !hasFallenBack(address) && supported.containsKey(address);
     }
 
     /** Learns from the handshake of a connection. */
@@ -66,19 +80,25 @@ final class ProviderChoice {
                 // A rejection by the rules does not count, because it is the same with both providers.
                 if (handler.engine() instanceof ReferenceCountedOpenSslEngine
                         && CertificateRejectedException.in(handshake.cause()) == null) {
-                    fallBack(address);
+                    fallBack(address, clock.instant().plus(AFTER_FAILURE));
                 }
-            } else if (Certificate.parse(handler.engine()
-                            .getSession()
-                            .getPeerCertificates()[0]
-                            .getEncoded())
-                    .suitsBoringSsl()) {
+            } else if (isSupported(handler.engine().getSession())) {
                 opened(address);
                 channel.closeFuture().addListener(done -> closed(address));
             } else {
-                fallBack(address);
+                fallBack(address, Instant.MAX);
             }
         });
+    }
+
+    private static boolean isSupported(SSLSession session) {
+        try {
+            return Certificate.parse(session.getPeerCertificates()[0].getEncoded())
+                    .suitsBoringSsl();
+        } catch (SSLPeerUnverifiedException | CertificateException unverified) {
+            // A client that accepts all certificates has not parsed it before.
+            return false;
+        }
     }
 
     synchronized void opened(String address) {
@@ -92,14 +112,15 @@ final class ProviderChoice {
         supported.computeIfPresent(address, (same, count) -> count == 1 ? null : count - 1);
     }
 
-    private synchronized void fallBack(String address) {
-        if (unsupported.add(address) && unsupported.size() > ADDRESSES_MAX) {
-            unsupported.remove(unsupported.iterator().next());
+    private synchronized void fallBack(String address, Instant until) {
+        unsupported.merge(address, until, (old, next) -> old.isAfter(next) ? old : next);
+        if (unsupported.size() > ADDRESSES_MAX) {
+            unsupported.remove(unsupported.keySet().iterator().next());
         }
     }
 
     synchronized boolean hasFallenBack(String address) {
-        return unsupported.contains(address);
+        return clock.instant().isBefore(unsupported.getOrDefault(address, Instant.MIN));
     }
 
     synchronized void forget(String address) {

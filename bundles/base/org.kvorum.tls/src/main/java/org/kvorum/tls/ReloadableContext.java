@@ -43,7 +43,8 @@ record ReloadableContext(SslContext context, @Nullable SslContext alternative, I
                 .trustManager(
                         verifies ? new PeerVerifier.OfClients(options, contents, clock) : new EmptyTrustManager());
         finish(builder, options.protocols(), options.applicationProtocols());
-        boolean boringSsl = options.provider() != TlsProvider.JDK && identity.suitsBoringSsl() && OpenSsl.isAvailable();
+        boolean boringSsl =
+                options.provider() != TlsProvider.JDK && identity.suitsBoringSsl() && hasBoringSsl(options.protocols());
         return new ReloadableContext(
                 builder.sslProvider(boringSsl && !verifies ? SslProvider.OPENSSL : SslProvider.JDK)
                         .build(),
@@ -74,10 +75,17 @@ record ReloadableContext(SslContext context, @Nullable SslContext alternative, I
         finish(builder, options.protocols(), offered);
         return new ReloadableContext(
                 builder.build(),
-                boringSsl && OpenSsl.isAvailable()
+                boringSsl && hasBoringSsl(options.protocols())
                         ? builder.sslProvider(SslProvider.OPENSSL).build()
                         : null,
                 Instant.MAX);
+    }
+
+    /** Returns whether BoringSSL is installed, and has all configured cipher suites. */
+    private static boolean hasBoringSsl(TlsProtocols protocols) {
+        return OpenSsl.isAvailable()
+                && protocols.cipherSuites().stream()
+                        .allMatch(suite -> OpenSsl.isCipherSuiteAvailable(TlsProtocols.standardName(suite)));
     }
 
     private static void finish(SslContextBuilder builder, TlsProtocols protocols, List<String> applicationProtocols) {

@@ -35,7 +35,7 @@ public final class ServerTls implements AutoCloseable {
      */
     public ServerTls(ServerTlsOptions options, String endpoint, InstantSource clock) throws IOException {
         this.endpoint = endpoint;
-        this.choice = new ProviderChoice(options.provider());
+        this.choice = new ProviderChoice(options.provider(), clock);
         this.clock = clock;
         this.files = new FileBacked<>(
                 options.files().names(), contents -> ReloadableContext.forServer(options, contents, clock), clock);

@@ -50,10 +50,15 @@ public record TlsProtocols(List<String> cipherSuites, String oldest, String newe
     Set<String> suites() {
         var suites = new LinkedHashSet<>(SUITES_OF_TLS_1_3);
         for (var suite : cipherSuites.isEmpty() ? DEFAULT_SUITES : cipherSuites) {
-            // Go has short names for two suites, and Java an old one for another.
-            suites.add(suite.endsWith("_CHACHA20_POLY1305") ? suite + "_SHA256" : suite);
+            suites.add(standardName(suite));
+            // Java has an old name for this one.
             suites.add(suite.replace("TLS_RSA_WITH_3DES", "SSL_RSA_WITH_3DES"));
         }
         return suites;
+    }
+
+    /** Go has short names for two suites. */
+    static String standardName(String suite) {
+        return suite.endsWith("_CHACHA20_POLY1305") ? suite + "_SHA256" : suite;
     }
 }

@@ -41,7 +41,11 @@ final class EchoServer implements AutoCloseable {
     private final Channel listener;
 
     EchoServer(ServerTlsOptions options) throws IOException {
-        tls = new ServerTls(options, "test", InstantSource.system());
+        this(options, InstantSource.system());
+    }
+
+    EchoServer(ServerTlsOptions options, InstantSource clock) throws IOException {
+        tls = new ServerTls(options, "test", clock);
         listener = new ServerBootstrap()
                 .group(loop)
                 .channel(NioServerSocketChannel.class)

@@ -6,12 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The default choice of the provider on ports that require certificates. */
@@ -22,6 +25,7 @@ final class ProviderChoiceTest {
     @TempDir
     private Path directory;
 
+    private volatile Duration later = Duration.ZERO;
     private TlsFiles ordinary = TlsFiles.NONE;
     private TlsFiles unsupported = TlsFiles.NONE;
 
@@ -42,9 +46,10 @@ final class ProviderChoiceTest {
                 "");
     }
 
-    private static EchoServer server(TlsFiles files) throws IOException {
+    private EchoServer server(TlsFiles files) throws IOException {
         var echo = new EchoServer(
-                new ServerTlsOptions(files, true, CertificateCheck.NONE, TlsProtocols.DEFAULT, GRPC, TlsProvider.AUTO));
+                new ServerTlsOptions(files, true, CertificateCheck.NONE, TlsProtocols.DEFAULT, GRPC, TlsProvider.AUTO),
+                () -> Instant.now().plus(later));
         echo.keepConnections();
         return echo;
     }
@@ -108,6 +113,36 @@ final class ProviderChoiceTest {
 
             echo.ask(apiServer);
             assertThat(echo.ask(grpc)).isEqualTo("hello bob");
+            later = Duration.ofHours(1);
+            assertThat(echo.ask(grpc)).isEqualTo("hello bob");
+        }
+    }
+
+    @Test
+    void aFailureWhoseCauseStaysUnknownIsForgotten() throws Exception {
+        try (var echo = server(ordinary);
+                var peer = client(ordinary, TlsProvider.AUTO, List.of());
+                var distrustful =
+                        client(new TlsFiles("", "", unsupported.certificate(), ""), TlsProvider.AUTO, List.of())) {
+            assertThatThrownBy(() -> echo.ask(distrustful)).isInstanceOf(IOException.class);
+            assertThat(echo.hasNotedFailure()).isTrue();
+
+            later = Duration.ofMinutes(2);
+            echo.ask(peer);
+            assertThat(echo.usesBoringSsl()).containsExactlyInAnyOrder(true, false);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"TLS_ECDHE_ECDSA_WITH_AES_128_CBC_SHA256, false", "TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305, true"})
+    void onlyTheJdkServesACipherSuiteThatBoringSslLacks(String suite, boolean boringSsl) throws Exception {
+        var protocols = new TlsProtocols(List.of(suite), "", "TLS1.2");
+        try (var echo = new EchoServer(
+                new ServerTlsOptions(ordinary, true, CertificateCheck.NONE, protocols, List.of(), TlsProvider.AUTO))) {
+            echo.keepConnections();
+            assertThat(echo.ask(new ClientTlsOptions(ordinary, "", false, CertificateCheck.NONE, protocols, List.of())))
+                    .isEqualTo("hello alice");
+            assertThat(echo.usesBoringSsl()).containsExactlyInAnyOrder(boringSsl, false);
         }
     }
 }
