@@ -19,6 +19,7 @@ import org.kvorum.bytes.WireFormatException;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
 import org.kvorum.proto.etcdserverpb.SnapshotResponse;
+import org.kvorum.rpc.call.MemberGate;
 import org.kvorum.sockets.UnexpectedErrors;
 import org.kvorum.text.Digests;
 
@@ -37,6 +38,9 @@ final class SnapshotStream implements RequestStream {
     private static final int RUN_PIECES = 8;
 
     private static final int FIELD_BYTES = 32;
+
+    /** The memory of a call: the state of its snapshot, and a piece that is not yet counted as a response. */
+    private static final int CALL_BYTES = 2 * PIECE_CHUNKS * CHUNK_BYTES;
 
     private final KvorumMember member;
     private final RpcContext context;
@@ -66,6 +70,10 @@ final class SnapshotStream implements RequestStream {
             WireReader.check(request);
         } catch (WireFormatException e) {
             out.fail(RpcException.of(e));
+            return;
+        }
+        if (!context.hold(CALL_BYTES)) {
+            out.fail(MemberGate.ERRORS.noMemory());
             return;
         }
         var unused = member.maintenance()
