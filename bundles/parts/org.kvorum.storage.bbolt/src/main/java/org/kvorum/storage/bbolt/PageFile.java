@@ -141,25 +141,24 @@ final class PageFile {
         return Objects.requireNonNull(sums).of((int) id);
     }
 
-    /**
-     * Reads a block in one read, and checks its pages, without caching them.
-     *
-     * @param buffer {@code null} for pages that stay valid
-     */
-    List<TreePage> read(Block block, @Nullable PageBuffer buffer) throws IOException {
+    /** Reads a block into an array of its own in one read, and checks its pages, without caching them. */
+    List<TreePage> read(Block block) throws IOException {
         int pageSize = meta.pageSize();
         long first = block.id(0);
-        var bytes = buffer == null ? extended(Bytes.EMPTY, first * pageSize, block.pages() * pageSize) : Bytes.EMPTY;
-        if (buffer != null) {
-            readAhead(first, buffer, block.pages());
-        }
+        var bytes = extended(Bytes.EMPTY, first * pageSize, block.pages() * pageSize);
         var pages = new ArrayList<TreePage>(block.count());
         for (int i = 0; i < block.count(); i++) {
-            long id = block.id(i);
-            pages.add(
-                    buffer == null
-                            ? pageIn(id, bytes.slice((int) (id - first) * pageSize, bytes.length()), null)
-                            : pageIn(id, buffer));
+            pages.add(pageIn(block.id(i), bytes.slice((int) (block.id(i) - first) * pageSize, bytes.length()), null));
+        }
+        return pages;
+    }
+
+    /** Like {@link #read(Block)}, but into the buffer. */
+    List<TreePage> read(Block block, PageBuffer buffer) throws IOException {
+        readAhead(block.id(0), buffer, block.pages());
+        var pages = new ArrayList<TreePage>(block.count());
+        for (int i = 0; i < block.count(); i++) {
+            pages.add(pageIn(block.id(i), buffer));
         }
         return pages;
     }

@@ -203,7 +203,7 @@ final class PageTreeCursor {
                 // may be in the cache
                 return read(id);
             }
-            block.addAll(pages.read(next, buffer));
+            block.addAll(buffer == null ? pages.read(next) : pages.read(next, buffer));
         }
         return block.remove();
     }
