@@ -171,10 +171,10 @@ public record Kubernetes(
         values.put(EVENT_SINCE_DUE, outcome.eventSinceDueMillis());
         values.put(READ, outcome.readMillis());
         values.put(START, outcome.startSeconds());
-        Long cpuMicros = after.serverCpuMicrosSince(before);
+        Map<Metric, Double> cpu = cpu(before, after);
         ProcessUsage usage = after.server();
-        if (cpuMicros != null && usage != null) {
-            values.put(CPU, cpuMicros / 1e3 / seconds);
+        if (!cpu.isEmpty() && usage != null) {
+            values.putAll(cpu);
             values.put(RSS, usage.residentKb() / 1024.0);
             values.put(ANONYMOUS, usage.anonymousKb() / 1024.0);
         }
