@@ -115,7 +115,16 @@ final class Records {
             bytes += lengths[i];
         }
         PairReader reader = this::read;
-        return isLarge(bytes) ? later(rows, lengths, kept, reader) : Arrays.asList(reader.readAll(rows));
+        if (isLarge(bytes)) {
+            return later(rows, lengths, kept, reader);
+        }
+        if (FEW < rows.size()) {
+            return Arrays.asList(reader.readAll(rows));
+        }
+        // the response shares the cached records
+        var pairs = new Bytes[rows.size()];
+        Arrays.setAll(pairs, i -> read(rows.get(i)));
+        return Arrays.asList(pairs);
     }
 
     /** Returns the encoded pairs of the rows without their values; {@link RowPairs} if they are large. */
