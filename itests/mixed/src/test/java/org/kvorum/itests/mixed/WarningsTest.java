@@ -68,7 +68,9 @@ class WarningsTest {
         }
         lost.kill();
 
-        assertSame(etcd, kvorum, "prober detected unhealthy status", "connect: connection refused");
+        // with the address, because the members may also have missed each other at startup
+        var refused = URI.create(lost.peerUrl()).getAuthority() + ": connect: connection refused";
+        assertSame(etcd, kvorum, "prober detected unhealthy status", refused);
         var reader = "\"stream-reader-type\":\"stream Message\"";
         // a connection ends with EOF or a reset, and the reader or the writer notices first
         assertSameFields(etcd, kvorum, "lost TCP streaming connection with remote peer", reader);
