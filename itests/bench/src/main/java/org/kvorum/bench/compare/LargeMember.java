@@ -39,6 +39,7 @@ final class LargeMember {
     private static final Duration WRITING = Duration.ofSeconds(4);
     private static final Duration LIMIT = Duration.ofHours(1);
     private static final Duration LOOK = Duration.ofMillis(100);
+    private static final long SLOWEST_TRANSFER_MB_PER_SECOND = 20;
 
     /** The counters at the start of a measurement. */
     private record Mark(long nanos, long cpuMicros, long writes) {}
@@ -116,7 +117,9 @@ final class LargeMember {
         double diskBefore = DiskUsage.megabytes(List.of(data));
         Mark before = mark();
         Map<Metric, Double> values;
-        try (Learner learner = new Learner(cluster, store.link(), home)) {
+        // A learner of etcd 3.7 sometimes never applies its snapshot, and logs "too many requests" in a loop.
+        Duration limit = Duration.ofMinutes(1).plusSeconds((long) diskBefore / SLOWEST_TRANSFER_MB_PER_SECOND);
+        try (Learner learner = new Learner(cluster, store.link(), home, limit)) {
             double peak = peakDiskUntil(learner.caughtUp(), "new member", List.of(data, home));
             values = since(before);
             ProcessUsage receiver = usage(learner.process());
@@ -124,6 +127,10 @@ final class LargeMember {
             values.merge(CPU, receiver.cpuMicros() / 1e3, Double::sum);
             values.put(DISK, peak - diskBefore);
             addMemory(values, receiver);
+            if (!learner.caughtUp().join()) {
+                narrator.complain("the new member has not caught up within " + limit + "; it is not measured");
+                values = Map.of();
+            }
             learner.leave();
         }
         Comparison.delete(home);

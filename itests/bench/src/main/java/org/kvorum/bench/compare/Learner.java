@@ -23,8 +23,6 @@ import org.kvorum.bench.load.WireReader;
 final class Learner implements AutoCloseable {
 
     private static final Duration ANSWER_LIMIT = Duration.ofMinutes(1);
-    /** A learner of etcd 3.7 sometimes never applies its snapshot, and logs "too many requests" in a loop. */
-    private static final long CATCH_UP_MINUTES = 3;
 
     private static final long POLL_MILLIS = 50;
     private static final int APPLIED_INDEX = 7;
@@ -33,10 +31,10 @@ final class Learner implements AutoCloseable {
     private final long id;
     private final ServerProcess process;
     private final Links links;
-    private final CompletableFuture<Void> caughtUp = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> caughtUp = new CompletableFuture<>();
 
     /** Adds the learner and starts it, with its files in {@code directory}. */
-    Learner(Cluster cluster, Link leader, Path directory) throws IOException, InterruptedException {
+    Learner(Cluster cluster, Link leader, Path directory, Duration limit) throws IOException, InterruptedException {
         this.leader = leader;
         Seat ports = Seat.free(1, Ticks.nanos()).get(0);
         Seat seat = new Seat("learner", ports.clientPort(), ports.peerPort());
@@ -50,7 +48,7 @@ final class Learner implements AutoCloseable {
                 added -> added.find(2) ? added.enter(added).findNumber(1) : 0);
         long index = ask(Method.STATUS, out -> {}, status -> status.findNumber(APPLIED_INDEX));
         process = cluster.join(seat, directory);
-        caughtUp.orTimeout(CATCH_UP_MINUTES, TimeUnit.MINUTES);
+        caughtUp.completeOnTimeout(false, limit.toSeconds(), TimeUnit.SECONDS);
         links = Links.open(List.of(process.address()), 1, 1);
         var unused = process.ended().thenAccept(message -> caughtUp.completeExceptionally(new IOException(message)));
         poll(links.all().get(0), index);
@@ -72,7 +70,7 @@ final class Learner implements AutoCloseable {
     private void poll(Link link, long index) {
         var unused = Exchange.start(link, Method.STATUS, out -> {}, status -> {
                     if (status.findNumber(APPLIED_INDEX) >= index) {
-                        caughtUp.complete(null);
+                        caughtUp.complete(true);
                     }
                 })
                 .whenComplete((done, refused) -> {
@@ -83,8 +81,11 @@ final class Learner implements AutoCloseable {
                 });
     }
 
-    /** Completes when it has applied all that the leader had applied when it was added; fails if its process ends. */
-    CompletableFuture<Void> caughtUp() {
+    /**
+     * Completes with whether it has applied, within the limit, all that the leader had applied when it was added. Fails
+     * if its process ends.
+     */
+    CompletableFuture<Boolean> caughtUp() {
         return caughtUp;
     }
 
