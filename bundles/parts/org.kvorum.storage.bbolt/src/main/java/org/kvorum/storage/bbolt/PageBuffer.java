@@ -31,6 +31,9 @@ final class PageBuffer {
 
     private int filled;
 
+    /** The largest {@link #filled} since the buffer was taken. */
+    private int written;
+
     /** Creates a buffer with space for a block and the overflow pages of its last leaf. */
     private PageBuffer(int pageBytes) {
         array = new byte[Math.max(2 * BLOCK_BYTES_MAX, pageBytes)];
@@ -49,10 +52,11 @@ final class PageBuffer {
         return new PageBuffer(pageBytes);
     }
 
-    /** Returns the buffer to the pool. Its last pages become zeros, so that a reader that has kept them fails early. */
+    /** Returns the buffer to the pool. Its pages become zeros, so that a reader that has kept them fails early. */
     void release() {
-        Arrays.fill(array, 0, filled, (byte) 0);
-        memory.put(0, array, 0, filled);
+        Arrays.fill(array, 0, written, (byte) 0);
+        memory.put(0, array, 0, written);
+        written = 0;
         restart(0);
         int slot = 0;
         while (slot < FREE.length() && !FREE.compareAndSet(slot, null, this)) {
@@ -85,7 +89,13 @@ final class PageBuffer {
     ByteBuffer extendTo(long position) {
         int from = filled;
         filled = indexOf(position);
+        written = Math.max(written, filled);
         return window(from, filled - from);
+    }
+
+    /** Drops the bytes from a position of the file on. */
+    void truncateTo(long position) {
+        filled = indexOf(position);
     }
 
     /** Returns some bytes without a copy. The result is valid until the next call of any method. */

@@ -122,11 +122,15 @@ final class PageFile {
         return kept;
     }
 
-    /** Fills the buffer with unchecked pages: this one, and more as far as the buffer and the state reach. */
+    /**
+     * Fills the buffer with unchecked pages from this one on, as far as one read gets. The file may end before the
+     * state does, because reclaiming keeps only the pages that open views use.
+     */
     void readAhead(long id, PageBuffer buffer, int pagesMax) throws IOException {
-        buffer.restart(id * meta.pageSize());
-        long pages = Math.max(1, Math.min(pagesMax, meta.end() - id));
-        fillTo(buffer, Math.min(buffer.endMax(), (id + pages) * meta.pageSize()));
+        long start = id * meta.pageSize();
+        buffer.restart(start);
+        int count = source.read(buffer.extendTo(Math.min(buffer.endMax(), (id + pagesMax) * meta.pageSize())), start);
+        buffer.truncateTo(start + Math.max(0, count));
     }
 
     private void fillTo(PageBuffer buffer, long end) throws IOException {
@@ -166,6 +170,7 @@ final class PageFile {
     /** Returns the checked page that begins in the buffer. It gets an array of its own if it does not fit. */
     TreePage pageIn(long id, PageBuffer buffer) throws IOException {
         int pageSize = meta.pageSize();
+        fillTo(buffer, (id + 1) * pageSize);
         int at = buffer.indexOf(id * pageSize);
         long overflow = Integer.toUnsignedLong(buffer.intAt(at + Layout.OVERFLOW_AT));
         if (overflow == 0) {

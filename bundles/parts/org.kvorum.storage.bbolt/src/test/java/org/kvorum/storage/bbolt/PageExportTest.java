@@ -10,6 +10,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.api.snapshot.SnapshotContent;
 import org.kvorum.api.storage.Bucket;
 import org.kvorum.api.storage.CorruptStoreException;
@@ -59,6 +61,37 @@ final class PageExportTest {
             }
         }
         assertThat(exported).isGreaterThan(20);
+    }
+
+    /** The file then ends before the view does, so a read ahead must accept its end. */
+    @ParameterizedTest
+    @ValueSource(ints = {600, 602, 604})
+    void viewStaysReadableWhileTheFileIsTruncated(int records) throws IOException {
+        try (var store = open()) {
+            var model = new Model();
+            var batch = new WriteBatch();
+            for (int i = 0; i < records; i++) {
+                var value = value(10_000);
+                batch.put(Bucket.KEY, Bytes.bigEndian(i), value);
+                model.put(Bucket.KEY.name(), Bytes.bigEndian(i), value);
+            }
+            store.write(batch);
+            store.write(new WriteBatch().put(Bucket.LOCAL, Bytes.utf8("at the end"), value(100_000)));
+            for (int i = 0; i < 4; i++) {
+                store.write(new WriteBatch().put(Bucket.LOCAL, Bytes.utf8("at the end"), value(1)));
+            }
+            try (var view = store.view()) {
+                long before = store.diskBytes();
+                store.reclaim();
+
+                assertThat(store.diskBytes()).isLessThan(before);
+                var content = view.export(List.of(Bucket.KEY), new WriteBatch()).orElseThrow();
+                var bytes = ByteBuffer.allocate((int) content.sizeBytes());
+                content.read(bytes);
+                assertThat(SnapshotFiles.read(bytes.array()).records().equals(model.records()))
+                        .isTrue();
+            }
+        }
     }
 
     @Test
