@@ -80,7 +80,8 @@ final class MvccStore implements KvStore {
         this.series = series;
         this.backend = backend;
         this.leases = leases;
-        this.records = new Records(backend, this::compactRevision, openReads, pairsBytesMax, options.cacheBytesMax());
+        this.records = new Records(
+                backend, () -> published().compactRevision(), openReads, pairsBytesMax, options.cacheBytesMax());
         this.reads = new RangeReads(records);
         this.options = options;
         this.backgroundLoop = backgroundLoop;

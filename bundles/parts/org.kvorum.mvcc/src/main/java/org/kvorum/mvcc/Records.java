@@ -21,7 +21,7 @@ final class Records {
     private static final int WRITTEN_SLOTS = 1 << 10;
 
     /**
-     * Up to this number, records are read one by one and cached. For more, a search in the cache costs as much as
+     * Up to this number, small records are read one by one and cached. For more, a search in the cache costs as much as
      * reading the pages.
      */
     private static final int FEW = 16;
@@ -37,7 +37,7 @@ final class Records {
     /**
      * Creates the records.
      *
-     * @param compactRevision the published compact revision
+     * @param compactRevision the published compact revision; waits while the backend is replaced
      * @param pairsBytesMax pairs above this total size are read only when the response is sent
      */
     Records(
@@ -181,10 +181,8 @@ final class Records {
      * @throws RecordGoneException if one is missing
      */
     private void read(List<KeyState> rows, PairReceiver receiver) {
-        if (rows.size() <= FEW) {
-            for (int i = 0; i < rows.size(); i++) {
-                receiver.accept(i, read(rows.get(i)).asByteBuffer());
-            }
+        if (rows.size() == 1) {
+            receiver.accept(0, read(rows.get(0)).asByteBuffer());
             return;
         }
         var keys = new RecordKeys(rows);

@@ -9,12 +9,15 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.kv.CompactResult;
 import org.kvorum.api.kv.CompactedException;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.kv.StoredPairs;
 import org.kvorum.api.kv.WriteResult;
+import org.kvorum.api.storage.Bucket;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.DeleteRangeRequest;
 import org.kvorum.command.KeyValue;
@@ -231,6 +234,29 @@ final class StoredPairsTest {
         reopened.compactFully(reopened.store.revision());
 
         assertThatThrownBy(() -> pairs.iterator().next()).isInstanceOf(CompactedException.class);
+    }
+
+    @Test
+    void aResponseIsCompactedAndNotCorruptWhileASnapshotIsInstalled() {
+        fill(new Random(9));
+        var follower = new Bench(bench.backend.crashedBehind(), 10, LEASE);
+        var pairs = follower.rows(request(0, BY_KEY, 0, false)).kvs();
+        bench.delete("k", "l");
+        bench.compactFully(bench.store.revision());
+        var read = new CompletableFuture<Bytes>();
+
+        try (var snapshot = bench.backend.view()) {
+            follower.store.replaceBy(follower.store.prepare(snapshot), () -> {
+                follower.backend.records().keySet().forEach(key -> follower.backend.delete(Bucket.KEY, key));
+                // gives the read time to run between the new backend and the new revisions
+                read.completeAsync(() -> pairs.iterator().next())
+                        .handle((pair, failure) -> true)
+                        .completeOnTimeout(false, 300, TimeUnit.MILLISECONDS)
+                        .join();
+            });
+        }
+
+        assertThatThrownBy(read::join).hasCauseInstanceOf(CompactedException.class);
     }
 
     /** Writes some keys several times, about a megabyte in total. */
