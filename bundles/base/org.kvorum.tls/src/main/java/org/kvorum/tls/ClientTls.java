@@ -45,6 +45,10 @@ public final class ClientTls implements AutoCloseable {
         return CompletableFuture.supplyAsync(files::current, workers);
     }
 
+    boolean verifies() {
+        return !options.acceptsAll();
+    }
+
     ProviderChoice choice() {
         return choice;
     }

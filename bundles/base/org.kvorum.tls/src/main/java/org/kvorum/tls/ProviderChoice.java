@@ -80,7 +80,12 @@ final class ProviderChoice {
                 // A rejection by the rules does not count, because it is the same with both providers.
                 if (handler.engine() instanceof ReferenceCountedOpenSslEngine
                         && CertificateRejectedException.in(handshake.cause()) == null) {
-                    fallBack(address, clock.instant().plus(AFTER_FAILURE));
+                    // If BoringSSL is tried first, the retry must find the JDK however late it comes.
+                    fallBack(
+                            address,
+                            provider == TlsProvider.BORINGSSL
+                                    ? Instant.MAX
+                                    : clock.instant().plus(AFTER_FAILURE));
                 }
             } else if (isSupported(handler.engine().getSession())) {
                 opened(address);

@@ -7,6 +7,7 @@ import io.netty.handler.ssl.ApplicationProtocolConfig.SelectedListenerFailureBeh
 import io.netty.handler.ssl.ApplicationProtocolConfig.SelectorFailureBehavior;
 import io.netty.handler.ssl.ClientAuth;
 import io.netty.handler.ssl.OpenSsl;
+import io.netty.handler.ssl.OpenSslSessionContext;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.SslProvider;
@@ -75,10 +76,15 @@ record ReloadableContext(SslContext context, @Nullable SslContext alternative, I
         finish(builder, options.protocols(), offered);
         return new ReloadableContext(
                 builder.build(),
-                boringSsl && hasBoringSsl(options.protocols())
-                        ? builder.sslProvider(SslProvider.OPENSSL).build()
-                        : null,
+                boringSsl && hasBoringSsl(options.protocols()) ? withoutResumption(builder) : null,
                 Instant.MAX);
+    }
+
+    /** BoringSSL would resume a session although {@link PeerVerifier} has invalidated it, and verify nothing. */
+    private static SslContext withoutResumption(SslContextBuilder client) throws IOException {
+        var context = client.sslProvider(SslProvider.OPENSSL).build();
+        ((OpenSslSessionContext) context.sessionContext()).setSessionCacheEnabled(false);
+        return context;
     }
 
     /** Returns whether BoringSSL is installed, and has all configured cipher suites. */

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -69,6 +70,44 @@ final class ProviderChoiceTest {
             assertThat(echo.usesBoringSsl()).containsExactlyInAnyOrder(true, false);
             assertThat(echo.ask(peer)).isEqualTo("hello alice");
             assertThat(echo.usesBoringSsl()).containsExactlyInAnyOrder(true, false, true, true);
+        }
+    }
+
+    /** A resumed session would skip its checks, and make the server look up names on its event loop. */
+    @ParameterizedTest
+    @CsvSource({"TLS1.2, AUTO", "TLS1.3, AUTO", "TLS1.2, JDK", "TLS1.3, JDK"})
+    void aMemberVerifiesTheServerOfEveryConnection(String version, TlsProvider provider) throws Exception {
+        var checks = new AtomicInteger();
+        var options = new ClientTlsOptions(
+                ordinary,
+                "",
+                false,
+                (certificate, address) -> checks.incrementAndGet(),
+                new TlsProtocols(List.of(), version, version),
+                List.of());
+        var serving = new ServerTlsOptions(
+                ordinary, true, CertificateCheck.NONE, TlsProtocols.DEFAULT, GRPC, TlsProvider.BORINGSSL);
+        try (var echo = new EchoServer(serving);
+                var peer = new ClientTls(options, provider, InstantSource.system())) {
+            echo.keepConnections();
+            for (int i = 1; i <= 5; i++) {
+                assertThat(echo.ask(peer)).isEqualTo("hello alice");
+                assertThat(checks).hasValue(i);
+            }
+        }
+    }
+
+    @Test
+    void aSecondAttemptSucceedsAtAnyTimeIfBoringSslIsTriedFirst() throws Exception {
+        var options = new ServerTlsOptions(
+                ordinary, true, CertificateCheck.NONE, TlsProtocols.DEFAULT, GRPC, TlsProvider.BORINGSSL);
+        try (var echo = new EchoServer(options, () -> Instant.now().plus(later));
+                var hourly = client(unsupported, TlsProvider.JDK, GRPC)) {
+            assertThatThrownBy(() -> echo.ask(hourly)).isInstanceOf(IOException.class);
+            assertThat(echo.hasNotedFailure()).isTrue();
+
+            later = Duration.ofHours(1);
+            assertThat(echo.ask(hourly)).isEqualTo("hello bob");
         }
     }
 
