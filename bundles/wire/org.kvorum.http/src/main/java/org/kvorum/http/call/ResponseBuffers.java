@@ -5,6 +5,7 @@ import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.buffer.UnpooledByteBufAllocator;
 import io.netty.buffer.UnpooledDirectByteBuf;
+import java.lang.ref.Reference;
 import java.lang.ref.WeakReference;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -152,7 +153,12 @@ public final class ResponseBuffers {
             for (int at = 0; at < bytes; at += ZEROS.length) {
                 memory.put(at, ZEROS, 0, Math.min(ZEROS.length, bytes - at));
             }
-            give(slot);
+            try {
+                give(slot);
+            } finally {
+                // If it were collected before, the slot would count as leaked, and could get two owners.
+                Reference.reachabilityFence(memory);
+            }
         }
     }
 }
