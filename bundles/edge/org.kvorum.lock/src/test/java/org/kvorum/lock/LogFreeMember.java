@@ -7,7 +7,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -124,8 +123,8 @@ final class LogFreeMember implements KvorumMember, MemberKeys {
     }
 
     @Override
-    public Executor readExecutor(RangeRequest request, Caller caller) {
-        return Runnable::run;
+    public CompletableFuture<Void> readPairs(RangeRequest request, Caller caller, Runnable job) {
+        return CompletableFuture.runAsync(job, Runnable::run);
     }
 
     @Override

@@ -93,6 +93,8 @@ final class StoppingTest {
 
             questions(member).forEach(query -> assertStopped(query.get()));
             assertStopped(member.leases().leaseIds(Caller.process()));
+            var all = RangeRequest.of(Bytes.utf8("a"), Bytes.utf8("z"));
+            assertStopped(member.keys().readPairs(all, Caller.process(), () -> {}));
         }
     }
 

@@ -2,7 +2,6 @@
 package org.kvorum.api.member;
 
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.client.ErrorCode;
@@ -26,8 +25,13 @@ public interface MemberKeys {
     /** Reads keys, linearizably unless the request is serializable. Completes immediately if that is safe and cheap. */
     CompletableFuture<RangeResult> range(RangeRequest request, Caller caller);
 
-    /** Returns the threads that may block to read the pairs of a {@link #range}. The reads of all users take turns. */
-    Executor readExecutor(RangeRequest request, Caller caller);
+    /**
+     * Runs a job that reads the pairs of a {@link #range}, on a thread that may block. The reads of all users take
+     * turns.
+     *
+     * @return completes after the job; fails like the job, or if the member stops before
+     */
+    CompletableFuture<Void> readPairs(RangeRequest request, Caller caller, Runnable job);
 
     /** Runs a transaction: locally if it only reads, otherwise through the log. */
     CompletableFuture<WriteResult> txn(TxnRequest request, Caller caller);

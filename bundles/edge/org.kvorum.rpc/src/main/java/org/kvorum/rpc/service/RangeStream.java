@@ -110,9 +110,8 @@ final class RangeStream implements RequestStream {
 
     private void take(RangeRequest request, CompletableFuture<RangeResult> result) {
         // The result may be complete already, and the event loop must not read the values.
-        var unused = result.thenAcceptAsync(
-                        read -> chunk(request, KvService.rows(read)),
-                        member.keys().readExecutor(request, context.caller()))
+        var unused = result.thenCompose(read ->
+                        member.keys().readPairs(request, context.caller(), () -> chunk(request, KvService.rows(read))))
                 .whenComplete(UnexpectedErrors.logged((sent, failure) -> {
                     if (failure != null) {
                         out.fail(RpcException.of(failure));

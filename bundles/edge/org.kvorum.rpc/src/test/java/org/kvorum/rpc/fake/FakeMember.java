@@ -146,8 +146,8 @@ public final class FakeMember
     }
 
     @Override
-    public Executor readExecutor(RangeRequest request, Caller caller) {
-        return Runnable::run;
+    public CompletableFuture<Void> readPairs(RangeRequest request, Caller caller, Runnable job) {
+        return CompletableFuture.runAsync(job, Runnable::run);
     }
 
     @Override

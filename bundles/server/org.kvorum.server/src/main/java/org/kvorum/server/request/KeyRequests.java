@@ -2,7 +2,6 @@
 package org.kvorum.server.request;
 
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.Function;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.client.rpc.ApiMethod;
@@ -44,8 +43,8 @@ public record KeyRequests(
     }
 
     @Override
-    public Executor readExecutor(RangeRequest request, Caller caller) {
-        return reads.executor(request, caller);
+    public CompletableFuture<Void> readPairs(RangeRequest request, Caller caller, Runnable job) {
+        return reads.readPairs(request, caller, job);
     }
 
     @Override

@@ -3,7 +3,6 @@ package org.kvorum.server.request;
 
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
@@ -50,9 +49,9 @@ public record Reads(
         }
     }
 
-    Executor executor(RangeRequest request, Caller caller) {
+    CompletableFuture<Void> readPairs(RangeRequest request, Caller caller, Runnable job) {
         var owner = Owner.of(request, caller);
-        return task -> largeReads.execute(owner, task);
+        return runtime.lifecycle().track(CompletableFuture.runAsync(job, task -> largeReads.execute(owner, task)));
     }
 
     CompletableFuture<RangeResult> range(RangeRequest request, Caller caller) {
