@@ -10,6 +10,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.api.env.MemoryBudget.Pool;
+import org.kvorum.sockets.AddressText;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The memory of connections: their requests until they are answered, whatever those have become, and responses that
@@ -24,11 +27,15 @@ import org.kvorum.api.env.MemoryBudget.Pool;
  *   untrusted  small ones; trusted              small connections, and responses
  *              then the oldest is closed
  * </pre>
+ *
+ * <p>If more than half is in use, connections whose clients have stopped reading are closed. Otherwise they would keep
+ * the memory, and the clients that do read would be refused.
  */
 public final class ConnectionMemory {
     /** The objects of a call, approximately. */
     public static final int CALL_BYTES = 1024;
 
+    private static final Logger LOG = LoggerFactory.getLogger(ConnectionMemory.class);
     private static final AttributeKey<Account> ACCOUNT = AttributeKey.valueOf("kvorum.memory");
 
     /** The objects of an idle connection, approximately. */
@@ -46,6 +53,12 @@ public final class ConnectionMemory {
 
     /** After this time, a server has given up every request that does not wait by design. */
     private static final int ABANDONED_SECONDS = 30;
+
+    /** How long a client may read nothing while more than half of the memory is in use. */
+    private static final int STALL_SECONDS = 10;
+
+    /** The same while large requests are refused. */
+    private static final int STALL_SECONDS_IF_SHORT = 2;
 
     private final ServerErrors errors;
     private final Pool all;
@@ -173,6 +186,12 @@ public final class ConnectionMemory {
         private long taken;
         private boolean closed;
 
+        /** The part of {@link #used} for responses. */
+        private long unread;
+
+        private int stalledSeconds;
+        private boolean stallCheckScheduled;
+
         private Account(@Nullable Channel connection) {
             this.connection = connection;
             this.trusted = connection == null;
@@ -213,7 +232,39 @@ public final class ConnectionMemory {
 
         /** Like {@link #use}, for responses. They may use more than requests, because the work for them is done. */
         public boolean useForResponses(long change) {
-            return use(change, true);
+            if (!use(change, true)) {
+                return false;
+            }
+            unread += change;
+            if (change < 0) {
+                stalledSeconds = 0;
+            }
+            if (connection != null && unread > SMALL_BYTES && !stallCheckScheduled) {
+                scheduleStallCheck(connection);
+            }
+            return true;
+        }
+
+        private void scheduleStallCheck(Channel channel) {
+            stallCheckScheduled = true;
+            var unused = channel.eventLoop().schedule(() -> checkStall(channel), 1, TimeUnit.SECONDS);
+        }
+
+        private void checkStall(Channel channel) {
+            stallCheckScheduled = false;
+            if (closed || unread <= SMALL_BYTES) {
+                return;
+            }
+            int allowed = all.used() > largeLimit() ? STALL_SECONDS_IF_SHORT : STALL_SECONDS;
+            if (++stalledSeconds <= allowed || all.used() <= all.bytesMax() / 2) {
+                scheduleStallCheck(channel);
+                return;
+            }
+            LOG.atWarn()
+                    .addKeyValue("remote-addr", AddressText.of(channel.remoteAddress()))
+                    .addKeyValue("unread-bytes", unread)
+                    .log("closing the connection of a client that does not read its responses, to free memory");
+            var unused = channel.close();
         }
 
         private boolean use(long change, boolean answers) {

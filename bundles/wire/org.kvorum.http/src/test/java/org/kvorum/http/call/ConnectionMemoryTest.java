@@ -5,7 +5,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.kvorum.api.env.MemoryBudget;
 
 final class ConnectionMemoryTest {
@@ -49,6 +53,32 @@ final class ConnectionMemoryTest {
 
         assertThat(memory.account().use(10_000)).isTrue();
         assertThat(greedy.useForResponses(500_000)).isTrue();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1000000, 100", "3000000, 11", "6000000, 3"})
+    void aClientThatDoesNotReadIsDisconnectedIfOthersNeedTheMemory(int unreadBytes, int expectedSeconds) {
+        var stalled = new EmbeddedChannel();
+        var slow = new EmbeddedChannel();
+        var idle = new EmbeddedChannel();
+        var connections = List.of(stalled, slow, idle);
+        connections.forEach(EmbeddedChannel::freezeTime);
+        connections.forEach(connection -> memory.account(connection).trust());
+        assertThat(memory.account(stalled).useForResponses(unreadBytes)).isTrue();
+        assertThat(memory.account(slow).useForResponses(2 * MIB)).isTrue();
+
+        int seconds = 0;
+        for (; stalled.isOpen() && seconds < 100; seconds++) {
+            memory.account(slow).useForResponses(-1_000);
+            for (var connection : List.of(slow, idle, stalled)) {
+                connection.advanceTimeBy(1, TimeUnit.SECONDS);
+                connection.runPendingTasks();
+            }
+        }
+
+        assertThat(seconds).isEqualTo(expectedSeconds);
+        assertThat(List.of(slow, idle)).allMatch(EmbeddedChannel::isOpen);
+        assertThat(pool.used()).isLessThan(4L * MIB);
     }
 
     @Test
