@@ -114,6 +114,7 @@ provide() {
     if "create_$kind" && [ -s "$scratch/archive" ]; then
         # the JVM crashes with an archive that a power failure has left incomplete
         sync "$scratch/archive" 2>/dev/null
+        cksum <"$scratch/archive" >"$cache/$kind.archive.cksum" 2>/dev/null
         mv -f "$scratch/archive" "$cache/$kind.archive"
         echo "$home" >"$cache/$kind.state"
         rm -f "$cache/$kind.log"

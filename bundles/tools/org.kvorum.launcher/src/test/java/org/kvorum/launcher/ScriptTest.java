@@ -289,6 +289,20 @@ class ScriptTest {
     }
 
     @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCorruptArchiveIsDeletedAfterACrash(boolean corrupt, @TempDir Path directory) throws Exception {
+        var output = withCacheAfter(directory, """
+                plant; chmod 700 $own; cksum <$own/classes.archive >$own/classes.archive.cksum
+                rm $own/beginning; sh -c 'echo $$' >$own/beginning; %s >>$own/classes.archive\
+                """.formatted(corrupt ? "echo" : ":"));
+
+        assertThat(output.contains("deleting the corrupt class-data cache")).isEqualTo(corrupt);
+        assertThat(output.contains("classes.archive")).isNotEqualTo(corrupt);
+        assertThat(Files.exists(directory.resolve("a/cache/test-21/classes.archive")))
+                .isNotEqualTo(corrupt);
+    }
+
+    @ParameterizedTest
     @ValueSource(
             strings = {":", "chmod 1777 a", "chmod 1777 a/cache", "mv a/cache elsewhere; ln -s ../elsewhere/cache a"})
     void aPrivateCacheIsUsed(String change, @TempDir Path directory) throws Exception {
