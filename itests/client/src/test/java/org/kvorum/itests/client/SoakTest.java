@@ -86,6 +86,8 @@ final class SoakTest {
             injectFault(server, relays);
         }
         var work = request(client, "rest");
+        // Watches and keep-alives rightly stay on a connection after a GOAWAY.
+        relays.forEach(Relay::endGracePeriod);
         var end = settle(server, relays, client, start);
         System.out.println("soak: " + FAULTS + ", " + faults + " faults, "
                 + relays.stream().mapToInt(Relay::accepted).sum() + " connections, " + work + "\nstart: " + start
