@@ -62,7 +62,8 @@ public final class HttpServer implements AutoCloseable {
         this.options = options;
         this.loops = loops;
         this.environment = environment;
-        this.memory = new ConnectionMemory(environment.memory().pool(Share.CONNECTIONS), options.errors());
+        this.memory = new ConnectionMemory(
+                environment.memory().pool(Share.CONNECTIONS), options.errors(), environment.ticker());
         this.tls = openTls(bindings, options.security(), environment.clock(), metrics);
         try {
             bindings.forEach(this::listen);

@@ -29,7 +29,7 @@ final class Connection implements AutoCloseable {
 
     Connection(int memoryBytes) {
         this.pool = new MemoryBudget.Pool(memoryBytes);
-        this.memory = new ConnectionMemory(pool, new ServerErrors(""));
+        this.memory = new ConnectionMemory(pool, new ServerErrors(""), () -> 0);
         memory.account(channel).trust();
         channel.freezeTime();
     }

@@ -3,13 +3,16 @@ package org.kvorum.http.call;
 
 import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.api.env.MemoryBudget.Pool;
+import org.kvorum.concurrent.Ticker;
 import org.kvorum.sockets.AddressText;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,8 +31,8 @@ import org.slf4j.LoggerFactory;
  *              then the oldest is closed
  * </pre>
  *
- * <p>If more than half is in use, connections whose clients have stopped reading are closed. Otherwise they would keep
- * the memory, and the clients that do read would be refused.
+ * <p>Clients that do not read must not keep the memory from those that do. So if it is exhausted, the connections that
+ * have read least recently are closed.
  */
 public final class ConnectionMemory {
     /** The objects of a call, approximately. */
@@ -54,13 +57,11 @@ public final class ConnectionMemory {
     /** After this time, a server has given up every request that does not wait by design. */
     private static final int ABANDONED_SECONDS = 30;
 
-    /** How long a client may read nothing while more than half of the memory is in use. */
-    private static final int STALL_SECONDS = 10;
-
-    /** The same while large requests are refused. */
-    private static final int STALL_SECONDS_IF_SHORT = 2;
+    /** A client that has read nothing for this long is stalled. */
+    private static final long STALLED_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private final ServerErrors errors;
+    private final Ticker ticker;
     private final Pool all;
 
     /** The part of {@link #all} that untrusted connections use. */
@@ -69,8 +70,12 @@ public final class ConnectionMemory {
     /** The untrusted connections, the oldest first. Guards itself. */
     private final Set<Channel> untrustedConnections = new LinkedHashSet<>();
 
+    /** The connections with more than a small amount unread, the least recently read first. Guards itself. */
+    private final Set<Account> slowReaders = new LinkedHashSet<>();
+
     /** Creates the memory in a pool, which others may use too. */
-    public ConnectionMemory(Pool all, ServerErrors errors) {
+    public ConnectionMemory(Pool all, ServerErrors errors, Ticker ticker) {
+        this.ticker = ticker;
         this.all = all;
         this.untrustedPool = new Pool(all.bytesMax());
         this.errors = errors;
@@ -108,7 +113,7 @@ public final class ConnectionMemory {
         return connection.attr(ACCOUNT).get();
     }
 
-    private boolean take(long bytes, boolean untrusted, boolean small, long limit) {
+    private boolean take(long bytes, boolean untrusted, boolean small, long limit, @Nullable Account responder) {
         long max = all.bytesMax();
         if (untrusted && !untrustedPool.take(bytes, small ? max / 2 : max / 4)) {
             if (!small) {
@@ -122,7 +127,8 @@ public final class ConnectionMemory {
                 return false;
             }
         }
-        boolean taken = all.take(bytes, limit);
+        // The evicted connections release their memory a moment later, on their event loops.
+        boolean taken = all.take(bytes, limit) || (evict(bytes, responder) && all.take(bytes, limit + max / 4));
         if (!taken && untrusted) {
             untrustedPool.release(bytes);
         }
@@ -133,8 +139,40 @@ public final class ConnectionMemory {
         return all.bytesMax() / 8 * 7;
     }
 
+    /**
+     * Closes all stalled connections, if that frees enough. Returns whether it has closed any.
+     *
+     * @param responder a connection that is closed itself without the memory, so those that have read less recently
+     *     need not be stalled; {@code null} for a request, which can be refused
+     */
+    private boolean evict(long bytes, @Nullable Account responder) {
+        var evicted = new ArrayList<Account>();
+        synchronized (slowReaders) {
+            long freed = 0;
+            for (var reader : slowReaders) {
+                boolean stalled = ticker.nanos() - reader.lastReadNanos > STALLED_NANOS;
+                if (reader.equals(responder) || !(stalled || (responder != null && freed < bytes))) {
+                    break;
+                }
+                evicted.add(reader);
+                freed += reader.unread;
+            }
+            if (freed < bytes) {
+                return false;
+            }
+            evicted.forEach(slowReaders::remove);
+        }
+        evicted.forEach(Account::disconnect);
+        return true;
+    }
+
+    /** Returns whether large requests must be refused, also after an eviction. */
+    private boolean isFull() {
+        return all.used() > largeLimit() && !evict(1, null);
+    }
+
     private boolean isShort(boolean untrusted) {
-        return all.used() > largeLimit() || (untrusted && untrustedPool.used() > all.bytesMax() / 4);
+        return isFull() || (untrusted && untrustedPool.used() > all.bytesMax() / 4);
     }
 
     private void release(long bytes, boolean untrusted) {
@@ -187,10 +225,10 @@ public final class ConnectionMemory {
         private boolean closed;
 
         /** The part of {@link #used} for responses. */
-        private long unread;
+        private volatile long unread;
 
-        private int stalledSeconds;
-        private boolean stallCheckScheduled;
+        /** When the client last took a part of them. Guarded by {@link #slowReaders}. */
+        private long lastReadNanos;
 
         private Account(@Nullable Channel connection) {
             this.connection = connection;
@@ -235,36 +273,36 @@ public final class ConnectionMemory {
             if (!use(change, true)) {
                 return false;
             }
-            unread += change;
-            if (change < 0) {
-                stalledSeconds = 0;
-            }
-            if (connection != null && unread > SMALL_BYTES && !stallCheckScheduled) {
-                scheduleStallCheck(connection);
+            long before = unread;
+            unread = before + change;
+            boolean wasSlow = before > SMALL_BYTES;
+            if (connection != null && !closed && (wasSlow ? change < 0 : unread > SMALL_BYTES)) {
+                synchronized (slowReaders) {
+                    slowReaders.remove(this);
+                    if (unread > SMALL_BYTES) {
+                        lastReadNanos = ticker.nanos();
+                        slowReaders.add(this);
+                    }
+                }
             }
             return true;
         }
 
-        private void scheduleStallCheck(Channel channel) {
-            stallCheckScheduled = true;
-            var unused = channel.eventLoop().schedule(() -> checkStall(channel), 1, TimeUnit.SECONDS);
-        }
-
-        private void checkStall(Channel channel) {
-            stallCheckScheduled = false;
-            if (closed || unread <= SMALL_BYTES) {
-                return;
-            }
-            int allowed = all.used() > largeLimit() ? STALL_SECONDS_IF_SHORT : STALL_SECONDS;
-            if (++stalledSeconds <= allowed || all.used() <= all.bytesMax() / 2) {
-                scheduleStallCheck(channel);
-                return;
-            }
-            LOG.atWarn()
-                    .addKeyValue("remote-addr", AddressText.of(channel.remoteAddress()))
-                    .addKeyValue("unread-bytes", unread)
-                    .log("closing the connection of a client that does not read its responses, to free memory");
-            var unused = channel.close();
+        /** Thread-safe. */
+        private void disconnect() {
+            var channel = Objects.requireNonNull(connection);
+            // Not immediately, because it may be the connection that is being read.
+            channel.eventLoop().execute(() -> {
+                var first = channel.pipeline().firstContext();
+                if (channel.isActive() && first != null) {
+                    LOG.atWarn()
+                            .addKeyValue("remote-addr", AddressText.of(channel.remoteAddress()))
+                            .addKeyValue("unread-bytes", unread)
+                            .log("closing the connection of a client that does not read its responses, to free memory");
+                    // This bypasses TLS, which would wait for the client to read its last message.
+                    var unused = first.close();
+                }
+            });
         }
 
         private boolean use(long change, boolean answers) {
@@ -283,7 +321,7 @@ public final class ConnectionMemory {
             }
             long next = used + change;
             if (beyond && !answers && change > 0 && next > SMALL_BYTES) {
-                beyond = all.used() > largeLimit();
+                beyond = isFull();
                 if (beyond) {
                     return false;
                 }
@@ -291,7 +329,8 @@ public final class ConnectionMemory {
             long spare = Math.max(SPARE_BYTES_MIN, Math.min(SPARE_BYTES_MAX, next / 2));
             if (next > taken) {
                 boolean small = next <= SMALL_BYTES;
-                if (!take(next + spare - taken, untrusted, small, small || answers ? all.bytesMax() : largeLimit())) {
+                long limit = small || answers ? all.bytesMax() : largeLimit();
+                if (!take(next + spare - taken, untrusted, small, limit, answers && !untrusted ? this : null)) {
                     return false;
                 }
                 beyond |= answers && all.used() > largeLimit();
@@ -318,6 +357,9 @@ public final class ConnectionMemory {
                 closed = true;
                 release(taken, untrusted);
                 forget();
+                synchronized (slowReaders) {
+                    slowReaders.remove(this);
+                }
             }
         }
     }
@@ -345,7 +387,7 @@ public final class ConnectionMemory {
             }
             if (change <= 0) {
                 release(-change, untrusted);
-            } else if (!take(change, untrusted, false, largeLimit())) {
+            } else if (!take(change, untrusted, false, largeLimit(), null)) {
                 return false;
             }
             held += change;

@@ -71,7 +71,7 @@ public class HttpConnection extends ChannelInboundHandlerAdapter {
      * subclass must override {@link #use}.
      */
     protected HttpConnection(HttpRouter router) {
-        this(router, new ConnectionMemory(new MemoryBudget.Pool(0), new ServerErrors("")).account());
+        this(router, new ConnectionMemory(new MemoryBudget.Pool(0), new ServerErrors(""), () -> 0).account());
     }
 
     /** Returns a handler that takes the place of this one, with another router. */

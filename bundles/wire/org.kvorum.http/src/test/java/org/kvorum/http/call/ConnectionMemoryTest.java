@@ -3,20 +3,19 @@ package org.kvorum.http.call;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.embedded.EmbeddedChannel;
 import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.kvorum.api.env.MemoryBudget;
 
 final class ConnectionMemoryTest {
     private static final int MIB = 1 << 20;
 
     private final MemoryBudget.Pool pool = new MemoryBudget.Pool(8 * MIB);
-    private final ConnectionMemory memory = new ConnectionMemory(pool, new ServerErrors(""));
+    private long nanos;
+    private final ConnectionMemory memory = new ConnectionMemory(pool, new ServerErrors(""), () -> nanos);
 
     @Test
     void unauthenticatedClientsLeaveMemoryForKnownClients() {
@@ -55,30 +54,49 @@ final class ConnectionMemoryTest {
         assertThat(greedy.useForResponses(500_000)).isTrue();
     }
 
-    @ParameterizedTest
-    @CsvSource({"1000000, 100", "3000000, 11", "6000000, 3"})
-    void aClientThatDoesNotReadIsDisconnectedIfOthersNeedTheMemory(int unreadBytes, int expectedSeconds) {
-        var stalled = new EmbeddedChannel();
-        var slow = new EmbeddedChannel();
-        var idle = new EmbeddedChannel();
-        var connections = List.of(stalled, slow, idle);
-        connections.forEach(EmbeddedChannel::freezeTime);
-        connections.forEach(connection -> memory.account(connection).trust());
-        assertThat(memory.account(stalled).useForResponses(unreadBytes)).isTrue();
-        assertThat(memory.account(slow).useForResponses(2 * MIB)).isTrue();
+    @Test
+    void aResponseEvictsTheClientThatHasReadLeastRecently() {
+        var slow = withUnread(3 * MIB);
+        var stalled = withUnread(3 * MIB);
+        var fast = withUnread(MIB);
+        memory.account(slow).useForResponses(-1_000);
 
-        int seconds = 0;
-        for (; stalled.isOpen() && seconds < 100; seconds++) {
-            memory.account(slow).useForResponses(-1_000);
-            for (var connection : List.of(slow, idle, stalled)) {
-                connection.advanceTimeBy(1, TimeUnit.SECONDS);
-                connection.runPendingTasks();
-            }
-        }
+        assertThat(memory.account(stalled).useForResponses(2 * MIB)).isFalse();
+        assertThat(memory.account(fast).useForResponses(7 * MIB)).isFalse();
+        assertThat(isOpen(stalled)).isTrue();
+        assertThat(memory.account(fast).useForResponses(2 * MIB)).isTrue();
 
-        assertThat(seconds).isEqualTo(expectedSeconds);
-        assertThat(List.of(slow, idle)).allMatch(EmbeddedChannel::isOpen);
-        assertThat(pool.used()).isLessThan(4L * MIB);
+        assertThat(isOpen(stalled)).isFalse();
+        assertThat(isOpen(slow)).isTrue();
+        assertThat(pool.used()).isLessThan(7L * MIB);
+    }
+
+    @Test
+    void aRequestEvictsOnlyStalledClientsAndOnlyIfItNeedsTheirMemory() {
+        var slow = withUnread(3 * MIB);
+        var stalled = withUnread(3 * MIB);
+        assertThat(memory.account().use(2 * MIB)).isFalse();
+
+        nanos += TimeUnit.SECONDS.toNanos(3);
+        memory.account(slow).useForResponses(-1_000);
+        assertThat(memory.account().use(100_000)).isTrue();
+        assertThat(isOpen(stalled)).isTrue();
+        assertThat(memory.account().use(2 * MIB)).isTrue();
+
+        assertThat(isOpen(stalled)).isFalse();
+        assertThat(isOpen(slow)).isTrue();
+    }
+
+    private EmbeddedChannel withUnread(int bytes) {
+        var connection = new EmbeddedChannel(new ChannelInboundHandlerAdapter());
+        memory.account(connection).trust();
+        assertThat(memory.account(connection).useForResponses(bytes)).isTrue();
+        return connection;
+    }
+
+    private static boolean isOpen(EmbeddedChannel connection) {
+        connection.runPendingTasks();
+        return connection.isOpen();
     }
 
     @Test

@@ -34,7 +34,7 @@ final class Http2ConnectionTest {
     private final Client client = client(Client.LIMITS);
 
     private Client client(GrpcLimits limits) {
-        return client(limits, new ConnectionMemory(new MemoryBudget.Pool(1L << 30), new ServerErrors("")));
+        return client(limits, new ConnectionMemory(new MemoryBudget.Pool(1L << 30), new ServerErrors(""), () -> 0));
     }
 
     private Client client(GrpcLimits limits, ConnectionMemory memory) {
@@ -251,7 +251,7 @@ final class Http2ConnectionTest {
     @ParameterizedTest
     @ValueSource(ints = {10, 30_000, 150_000})
     void refusesUnfinishedCallsThatWouldFillTheHeap(int bytes) throws Exception {
-        var memory = new ConnectionMemory(new MemoryBudget.Pool(1 << 20), new ServerErrors(""));
+        var memory = new ConnectionMemory(new MemoryBudget.Pool(1 << 20), new ServerErrors(""), () -> 0);
         var small = client(Client.LIMITS, memory);
         var attacker = client(Client.LIMITS, memory);
         for (int stream = 1; stream < 2_000; stream += 2) {
@@ -277,7 +277,8 @@ final class Http2ConnectionTest {
 
     @Test
     void limitsTheAnswersThatAClientDoesNotRead() throws Exception {
-        var slow = client(Client.LIMITS, new ConnectionMemory(new MemoryBudget.Pool(1 << 20), new ServerErrors("")));
+        var slow = client(
+                Client.LIMITS, new ConnectionMemory(new MemoryBudget.Pool(1 << 20), new ServerErrors(""), () -> 0));
         slow.setting(Frames.SETTING_WINDOW_BYTES, 0);
         for (int i = 0; i < 300; i++) {
             slow.open(2 * i + 1, NONE);
@@ -299,7 +300,8 @@ final class Http2ConnectionTest {
 
     @Test
     void disconnectsAClientThatDoesNotReadItsStreams() throws Exception {
-        var slow = client(Client.LIMITS, new ConnectionMemory(new MemoryBudget.Pool(1 << 20), new ServerErrors("")));
+        var slow = client(
+                Client.LIMITS, new ConnectionMemory(new MemoryBudget.Pool(1 << 20), new ServerErrors(""), () -> 0));
         slow.setting(Frames.SETTING_WINDOW_BYTES, 0);
         slow.open(1, NONE);
         for (int i = 0; i < 20; i++) {
@@ -432,7 +434,7 @@ final class Http2ConnectionTest {
                 null,
                 this::page,
                 Client.LIMITS,
-                new ConnectionMemory(new MemoryBudget.Pool(1L << 30), new ServerErrors("")));
+                new ConnectionMemory(new MemoryBudget.Pool(1L << 30), new ServerErrors(""), () -> 0));
 
         web.open(1, NONE);
 

@@ -17,7 +17,8 @@ import org.kvorum.http.call.ConnectionMemory;
 import org.kvorum.http.call.ServerErrors;
 
 final class HttpConnectionTest {
-    private final ConnectionMemory memory = new ConnectionMemory(new MemoryBudget.Pool(1 << 20), new ServerErrors(""));
+    private final ConnectionMemory memory =
+            new ConnectionMemory(new MemoryBudget.Pool(1 << 20), new ServerErrors(""), () -> 0);
     private final EmbeddedChannel channel =
             new EmbeddedChannel(new HttpConnection(exchange -> HttpBody.IGNORED, memory.account()));
 
