@@ -136,6 +136,16 @@ suits_trained() {
     esac
 }
 
+# The JVM crashes with a corrupt archive, and verifying it would slow down every start.
+if [ -z "$read_only_cache" ] && { [ "$KVORUM_ARCHIVE" = only ] || has_crashed; }; then
+    for archive in "$cache"/*.archive; do
+        if [ -s "$archive.cksum" ] && [ "$(cksum <"$archive")" != "$(cat "$archive.cksum")" ]; then
+            log warn 'deleting the corrupt class-data cache; KVORUM_ARCHIVE=only creates it again'
+            rm -f "$archive" "$archive.cksum" 2>/dev/null
+        fi
+    done
+fi
+
 archive_option=
 trained=
 if suits_trained; then

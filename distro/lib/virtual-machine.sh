@@ -1,14 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-# For bin/kvorum, if the JVM of the previous start crashed, or failed before the launcher ran. Deletes a corrupt class
-# archive. Tries the same Java options again. If that fails too, logs the reason with advice, and exits.
-
-# The JVM does not verify its archive, because that would slow down every start.
-archive=${archive_option#*=}
-if [ -n "$archive" ] && [ -s "$archive.cksum" ] && [ "$(cksum <"$archive")" != "$(cat "$archive.cksum")" ]; then
-    log warn 'deleting the corrupt class-data cache, so startup is slower; KVORUM_ARCHIVE=only creates it again'
-    rm -f "$archive" "$archive.cksum" 2>/dev/null
-    archive_option=
-fi
+# For bin/kvorum, if the JVM of the previous start crashed, or failed before the launcher ran. Tries the same Java
+# options again. If that fails too, logs the reason with advice, and exits.
 
 # shellcheck disable=SC2086 # options are words
 if ! reason=$("$java_home/bin/java" $options $KVORUM_JAVA_OPTS -version 2>&1); then
