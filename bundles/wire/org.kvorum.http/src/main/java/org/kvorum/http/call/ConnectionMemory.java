@@ -127,7 +127,7 @@ public final class ConnectionMemory {
                 return false;
             }
         }
-        // The evicted connections release their memory a moment later, on their event loops.
+        // The evicted connections release their memory asynchronously, on their event loops.
         boolean taken = all.take(bytes, limit) || (evict(bytes, responder) && all.take(bytes, limit + max / 4));
         if (!taken && untrusted) {
             untrustedPool.release(bytes);
@@ -166,13 +166,13 @@ public final class ConnectionMemory {
         return true;
     }
 
-    /** Returns whether large requests must be refused, also after an eviction. */
-    private boolean isFull() {
+    /** Returns whether large requests must be refused. Closes stalled connections instead, if there are any. */
+    private boolean isFullAfterEviction() {
         return all.used() > largeLimit() && !evict(1, null);
     }
 
     private boolean isShort(boolean untrusted) {
-        return isFull() || (untrusted && untrustedPool.used() > all.bytesMax() / 4);
+        return isFullAfterEviction() || (untrusted && untrustedPool.used() > all.bytesMax() / 4);
     }
 
     private void release(long bytes, boolean untrusted) {
@@ -321,7 +321,7 @@ public final class ConnectionMemory {
             }
             long next = used + change;
             if (beyond && !answers && change > 0 && next > SMALL_BYTES) {
-                beyond = isFull();
+                beyond = isFullAfterEviction();
                 if (beyond) {
                     return false;
                 }
