@@ -50,6 +50,16 @@ final class Connection implements MemberConnector.Channel {
     private static final Set<String> URGENT =
             Set.of(ApiMethod.LEASE_KEEP_ALIVE.path(), ApiMethod.LEASE_REVOKE.path(), ApiMethod.AUTHENTICATE.path());
 
+    /** These calls may never end: they wait for other calls, or for a caller that reads their responses. */
+    private static final Set<String> LONG_LIVED = Set.of(
+            ApiMethod.WATCH.path(),
+            ApiMethod.OBSERVE.path(),
+            ApiMethod.HEALTH_WATCH.path(),
+            ApiMethod.LOCK.path(),
+            ApiMethod.CAMPAIGN.path(),
+            ApiMethod.SNAPSHOT.path(),
+            ApiMethod.RANGE_STREAM.path());
+
     private final Endpoint endpoint;
     private final ConnectionOptions options;
     private final Scheduler scheduler;
@@ -116,7 +126,7 @@ final class Connection implements MemberConnector.Channel {
         var stream = streams
         .new Stream(
                 head,
-                method.equals(ApiMethod.WATCH.path()),
+                isLongLived(method, metadata),
                 URGENT.contains(method),
                 scheduler.nanos(),
                 responses,
@@ -124,11 +134,21 @@ final class Connection implements MemberConnector.Channel {
         if (!streams.add(stream)) {
             responses.fail(notSent());
         }
-        if (streams.isCrowded() || !isUsable()) {
-            // The running calls stay here, and the next ones get another connection.
+        drainIfUnusable();
+        return stream;
+    }
+
+    /** A single renewal has a deadline. A stream of renewals, which a proxy forwards, has none. */
+    private static boolean isLongLived(String method, Map<String, String> metadata) {
+        return LONG_LIVED.contains(method)
+                || (method.equals(ApiMethod.LEASE_KEEP_ALIVE.path()) && !metadata.containsKey("grpc-timeout"));
+    }
+
+    /** Follows every event that can start a stream: a new call, a cancellation, and any frame of the server. */
+    private void drainIfUnusable() {
+        if (!unusable.isDone() && !isUsable()) {
             shutDown();
         }
-        return stream;
     }
 
     @Override
@@ -175,6 +195,7 @@ final class Connection implements MemberConnector.Channel {
             while (true) {
                 readFrame();
                 handleFrame();
+                drainIfUnusable();
                 if (streams.isFlooded()) {
                     throw protocolError("it sends frames, but does not read the acknowledgments");
                 }
@@ -229,6 +250,7 @@ final class Connection implements MemberConnector.Channel {
         if (heardNanos - stream.openedNanos < 0) {
             probe();
         }
+        drainIfUnusable();
     }
 
     /** {@inheritDoc} It is an empty SETTINGS frame, because servers limit pings, and forbid them without a call. */

@@ -25,6 +25,9 @@ import org.kvorum.frames.Http2Error;
  *
  * <p>Data is framed only when the socket can take it, so urgent streams overtake all others, and small messages share
  * the connection with large ones.
+ *
+ * <p>A stream never depends on the end of a long-lived one: once those take half of the streams that the server
+ * permits, the connection becomes unusable. Its running calls stay, and all others move to another connection.
  */
 final class Http2Streams {
     /** How much the server may send on one stream, and on all, before the client sends a window update. */
@@ -57,7 +60,7 @@ final class Http2Streams {
     private long window = Frames.DEFAULT_WINDOW_BYTES;
     private long initialWindow = Frames.DEFAULT_WINDOW_BYTES;
     private long streamsMax = Integer.MAX_VALUE;
-    private int watches;
+    private int longLived;
     private int controlFrames;
     private boolean draining;
     private boolean closed;
@@ -82,7 +85,7 @@ final class Http2Streams {
         final ResponseReader reader;
         final long openedNanos;
         private final FrameOutput head;
-        private final boolean isWatch;
+        private final boolean isLongLived;
         private final boolean isUrgent;
         private final Deque<Bytes> unsent = new ArrayDeque<>(2);
         private int id;
@@ -94,12 +97,12 @@ final class Http2Streams {
         /** Creates a stream with an encoded block of headers. */
         Stream(
                 FrameOutput head,
-                boolean isWatch,
+                boolean isLongLived,
                 boolean isUrgent,
                 long openedNanos,
                 ResponseStream responses,
                 int responseBytesMax) {
-            this.isWatch = isWatch;
+            this.isLongLived = isLongLived;
             this.isUrgent = isUrgent;
             this.openedNanos = openedNanos;
             this.head = head;
@@ -153,13 +156,7 @@ final class Http2Streams {
 
     /** Returns whether the connection takes new streams. */
     synchronized boolean isUsable() {
-        // An id has 31 bits.
-        return !draining && !closed && nextId < Integer.MAX_VALUE - 2 * (queued.size() + queuedUrgent.size() + 1);
-    }
-
-    /** Returns whether watches, which may never end, take half of the streams that the server permits. */
-    synchronized boolean isCrowded() {
-        return watches > 0 && 2L * watches >= streamsMax;
+        return !draining;
     }
 
     synchronized boolean isIdle() {
@@ -170,10 +167,15 @@ final class Http2Streams {
         return open.get(id);
     }
 
-    /** Some of the streams that the server permits are reserved for urgent calls. */
+    /** Follows every change of the streams or their limit. Only this method starts streams. */
     private void startQueued() {
+        // Some of the streams that the server permits are reserved for urgent calls.
         start(queuedUrgent, streamsMax);
         start(queued, streamsMax > 2 ? streamsMax - 1 - streamsMax / 16 : streamsMax);
+        boolean crowded = longLived > 0 && 2L * longLived >= streamsMax;
+        // An id has 31 bits.
+        boolean outOfIds = nextId >= Integer.MAX_VALUE - 2 * (queued.size() + queuedUrgent.size() + 1);
+        draining |= crowded || outOfIds;
     }
 
     private void start(Set<Stream> waiting, long limit) {
@@ -184,7 +186,7 @@ final class Http2Streams {
             nextId += 2;
             stream.sendWindow = initialWindow;
             open.put(stream.id, stream);
-            watches += stream.isWatch ? 1 : 0;
+            longLived += stream.isLongLived ? 1 : 0;
             int length = stream.head.length();
             for (int at = 0; at < length; at += Frames.DEFAULT_FRAME_BYTES_MAX) {
                 int count = Math.min(length - at, Frames.DEFAULT_FRAME_BYTES_MAX);
@@ -262,7 +264,7 @@ final class Http2Streams {
         if (!open.remove(stream.id, stream)) {
             return queued.remove(stream) || queuedUrgent.remove(stream);
         }
-        watches -= stream.isWatch ? 1 : 0;
+        longLived -= stream.isLongLived ? 1 : 0;
         if (early || !stream.endSent) {
             Frames.reset(out, stream.id, Http2Error.CANCEL);
         }

@@ -145,6 +145,26 @@ final class ConnectionTest {
     }
 
     @Test
+    void aWriteMovesToAnotherConnectionWhenAQueuedWatchTakesTheOnlyStream() throws Exception {
+        var first = client.call(ApiMethod.PUT, REQUEST, PATIENT);
+        try (var peer = new Peer("000300000001")) {
+            peer.next(Frames.HEADERS);
+            var watch = client.call(ApiMethod.WATCH, REQUEST, PATIENT);
+            var second = client.call(ApiMethod.PUT, REQUEST, PATIENT);
+            var connection = (Connection) balancer.pick().get();
+            peer.respond(1, "0000000000");
+            first.get();
+            assertThat(connection.isUsable()).isFalse();
+            try (var next = new Peer("")) {
+                next.next(Frames.HEADERS);
+                next.respond(1, "0000000000");
+                second.get();
+            }
+            assertThat(watch).isNotDone();
+        }
+    }
+
+    @Test
     void repeatsAWriteOnlyIfTheServerHasNotSeenIt() throws Exception {
         var seen = client.call(ApiMethod.PUT, REQUEST, PATIENT);
         var unseen = client.call(ApiMethod.PUT, REQUEST, PATIENT);
