@@ -34,6 +34,8 @@ import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.Get;
 import org.kvorum.api.client.HeldLock;
@@ -465,6 +467,26 @@ abstract class FaultContract {
         assertThat(lock.isHeld()).isTrue();
         watch.close();
         lock.release().join();
+        await(() -> relay.connections() == 1);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"GOAWAY", "stream limit"})
+    void aReplacedConnectionStaysOpenUntilItsLastWatchEnds(String cause) throws Exception {
+        var relay = relay();
+        relay.limitStreams(cause.equals("GOAWAY") ? 0 : 2);
+        var far = connect(relay.url());
+        var watch = far.watch().watch(WatchRequest.key("k"), heard);
+        watch.created().get();
+        if (cause.equals("GOAWAY")) {
+            relay.goAway();
+        }
+        far.leases().hold(TTL).get();
+        far.keyValue().put("k", "v").get();
+        heard.expect("k=v");
+        await(() -> relay.connections() == 2);
+
+        watch.close();
         await(() -> relay.connections() == 1);
     }
 

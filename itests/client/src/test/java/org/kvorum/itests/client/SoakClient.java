@@ -17,17 +17,20 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.logging.Level;
 import java.util.logging.Logger;
+import java.util.stream.Collectors;
 import org.kvorum.api.client.HeldLease;
 import org.kvorum.api.client.HeldLock;
 import org.kvorum.api.client.KvEntry;
 import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.client.LockRequest;
+import org.kvorum.api.client.Watch;
 import org.kvorum.api.client.WatchRequest;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.client.KvorumClient;
 import org.kvorum.client.recipe.Candidacy;
 import org.kvorum.client.recipe.Election;
 import org.kvorum.client.recipe.PrefixCache;
+import org.kvorum.client.recipe.Registration;
 import org.kvorum.client.recipe.ServiceDiscovery;
 
 /**
@@ -40,6 +43,8 @@ public final class SoakClient {
     private static final Logger LOGGER = Logger.getLogger("org.kvorum.client");
 
     private final KvorumClient client;
+    private final Watch.Watching watching;
+    private final Registration registration;
     private final PrefixCache cache;
     private final ServiceDiscovery discovery;
     private final Candidacy candidacy;
@@ -52,7 +57,7 @@ public final class SoakClient {
 
     private SoakClient(KvorumClient client) throws InterruptedException {
         this.client = client;
-        client.watch().watch(WatchRequest.key("counter").from(1), (revision, events) -> {
+        watching = client.watch().watch(WatchRequest.key("counter").from(1), (revision, events) -> {
             long version = events.get(0).entry().version();
             if (version != watchedVersion.incrementAndGet()) {
                 throw new AssertionError("the watch has skipped or repeated a change before version " + version);
@@ -60,7 +65,7 @@ public final class SoakClient {
         });
         cache = eventually(() -> PrefixCache.open(client, "counter").get());
         discovery = eventually(() -> ServiceDiscovery.open(client, "service").get());
-        eventually(() ->
+        registration = eventually(() ->
                 ServiceDiscovery.register(client, "service", "soak:80", TTL).get());
         lease = eventually(() -> client.sync().hold(TTL));
         candidacy = new Election(client, "election").campaign("soak", TTL, new Candidacy.Listener() {
@@ -96,6 +101,7 @@ public final class SoakClient {
                         switch (line) {
                             case "work" -> soak.startWorkers();
                             case "rest" -> soak.rest();
+                            case "release" -> soak.release();
                             default -> usage();
                         });
             }
@@ -189,19 +195,31 @@ public final class SoakClient {
         return operations + " operations, " + failures + " failed or abandoned, " + version + " watched changes";
     }
 
-    /** Returns the live heap in bytes, and the number of threads that are not idle threads of a pool. */
+    /** Closes all that is permanent, but not the client. */
+    private String release() {
+        watching.close();
+        cache.close();
+        discovery.close();
+        registration.close();
+        candidacy.close();
+        lease.close();
+        return "released";
+    }
+
+    /** Returns the live heap in bytes, the threads of connections, and the others except idle threads of a pool. */
     private static String usage() {
-        long threads = Thread.getAllStackTraces().keySet().stream()
+        var threads = Thread.getAllStackTraces().keySet().stream()
                 .filter(thread -> thread.getState() != Thread.State.TIMED_WAITING
                         || !thread.getName().matches("kvorum-client-(future|listener)"))
-                .count();
+                .collect(Collectors.partitioningBy(
+                        thread -> thread.getName().matches("kvorum-client-(reader|writer)"), Collectors.counting()));
         ManagementFactory.getMemoryMXBean().gc();
         // The current usage would include the allocation buffers of the threads.
         long heap = ManagementFactory.getMemoryPoolMXBeans().stream()
                 .filter(pool -> pool.getType() == MemoryType.HEAP)
                 .mapToLong(pool -> pool.getCollectionUsage().getUsed())
                 .sum();
-        return heap + " " + threads;
+        return heap + " " + threads.get(true) + " " + threads.get(false);
     }
 
     private static <T> T eventually(Callable<T> call) throws InterruptedException {

@@ -10,6 +10,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,19 +25,34 @@ final class SoakTest {
     private static final Duration FAULTS = Duration.ofSeconds(Long.getLong("kvorum.soak.seconds", 8));
     private static final Duration SETTLING_MAX = Duration.ofMinutes(3);
 
+    private static final int MEMBERS = 3;
+
     /** For classes that are loaded late, and buffers and tables that have grown. */
     private static final long HEAP_TOLERANCE_BYTES = 512 << 10;
+
+    /** The permanent watches of the client. Each can keep a replaced connection open. */
+    private static final int WATCHES = 5;
+
+    /** The buffers of a connection that has sent large values. */
+    private static final long CONNECTION_BYTES = 320 << 10;
 
     private final long seed = Long.getLong("kvorum.seed", System.nanoTime());
     private final Random random = new Random(seed);
 
-    private record Usage(long heapBytes, long threads, long connections, long leases, long temporaryKeys) {
+    private record Usage(
+            long heapBytes, long connectionThreads, long threads, long connections, long leases, long temporaryKeys) {
         boolean isAtMost(Usage start) {
-            return heapBytes <= start.heapBytes + HEAP_TOLERANCE_BYTES
-                    && threads <= start.threads
-                    && connections <= start.connections
-                    && leases <= start.leases
-                    && temporaryKeys <= start.temporaryKeys;
+            return heapBytes
+                            <= start.heapBytes
+                                    + HEAP_TOLERANCE_BYTES
+                                    + Math.max(0, connections - MEMBERS) * CONNECTION_BYTES
+                    && connectionThreads <= 2 * connections
+                    && threads <= start.threads;
+        }
+
+        /** The leases are those of the registration, of the candidacy, and for shared locks. */
+        boolean isResting() {
+            return connections <= MEMBERS + WATCHES && leases <= 3 && temporaryKeys == 0;
         }
     }
 
@@ -71,12 +87,9 @@ final class SoakTest {
         request(client, "work");
         Thread.sleep(FAULTS.toMillis() / 60 + 2000);
         request(client, "rest");
-        // the leases of the registration, of the candidacy, and for shared locks
-        var idle = new Usage(Integer.MAX_VALUE, Integer.MAX_VALUE, relays.size(), 3, 0);
-        settle(server, relays, client, idle);
         ClientContract.await(() -> relays.stream().allMatch(relay -> relay.connections() > 0));
-        var measured = usage(server, relays, client);
-        var start = new Usage(measured.heapBytes, measured.threads, idle.connections, idle.leases, 0);
+        var start = settle(server, relays, client, Usage::isResting);
+        System.out.println("start: " + start);
 
         request(client, "work");
         int faults = 0;
@@ -86,11 +99,19 @@ final class SoakTest {
             injectFault(server, relays);
         }
         var work = request(client, "rest");
-        // Watches and keep-alives rightly stay on a connection after a GOAWAY.
-        relays.forEach(Relay::endGracePeriod);
-        var end = settle(server, relays, client, start);
+        var rested = settle(server, relays, client, usage -> usage.isResting() && usage.isAtMost(start));
+        // Without watches, the client itself must close all replaced connections.
+        request(client, "release");
+        var end = settle(
+                server,
+                relays,
+                client,
+                usage -> usage.isAtMost(start)
+                        && usage.leases == 0
+                        && usage.connections == MEMBERS
+                        && relays.stream().allMatch(relay -> relay.connections() == 1));
         System.out.println("soak: " + FAULTS + ", " + faults + " faults, "
-                + relays.stream().mapToInt(Relay::accepted).sum() + " connections, " + work + "\nstart: " + start
+                + relays.stream().mapToInt(Relay::accepted).sum() + " connections, " + work + "\nrested: " + rested
                 + "\nend: " + end);
     }
 
@@ -116,13 +137,13 @@ final class SoakTest {
         Thread.sleep(random.nextLong(longest * 2));
     }
 
-    private static Usage settle(Server server, List<Relay> relays, Process client, Usage limit)
+    private static Usage settle(Server server, List<Relay> relays, Process client, Predicate<Usage> expected)
             throws IOException, InterruptedException {
         long end = System.nanoTime() + SETTLING_MAX.toNanos();
         var usage = usage(server, relays, client);
-        while (!usage.isAtMost(limit)) {
+        while (!expected.test(usage)) {
             assertThat(System.nanoTime() - end)
-                    .as("%s instead of %s", usage, limit)
+                    .as("the client still has %s", usage)
                     .isNegative();
             Thread.sleep(500);
             usage = usage(server, relays, client);
@@ -137,6 +158,7 @@ final class SoakTest {
         return new Usage(
                 Long.parseLong(numbers[0]),
                 Long.parseLong(numbers[1]),
+                Long.parseLong(numbers[2]),
                 relays.stream().mapToInt(Relay::connections).sum(),
                 local.leases().all().join().size(),
                 local.keyValue()

@@ -102,11 +102,6 @@ public final class Relay implements AutoCloseable {
         links.forEach(Link::goAway);
     }
 
-    /** Closes the connections that still have streams after a GOAWAY, as a server does after its grace period. */
-    public void endGracePeriod() {
-        links.stream().filter(Link::isDraining).forEach(Link::close);
-    }
-
     /** Ends all faults for new connections. */
     public void heal() {
         deaf = false;
@@ -232,10 +227,6 @@ public final class Relay implements AutoCloseable {
                 (greeted || limit == 0 ? frame : frame.withSetting(Frames.SETTING_STREAMS_MAX, limit)).writeTo(client);
                 greeted = true;
             }
-        }
-
-        synchronized boolean isDraining() {
-            return leaving && !streams.isEmpty();
         }
 
         synchronized void goAway() {
