@@ -344,7 +344,8 @@ abstract class FaultContract {
     @Test
     void closingALockWithoutAConnectionReleasesItLater() throws Exception {
         var relay = relay();
-        var far = closing(builder(relay.url()).timeout(Duration.ofSeconds(2)).connect());
+        // The releases must time out, but not the first calls to a new server on a busy machine.
+        var far = closing(builder(relay.url()).timeout(TTL).connect());
         var lease = far.leases().hold(FOREVER).join();
         var locks = List.of(
                 far.locks().lock(LOCK).join(),

@@ -216,8 +216,8 @@ abstract class NetworkContract extends ClientContract {
                 var far = patient(relay.url()).connect()) {
             relay.cut();
             far.keyValue().put(p + "cancelled", "v").cancel(false);
-            var late = far.keyValue().put(p + "late", "v").orTimeout(1, TimeUnit.MILLISECONDS);
-            assertThatThrownBy(late::join).hasCauseInstanceOf(TimeoutException.class);
+            // As orTimeout does, but on this thread: a waiting thread can wake up before the call is canceled.
+            far.keyValue().put(p + "late", "v").completeExceptionally(new TimeoutException());
             var wanted = far.keyValue().put(p + "wanted", "v");
             relay.heal();
             wanted.get();
