@@ -30,13 +30,11 @@ final class LeaseLeadershipTest {
     void aLeaderThatLosesItsTermDuringThePromotionOfTheLessorDemotesTheLessor() throws Exception {
         try (var cluster = new LocalCluster(directory).with(this::withSlowPromotion)) {
             cluster.found("a", "b", "c");
-            long transferee = cluster.follower().memberId();
+            var next = cluster.follower();
             slow = true;
 
-            // Raft does not guarantee that the transferee wins the election. Any new leader will do.
-            var unused = cluster.leader().maintenance().moveLeader(transferee, Caller.process());
+            LocalCluster.get(cluster.leader().maintenance().moveLeader(next.memberId(), Caller.process()));
             promoting.await();
-            var next = cluster.leader();
             for (var name : List.of("a", "b", "c")) {
                 if (cluster.member(name) != next) {
                     cluster.stop(name);

@@ -19,6 +19,9 @@ final class Campaigns {
     /** Whether this member cannot do the work of a leader now. */
     private volatile boolean ineligible;
 
+    /** How often this member has learned of a leader. */
+    private long leadersSeen;
+
     /** Creates the object; {@code campaign} starts a campaign and passes on the output of Raft. */
     Campaigns(long memberId, Raft raft, EventLoop loop, Duration tickInterval, Runnable campaign) {
         this.memberId = memberId;
@@ -54,6 +57,19 @@ final class Campaigns {
         return leaving || ineligible;
     }
 
+    /**
+     * Cancels the scheduled campaigns, because their election is over. They would compete with the transferee of a
+     * leadership transfer, during which there is no leader either.
+     */
+    void leaderElected() {
+        leadersSeen++;
+    }
+
+    /** Campaigns in turn, starting after one heartbeat. */
+    void campaignSoon() {
+        scheduleUnlessElected(tickInterval, () -> campaignInTurn(0));
+    }
+
     /** Forgets the member if it is the leader, and then campaigns in turn. */
     void suspect(long suspect) {
         raft.reportUnreachable(suspect);
@@ -69,18 +85,27 @@ final class Campaigns {
      *
      * @param gone a voter that has no turn; 0 for none
      */
-    void campaignInTurn(long gone) {
+    private void campaignInTurn(long gone) {
         var voters = raft.status().confState().voters().stream()
                 .filter(id -> id != gone)
                 .sorted()
                 .toList();
         int turn = voters.indexOf(memberId);
         if (0 <= turn) {
-            loop.schedule(Duration.ofNanos(turn * tickInterval.toNanos()), () -> {
-                if (!declines() && raft.softState().leader() == 0) {
+            scheduleUnlessElected(Duration.ofNanos(turn * tickInterval.toNanos()), () -> {
+                if (!declines()) {
                     campaign.run();
                 }
             });
         }
+    }
+
+    private void scheduleUnlessElected(Duration delay, Runnable task) {
+        long seen = leadersSeen;
+        loop.schedule(delay, () -> {
+            if (leadersSeen == seen && raft.softState().leader() == 0) {
+                task.run();
+            }
+        });
     }
 }

@@ -198,9 +198,9 @@ public final class ConsensusLoop {
         execute(() -> campaigns.suspect(suspect));
     }
 
-    /** Campaigns when it is this member's turn, unless there is a leader by then; any thread. */
+    /** Campaigns when it is this member's turn, unless a leader is elected first; any thread. */
     public void campaignSoon() {
-        loop.execute(() -> loop.schedule(tickInterval, () -> campaigns.campaignInTurn(0)));
+        loop.execute(campaigns::campaignSoon);
     }
 
     private void campaign() {
@@ -306,6 +306,9 @@ public final class ConsensusLoop {
             publish();
             ready.softState().ifPresent(state -> {
                 output.changed(state);
+                if (state.leader() != 0) {
+                    campaigns.leaderElected();
+                }
                 if (state.leader() != 0 && intake.isStranded()) {
                     execute(this::propose);
                 }
