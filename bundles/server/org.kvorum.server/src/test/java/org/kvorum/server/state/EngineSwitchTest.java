@@ -98,37 +98,28 @@ final class EngineSwitchTest {
     @Test
     void aFollowerAndALeaderSwitchWithoutAnElection() throws Exception {
         try (var cluster = new LocalCluster(directory).with("storage-engine", "xodus")) {
-            cluster.found("a", "b", "c");
-            // a busy machine may delay a member for longer than the election timeout
-            boolean noElection = false;
-            for (int round = 0; round < 5 && !noElection; round++) {
-                noElection = switchesWithoutElection(cluster, round);
+            // a busy machine may delay a member for longer than the default
+            cluster.with("election-timeout", "5000").found("a", "b", "c");
+            var leader = cluster.leader();
+            var follower = cluster.follower();
+            long term = leader.term();
+            try (var load = new Load(leader, "load/")) {
+                load.awaitPuts(500);
+                get(CompletableFuture.allOf(
+                        follower.maintenance().switchEngine("memory", Caller.process()),
+                        leader.maintenance().switchEngine("memory", Caller.process())));
+                load.awaitPuts(500);
+                load.finish();
             }
-            assertThat(noElection).isTrue();
+            long keys = keys(leader);
+            for (var member : cluster.members()) {
+                LocalCluster.await(
+                        () -> member.keys().revision() == leader.keys().revision());
+                assertThat(keys(member)).isEqualTo(keys);
+                assertThat(member.term()).isEqualTo(term);
+                assertThat(member.leader()).isEqualTo(leader.memberId());
+            }
         }
-    }
-
-    private static boolean switchesWithoutElection(LocalCluster cluster, int round) throws Exception {
-        var engine = round % 2 == 0 ? "memory" : "xodus";
-        var leader = cluster.leader();
-        var follower = cluster.follower();
-        long term = leader.term();
-        try (var load = new Load(leader, "round" + round + "/")) {
-            load.awaitPuts(500);
-            get(CompletableFuture.allOf(
-                    follower.maintenance().switchEngine(engine, Caller.process()),
-                    leader.maintenance().switchEngine(engine, Caller.process())));
-            load.awaitPuts(500);
-            load.finish();
-        }
-        long keys = keys(leader);
-        boolean noElection = true;
-        for (var member : cluster.members()) {
-            LocalCluster.await(() -> member.keys().revision() == leader.keys().revision());
-            assertThat(keys(member)).isEqualTo(keys);
-            noElection &= member.term() == term && member.leader() == leader.memberId();
-        }
-        return noElection;
     }
 
     @Test
