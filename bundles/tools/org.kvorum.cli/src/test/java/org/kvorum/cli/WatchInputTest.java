@@ -113,6 +113,22 @@ final class WatchInputTest {
     }
 
     @Test
+    @SuppressWarnings("InputStreamSlowMultibyteRead") // read a byte at a time
+    void signalEndsTheCommandWhileItWaitsForInput() {
+        var unending = new InputStream() {
+            @Override
+            public int read() throws IOException {
+                served.stop().tell();
+                return awaitInterrupt();
+            }
+        };
+
+        assertThat(served.input(unending).run("watch", "-i")).isEqualTo(130);
+        assertThat(served.errors()).isEmpty();
+        assertThat(Thread.interrupted()).isFalse();
+    }
+
+    @Test
     void watchWithoutAKeyEndsTheCommand() {
         assertThat(served.input("watch --prefix\n").run("watch", "-i")).isEqualTo(128);
         assertThat(served.errors()).startsWith("Error: KEY is missing\n");

@@ -7,6 +7,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.admin.BlockingWatch;
 import org.kvorum.cli.CommandFailure;
+import org.kvorum.cli.command.CommandHandler;
 import org.kvorum.cli.command.ExternalCommand;
 import org.kvorum.cli.command.Invocation;
 import org.kvorum.cli.command.Lines;
@@ -34,6 +35,7 @@ final class InteractiveWatch {
 
     int run() {
         call.client();
+        call.execution().stop().onStop(() -> end(new CommandFailure(CommandHandler.INTERRUPTED_BY_SIGNAL, "")));
         var lines = new Lines(call.input());
         try {
             for (Optional<String> line = lines.next(); line.isPresent(); line = lines.next()) {
