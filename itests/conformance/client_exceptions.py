@@ -30,7 +30,6 @@ EXCEPTIONS = [
     Dropped("own-version", "kvorumctl also prints the version of Kvorum", r"^Kvorum version: "),
     Replaced("caller", "lines of other sources", r'"caller":"[^"]*"', '"caller":CALLER'),
     Replaced("target", "a memory address, different in every run", r'"target":"etcd-endpoints://POINTER/', '"target":"etcd-endpoints:///'),
-    Replaced("time-left", "one client is slower", r'(remaining\(|"TTL" : |"ttl":)\d+', r"\1LEFT"),
     Replaced("size", "the size differs between runs", r"\b[1-3][0-9] kB\b", "SIZE"),
     Unasked("health-table", "the column width depends on the duration", r"endpoint health -w table"),
     Unasked("api", "kvorumctl accepts ETCDCTL_API=3 without a warning, as etcdctl before 3.6", r"^\$ ETCDCTL_API=3"),

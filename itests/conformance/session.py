@@ -21,12 +21,20 @@ ALWAYS = [
     (re.compile(r'(took[:=" ]+|│ +|[Tt]ook" : )"?[0-9.]+(ns|µs|ms|s)"?(?=\W|$)'), r"\1TIME"),
 ]
 IGNORED_HEADERS = {"date", "content-length", "transfer-encoding"}
+REMAINING_TTL = [
+    re.compile(r"(?P<before>TTL\((?P<granted>\d+)s\), remaining\()(?P<left>\d+)"),
+    re.compile(r'(?P<before>"ttl"[ :"]+)(?P<left>\d+)(?=[",\s]+granted-?ttl"[ :"]+(?P<granted>\d+))', re.I),
+]
+TIMEOUT_SECONDS = 60
 
 
-def timing_dependent(case):
-    """Marks a case that sleeps or races with a timer, so that a busy machine can change its transcript."""
-    case.timing_dependent = True
-    return case
+def wait_for(condition, describe):
+    """Polls a condition. A timeout ends the run: in a transcript, it would be equal if it happened on both sides."""
+    deadline = time.monotonic() + TIMEOUT_SECONDS
+    while not condition():
+        if deadline < time.monotonic():
+            raise TimeoutError(f"waited {TIMEOUT_SECONDS} s for {describe()}")
+        time.sleep(0.05)
 
 
 class Group:
@@ -55,6 +63,7 @@ class Background:
             # A build in the background of a script ignores SIGINT, and the client would inherit that.
             preexec_fn=lambda: signal.signal(signal.SIGINT, signal.SIG_DFL),
         )
+        session.backgrounds.append(self.process)
         self.say(stdin)
 
     def say(self, text):
@@ -66,30 +75,21 @@ class Background:
         with open(self.path, "rb") as file:
             return file.read().decode("utf-8", "replace")
 
-    def until(self, pattern, seconds=10):
-        """Waits until the output matches. A timeout is no error here, because the transcript shows the difference."""
-        deadline = time.monotonic() + seconds
-        while time.monotonic() < deadline:
-            found = re.search(pattern, self.text(), re.S)
-            if found:
-                return found
-            if self.process.poll() is not None and not re.search(pattern, self.text(), re.S):
-                return None
-            time.sleep(0.02)
-        return None
+    def wait_for(self, condition, what):
+        wait_for(condition, lambda: f"{what} of {self.process.args} on {self.session.binary}; output:\n{self.text()}")
 
-    def finish(self, how=signal.SIGINT, seconds=10):
+    def until(self, pattern):
+        """Waits until the output matches."""
+        self.wait_for(lambda: re.search(pattern, self.text(), re.S), f"the output {pattern!r}")
+
+    def finish(self, how=signal.SIGINT):
         """Stops the command (how=None: waits until it ends) and shows its output."""
         if how is not None and self.process.poll() is None:
             self.process.send_signal(how)
-        try:
-            status = self.process.wait(seconds)
-        except subprocess.TimeoutExpired:
-            self.process.kill()
-            status = f"{self.process.wait()} after waiting in vain"
+        self.wait_for(lambda: self.process.poll() is not None, "the exit")
         self.output.close()
         self.process.stdin.close()
-        self.session.show(self.shown, self.text(), status if how is None else 0)
+        self.session.show(self.shown, self.text(), self.process.returncode if how is None else 0)
 
 
 class Session:
@@ -108,6 +108,7 @@ class Session:
         self.lines = None
         self.leases = {}
         self.files = 0
+        self.backgrounds = []
         self.endpoint = f"127.0.0.1:{port}"
         self.client_flags = []
         self.observer_flags = []
@@ -155,7 +156,7 @@ class Session:
     def stop(self):
         self.server.terminate()
         try:
-            self.server.wait(10)
+            self.server.wait(TIMEOUT_SECONDS)
         except subprocess.TimeoutExpired:
             self.server.kill()
             self.server.wait()
@@ -166,11 +167,14 @@ class Session:
         self.start()
 
     def __exit__(self, *_):
+        for process in self.backgrounds:
+            process.kill()
         self.stop()
 
     # --- the transcript
 
     def begin(self, case):
+        self.began = time.monotonic()
         self.lines = []
         self.transcript.append((case, self.lines))
 
@@ -181,9 +185,20 @@ class Session:
         self.lines.append("$ " + command)
         for found in LEASE_IN_TEXT.findall(text) + LEASE_IN_KEY.findall(text):
             self.lease_named(int(found, 16))
-        self.lines += text.splitlines()
+        self.lines += self.without_remaining_ttl(text).splitlines()
         if status:
             self.lines.append(f"exit {status}")
+
+    def without_remaining_ttl(self, text):
+        """Replaces each remaining TTL that is possible for a lease of this case. The server rounds it down."""
+
+        def replace(found):
+            used = int(found["granted"]) - int(found["left"])
+            return found["before"] + "REMAINING" if 1 <= used <= 1 + time.monotonic() - self.began else found[0]
+
+        for pattern in REMAINING_TTL:
+            text = pattern.sub(replace, text)
+        return text
 
     def lease_named(self, number):
         return self.leases.setdefault(number, f"LEASE{len(self.leases) + 1}")
@@ -257,6 +272,18 @@ class Session:
             background.until(until)
         return background
 
+    def watching(self, *lines, stdin=""):
+        """Starts commands that create one watcher each, and waits for these. No other watch may be running."""
+        self.until_watchers(0)
+        commands = [self.background(line, stdin) for line in lines]
+        self.until_watchers(len(lines))
+        return commands
+
+    def until_watchers(self, count):
+        """Waits until the server has this number of watchers, and all are synced."""
+        lines = {f"etcd_debugging_mvcc_watcher_total {count}", "etcd_debugging_mvcc_slow_watcher_total 0"}
+        wait_for(lambda: lines <= set(self.page("/metrics").splitlines()), lambda: f"{lines} on {self.binary}")
+
     def revision(self):
         return json.loads(self.observe(["get", "none", "-w", "json"]).stdout)["header"]["revision"]
 
@@ -278,7 +305,7 @@ class Session:
         """Sends one request and shows status, headers and body without the silent field. Returns the parsed body."""
         data = body if body is None or isinstance(body, str) else json.dumps(body)
         self.lines.append(f"$ curl -X {method} {path}" + (f" -d {data if len(data) < 300 else len(data)}" if data else ""))
-        connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=15)
+        connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=TIMEOUT_SECONDS)
         try:
             connection.request(method, path, data, dict(headers))
             answer = connection.getresponse()
@@ -310,13 +337,13 @@ class Session:
             parsed[silent] = "" if silent in parsed else "missing"
         if isinstance(parsed, dict) and str(parsed.get("ID", "")).isdigit() and "TTL" in parsed:
             self.lease_named(int(parsed["ID"]))
-        self.lines += json.dumps(parsed, indent=1, sort_keys=True).splitlines()
+        self.lines += self.without_remaining_ttl(json.dumps(parsed, indent=1, sort_keys=True)).splitlines()
         return parsed
 
     def stream(self, path, body, lines, meanwhile=None):
         """Posts to a stream and shows its first lines. Calls meanwhile after the first line."""
         self.lines.append(f"$ curl -N {path} -d {body}")
-        connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=8)
+        connection = http.client.HTTPConnection("127.0.0.1", self.port, timeout=TIMEOUT_SECONDS)
         try:
             connection.request("POST", path, body)
             answer = connection.getresponse()
@@ -331,5 +358,5 @@ class Session:
             connection.close()
 
     def page(self, path):
-        with urllib.request.urlopen(f"http://{self.endpoint}{path}", timeout=10) as answer:
+        with urllib.request.urlopen(f"http://{self.endpoint}{path}", timeout=TIMEOUT_SECONDS) as answer:
             return answer.read().decode()

@@ -3,7 +3,7 @@ import base64
 import json
 import re
 
-from session import Group, timing_dependent
+from session import Group
 
 
 def b64(text):
@@ -114,7 +114,6 @@ def hashes_with_leases(s):
     s.http("POST", "/v3/maintenance/hashkv", {})
 
 
-@timing_dependent
 def leases(s):
     granted = s.http("POST", "/v3/lease/grant", {"TTL": "100"})
     lease = granted.get("ID", "0") if isinstance(granted, dict) else "0"

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-from session import Group, timing_dependent
+from session import Group
 
 
 def putting(s):
@@ -26,7 +26,6 @@ def putting(s):
     s.ctl("get -- -dash")
 
 
-@timing_dependent
 def putting_with_leases(s):
     lease, other = s.lease(1000), s.lease(2000)
     s.ctl(f"put leased 1 --lease={lease}")

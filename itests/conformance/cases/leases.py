@@ -1,10 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-import time
-
-from session import Group, timing_dependent
+from session import Group
 
 
-@timing_dependent
 def granting(s):
     s.ctl("lease list")
     lease = s.lease(100)
@@ -50,26 +47,21 @@ def revoking_without_keys(s):
     s.ctl(f"lease revoke {lease} -w json")
 
 
-@timing_dependent
-def expiring(s):
-    lease = s.lease(2)
+def expiring_unless_kept_alive(s):
+    """The TTL is also the timeout for attaching the keys. Without keep-alives, the older lease would expire first."""
+    [watch] = s.watching("watch short --prefix")
+    kept = s.lease(20)
+    keeper = s.background(f"lease keep-alive {kept}", until="keepalived")
+    s.ctl(f"put kept 1 --lease={kept}")
+    lease = s.lease(20)
     s.ctl(f"put short 1 --lease={lease}")
     s.ctl(f"put shorter 2 --lease={lease}")
-    watch = s.background("watch short --prefix")
-    watch.until("DELETE\nshorter\n", 10)
+    watch.until("DELETE\nshorter\n\n")
     watch.finish()
     s.ctl("get short --prefix -w json")
     s.ctl(f"lease timetolive {lease}")
-
-
-@timing_dependent
-def keeping(s):
-    lease = s.lease(2)
-    s.ctl(f"put kept 1 --lease={lease}")
-    keeper = s.background(f"lease keep-alive {lease}")
-    time.sleep(4)
     s.ctl("get kept")
-    s.ctl(f"lease revoke {lease}")
+    s.ctl(f"lease revoke {kept}")
     keeper.process.terminate()
 
 
@@ -82,4 +74,4 @@ def surviving_a_restart(s):
     s.ctl("get survivor -w json")
 
 
-GROUPS = [Group("lease", granting, refused, revoking_without_keys, expiring, keeping, surviving_a_restart)]
+GROUPS = [Group("lease", granting, refused, revoking_without_keys, expiring_unless_kept_alive, surviving_a_restart)]

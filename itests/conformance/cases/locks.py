@@ -1,17 +1,15 @@
 # SPDX-License-Identifier: Apache-2.0
 import re
 import signal
-import time
 
-from session import Group, timing_dependent
+from session import Group
 
 
-@timing_dependent
 def locking(s):
-    first = s.background("lock m1", until="m1/")
+    first = s.background("lock m1 --ttl=60", until="m1/")
     s.ctl("get m1 --prefix --sort-by=create")
-    second = s.background("lock m1")
-    time.sleep(1.5)
+    # A queued client watches the key of its predecessor.
+    [second] = s.watching("lock m1 --ttl=60")
     s.ctl("get m1 --prefix --keys-only --sort-by=create")
     first.finish(signal.SIGTERM)
     second.until("m1/")
@@ -20,16 +18,14 @@ def locking(s):
     s.ctl("get m1 --prefix --keys-only")
 
 
-@timing_dependent
 def handing_over_when_the_holders_lease_ends(s):
-    holder = s.background("lock m2 --ttl=60", until="m2/")
-    waiter = s.background("lock m2 --ttl=60")
-    time.sleep(1.5)
+    holder = s.background("lock m2 --ttl=60", until="m2/.*\n")
+    [waiter] = s.watching("lock m2 --ttl=60")
     s.ctl("get m2 --prefix --keys-only --sort-by=create")
     lease = re.search("m2/([0-9a-f]+)", holder.text())
     s.ctl(f"lease revoke {lease.group(1) if lease else '0'}")
     waiter.until("m2/")
-    holder.finish(None, 3)
+    holder.finish(None)
     waiter.finish()
 
 
@@ -40,12 +36,12 @@ def locking_for_a_command(s):
     s.ctl("get m3 --prefix")
 
 
-@timing_dependent
 def electing(s):
     leader = s.background("elect e1 one", until="one")
-    listener = s.background("elect -l e1", until="one")
+    [listener] = s.watching("elect -l e1")
+    listener.until("one")
     second = s.background("elect e1 two")
-    time.sleep(1.5)
+    s.until_watchers(2)
     s.ctl("get e1 --prefix --sort-by=create")
     leader.finish()
     second.until("two")

@@ -1,6 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
 import json
-import time
 
 from session import Group
 
@@ -116,7 +115,6 @@ def filling_to_the_quota(s):
     s.run(["del", "big"])
     s.run(["compaction", str(revision + 1), "--physical"])
     s.ctl("defrag")
-    time.sleep(0.5)
     s.all("""
         alarm disarm
         alarm list

@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """Users, roles, permissions and logins."""
 
-from session import Group, timing_dependent
+from session import Group
 
 ROOT = "--user root:r"
 ALICE = "--user alice:a"
@@ -199,7 +199,6 @@ def transactions(s):
     s.ctl("txn", stdin=allowed)
 
 
-@timing_dependent
 def leases(s):
     lease = s.lease_of(ROOT)
     s.all(f"""
@@ -225,19 +224,16 @@ def leases(s):
         """)
 
 
-@timing_dependent
 def watches(s):
     for line in (
         "watch a1",
         f"{ALICE} watch b1",
-        f"{ALICE} watch a --prefix --rev=1",
         f"{ALICE} watch a c --rev=1",
         f"{ALICE} watch '' --prefix --rev=1",
         f"{BOB} watch a1",
     ):
-        watch = s.background(line)
-        watch.until("canceled|denied|rror|\n.*\n.*\n", 3)
-        watch.finish()
+        s.background(line).finish(None)
+    s.background(f"{ALICE} watch a --prefix --rev=1", until="DELETE\na2\n\n").finish()
 
 
 def changing_rights(s):

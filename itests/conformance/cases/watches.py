@@ -1,17 +1,28 @@
 # SPDX-License-Identifier: Apache-2.0
-import time
+import base64
+import re
 
-from session import Group, timing_dependent
+from session import Group
 
 
-@timing_dependent
+def printed(value):
+    """Returns a pattern for the end of an event with this value, in the formats simple, fields and json."""
+    encoded = re.escape(base64.b64encode(value.encode()).decode())
+    return f'\n{value}\n|"{value}"\n"Lease" : 0\n|"{encoded}"[^\n]*\n'
+
+
+def finish(s, watches, keys, marker):
+    """Writes a marker and stops each watch after it. Events are ordered, so no unexpected one is still on its way."""
+    s.ctl("txn", stdin="\n" + "".join(f"put {key} {marker}\n" for key in keys) + "\n\n")
+    for watch in watches:
+        watch.until(printed(marker))
+        watch.finish()
+
+
 def live(s):
-    key = s.background("watch a")
-    prefix = s.background("watch p/ --prefix -w json")
-    previous = s.background("watch a --prev-kv")
-    between = s.background("watch b d -w fields")
-    everything = s.background("watch '' --from-key")
-    time.sleep(1.5)
+    *watches, everything = s.watching(
+        "watch a", "watch p/ --prefix -w json", "watch a --prev-kv", "watch b d -w fields", "watch '' --prefix"
+    )
     s.all("""
         put a 1
         put a 2
@@ -25,34 +36,27 @@ def live(s):
         put a 3
         """)
     s.ctl("txn", stdin="\nput a 4\nput p/1 q\nput p/3 r\ndel c\n\n\n")
-    s.ctl("put zz last")
-    everything.until("zz\nlast")
-    time.sleep(0.5)
-    for watch in (key, prefix, previous, between, everything):
-        watch.finish()
+    finish(s, [everything], ["zz"], "last")
+    finish(s, watches, ["a", "b", "p/1"], "live")
 
 
-@timing_dependent
 def old(s):
-    for words in (
-        "a --rev=1",
-        "a --rev=2 --prev-kv",
-        "p/ --prefix --rev=2 -w json",
-        "'' --prefix --rev=5",
-        "b d --rev=4 -w fields",
-        "a --rev=8 --prev-kv -w json",
-    ):
-        watch = s.background(f"watch {words}")
-        watch.until("4\n|q\n|last|zz|cg==|NA==|DELETE", 3)
-        time.sleep(0.3)
-        watch.finish()
+    *watches, everything = s.watching(
+        "watch a --rev=1",
+        "watch a --rev=2 --prev-kv",
+        "watch p/ --prefix --rev=2 -w json",
+        "watch b d --rev=4 -w fields",
+        "watch a --rev=8 --prev-kv -w json",
+        "watch '' --prefix --rev=5",
+    )
+    for watch in (*watches, everything):
+        watch.until(printed("live"))
+    finish(s, [everything], ["zz"], "again")
+    finish(s, watches, ["a", "b", "p/1"], "old")
 
 
-@timing_dependent
 def future(s):
-    now = s.revision()
-    watch = s.background(f"watch f --rev={now + 3}")
-    time.sleep(1)
+    [watch] = s.watching(f"watch f --rev={s.revision() + 3}")
     for number in range(4):
         s.ctl(f"put f {number}")
     watch.until("f\n3\n")
@@ -60,74 +64,66 @@ def future(s):
 
 
 def of_a_range_that_is_empty(s):
-    s.background("watch z a").finish(None, 3)
-    s.background("watch z z").finish(None, 3)
+    s.background("watch z a").finish(None)
+    s.background("watch z z").finish(None)
 
 
-@timing_dependent
 def interactive(s):
-    watch = s.background("watch -i", stdin="watch i\n")
-    time.sleep(1)
+    [watch] = s.watching("watch -i", stdin="watch i\n")
     s.ctl("put i 1")
     watch.until("i\n1\n")
     watch.say("watch j --prefix --prev-kv\n")
-    time.sleep(0.5)
+    s.until_watchers(2)
     s.all("""
         put j1 1
         put j1 2
         """)
     watch.until("j1\n2\n")
     watch.say("progress\n")
-    watch.until("progress notify")
+    watch.until(r"(progress notify: \d+\n){2}")
     watch.say("watch a --rev=2\n")
-    watch.until("a\n4\n")
+    watch.until(printed("old"))
+    s.until_watchers(3)
     watch.say("progress\n")
-    time.sleep(0.7)
-    watch.finish()
+    watch.until(r"(progress notify: \d+\n){3}")
+    finish(s, [watch], ["i"], "end")
 
 
-@timing_dependent
 def running_a_command(s):
-    watch = s.background("watch x -- sh -c 'env | grep ^ETCD_WATCH | sort'")
-    time.sleep(1)
+    [watch] = s.watching("watch x -- sh -c 'env | grep ^ETCD_WATCH | sort'")
     s.ctl("put x 1")
+    watch.until('VALUE="1"\n')
     s.ctl("del x")
-    watch.until('DELETE.*KEY="x"')
-    time.sleep(0.3)
+    watch.until('VALUE=""\n')
+    s.ctl("put x end")
+    watch.until('VALUE="end"\n')
     watch.finish()
 
 
-@timing_dependent
 def leases_that_end(s):
     lease = s.lease(100)
     s.ctl(f"put leased/1 a --lease={lease}")
     s.ctl(f"put leased/2 b --lease={lease}")
-    watch = s.background("watch leased --prefix --prev-kv -w json")
-    time.sleep(1)
+    [watch] = s.watching("watch leased --prefix --prev-kv -w json")
     s.ctl(f"lease revoke {lease}")
     watch.until("bGVhc2VkLzI=")
-    time.sleep(0.5)
-    watch.finish()
+    finish(s, [watch], ["leased/1"], "end")
 
 
-@timing_dependent
 def compacted(s):
     now = s.revision()
     s.ctl(f"compaction {now - 2}")
-    s.background("watch a --rev=2").finish(None, 5)
-    s.background(f"watch a --rev={now - 3} -w json").finish(None, 5)
-    watch = s.background(f"watch '' --from-key --rev={now - 2} --prev-kv")
-    time.sleep(1)
-    watch.finish()
+    s.background("watch a --rev=2").finish(None)
+    s.background(f"watch a --rev={now - 3} -w json").finish(None)
+    finish(s, s.watching(f"watch '' --prefix --rev={now - 2} --prev-kv"), ["a"], "compacted")
     s.ctl("watch")
-    s.background("watch a b c").finish(None, 2)
+    finish(s, s.watching("watch a b c"), ["a"], "end")
 
 
 def progress(s):
-    watch = s.background("watch n --progress-notify", until="progress notify")
+    watch = s.background("watch n --progress-notify", until=f"progress notify: {s.revision()}\n")
     s.ctl("put n 1")
-    watch.until("progress notify.*progress notify")
-    watch.session.lines.append(f"progress notified: {watch.until('progress notify: [0-9]+', 0.1) is not None}")
+    watch.until(f"n\n1\n.*progress notify: {s.revision()}\n")
     watch.process.terminate()
 
 

@@ -50,7 +50,7 @@ class ConformanceTest {
                 .lines()
                 .filter(line -> !line.startsWith("except "))
                 .map(line -> line.substring(0, line.indexOf(':')))
-                .map(group -> Named.of(group, RUNS.submit(() -> compare("--attempts", "4", group))))
+                .map(group -> Named.of(group, RUNS.submit(() -> compare(group))))
                 .toList();
     }
 
