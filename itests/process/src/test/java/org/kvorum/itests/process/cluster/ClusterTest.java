@@ -19,7 +19,6 @@ import io.etcd.jetcd.watch.WatchEvent;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.BlockingQueue;
-import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -37,7 +36,6 @@ import org.junit.jupiter.api.io.TempDir;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ClusterTest {
     private static final long HANDOVER_MILLIS_MAX = 2_000;
-    private static final int TRIES_MAX = 3;
 
     private KvorumCluster cluster;
 
@@ -184,17 +182,15 @@ class ClusterTest {
 
     @Test
     void losingAFollowerHasNoEffectAndItCatchesUp() throws Exception {
-        withoutElection(() -> {
-            var leader = cluster.awaitLeader();
-            var lost = cluster.anyBut(leader);
-            lost.kill();
-            for (var member : cluster.alive()) {
-                put(member, "without " + lost.name(), member.name());
-            }
-            lost.start();
-            assertThat(read(lost, "without " + lost.name())).isNotNull();
-            return cluster.awaitLeader() == leader;
-        });
+        var leader = cluster.awaitLeader();
+        var lost = cluster.anyBut(leader);
+        lost.kill();
+        for (var member : cluster.alive()) {
+            put(member, "without " + lost.name(), member.name());
+        }
+        lost.start();
+        assertThat(read(lost, "without " + lost.name())).isNotNull();
+        assertThat(cluster.awaitLeader()).isSameAs(leader);
     }
 
     @Test
@@ -212,30 +208,24 @@ class ClusterTest {
 
     @Test
     void pausedLeaderIsReplacedAndFollowsAfterThePause() throws Exception {
-        withoutElection(() -> {
-            var leader = cluster.awaitLeader();
-            put(leader, "frozen", "before");
-            leader.process().freeze();
-            try {
-                putSoon(cluster.anyBut(leader), "frozen", "meanwhile");
-            } finally {
-                leader.process().thaw();
-            }
-            // it must not return its old state
-            KvorumCluster.await("an answer of the former leader", () -> {
-                assertThat(read(leader, "frozen")).isEqualTo("meanwhile");
-                return Optional.of(true);
-            });
-            return cluster.awaitLeader() != leader;
+        var leader = cluster.awaitLeader();
+        put(leader, "frozen", "before");
+        leader.process().freeze();
+        try {
+            putSoon(cluster.anyBut(leader), "frozen", "meanwhile");
+        } finally {
+            leader.process().thaw();
+        }
+        // it must not return its old state
+        KvorumCluster.await("an answer of the former leader", () -> {
+            assertThat(read(leader, "frozen")).isEqualTo("meanwhile");
+            return Optional.of(true);
         });
+        assertThat(cluster.awaitLeader()).isNotSameAs(leader);
     }
 
     @Test
     void leadershipIsMovedOnRequest() throws Exception {
-        withoutElection(this::moveLeadership);
-    }
-
-    private boolean moveLeadership() throws Exception {
         var leader = cluster.awaitLeader();
         var target = cluster.anyBut(leader);
         long id = cluster.idOf(target);
@@ -248,38 +238,24 @@ class ClusterTest {
         long term = KvorumCluster.status(leader).getRaftTerm();
         get(leader.client().getMaintenanceClient().moveLeader(id));
         put(leader, "moved", "yes");
-        return cluster.awaitLeader() == target && KvorumCluster.status(target).getRaftTerm() == term + 1;
+        assertThat(cluster.awaitLeader()).isSameAs(target);
+        assertThat(KvorumCluster.status(target).getRaftTerm()).isEqualTo(term + 1);
     }
 
     @Test
     void stoppedLeaderTransfersItsLeadership() throws Exception {
-        withoutElection(() -> {
-            var leader = cluster.awaitLeader();
-            var survivor = cluster.anyBut(leader);
-            long term = KvorumCluster.status(leader).getRaftTerm();
-            put(survivor, "told", "0");
-            leader.process().terminate();
-            long begin = System.nanoTime();
-            putSoon(survivor, "told", "1");
-            long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin);
-            cluster.awaitLeader();
-            assertThat(leader.process().log()).noneMatch(line -> line.contains("\"level\":\"error\""));
-            return millis < HANDOVER_MILLIS_MAX
-                    && KvorumCluster.status(survivor).getRaftTerm() == term + 1;
-        });
-    }
-
-    /**
-     * Repeats the check a few times, because an election can spoil it: a busy machine may delay a member for longer
-     * than the election timeout.
-     */
-    private void withoutElection(Callable<Boolean> check) throws Exception {
-        boolean succeeded = false;
-        for (int tries = 0; tries < TRIES_MAX && !succeeded; tries++) {
-            cluster.startAll();
-            succeeded = check.call();
-        }
-        assertThat(succeeded).isTrue();
+        var leader = cluster.awaitLeader();
+        var survivor = cluster.anyBut(leader);
+        long term = KvorumCluster.status(leader).getRaftTerm();
+        put(survivor, "told", "0");
+        leader.process().terminate();
+        long begin = System.nanoTime();
+        putSoon(survivor, "told", "1");
+        long millis = TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - begin);
+        cluster.awaitLeader();
+        assertThat(leader.process().log()).noneMatch(line -> line.contains("\"level\":\"error\""));
+        assertThat(millis).isLessThan(HANDOVER_MILLIS_MAX);
+        assertThat(KvorumCluster.status(survivor).getRaftTerm()).isEqualTo(term + 1);
     }
 
     @Test
