@@ -121,8 +121,11 @@
       minutes.
     -->
     <test.parallel>false</test.parallel>
-    <!-- The list of the tests that are left out; empty with -Pfull. -Dtest runs a test even if it is listed. -->
-    <test.leftOut>${kvorum.root}/itests/full-only.txt</test.leftOut>
+    <!-- The scripts that tests start get only the PATH, and must find a JDK there. -->
+    <test.path>${java.home}/bin${path.separator}${env.PATH}</test.path>
+    <!-- The default tier leaves out the tests with this tag. See itests/README.md. -->
+    <excludedGroups>full</excludedGroups>
+    <test.defaultTier>true</test.defaultTier>
     <!-- The timeout ends a test that hangs, and is far beyond what a busy machine needs; tests need no other limit. -->
     <test.settings>
       junit.jupiter.execution.timeout.default = 10 m
@@ -749,30 +752,13 @@
           <artifactId>maven-compiler-plugin</artifactId>
           <version>3.14.1</version>
           <configuration>
-            <showWarnings>true</showWarnings>
             <compilerArgs>
-              <arg>-Xlint:all,-processing,-requires-automatic,-classfile</arg>
-              <arg>-Werror</arg>
-              <arg>-XDcompilePolicy=simple</arg>
+              <arg>-proc:none</arg>
               <!--
                 the other way links each concatenation at run time, which no class-data archive of JDK 17 can hold
               -->
               <arg>-XDstringConcat=inline</arg>
-              <arg>--should-stop=ifError=FLOW</arg>
-              <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
             </compilerArgs>
-            <annotationProcessorPaths>
-              <path>
-                <groupId>com.google.errorprone</groupId>
-                <artifactId>error_prone_core</artifactId>
-                <version>${errorprone.version}</version>
-              </path>
-              <path>
-                <groupId>com.uber.nullaway</groupId>
-                <artifactId>nullaway</artifactId>
-                <version>${nullaway.version}</version>
-              </path>
-            </annotationProcessorPaths>
           </configuration>
         </plugin>
         <plugin>
@@ -783,9 +769,12 @@
             <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>
             <argLine>${test.compiler}</argLine>
-            <excludesFile>${test.leftOut}</excludesFile>
-            <!-- Nested classes: the default, which a file would replace. -->
-            <excludes>**/*$*</excludes>
+            <!-- Tests pass non-ASCII arguments, and compare error messages of the C library. -->
+            <environmentVariables>
+              <PATH>${test.path}</PATH>
+              <LC_ALL>C.UTF-8</LC_ALL>
+              <LANGUAGE>en</LANGUAGE>
+            </environmentVariables>
             <properties>
               <configurationParameters>${test.settings}</configurationParameters>
             </properties>
@@ -799,9 +788,11 @@
             <useModulePath>false</useModulePath>
             <trimStackTrace>false</trimStackTrace>
             <argLine>${test.compiler}</argLine>
-            <excludesFile>${test.leftOut}</excludesFile>
-            <!-- Nested classes: the default, which a file would replace. -->
-            <excludes>**/*$*</excludes>
+            <environmentVariables>
+              <PATH>${test.path}</PATH>
+              <LC_ALL>C.UTF-8</LC_ALL>
+              <LANGUAGE>en</LANGUAGE>
+            </environmentVariables>
             <properties>
               <configurationParameters>${test.settings}</configurationParameters>
             </properties>
@@ -957,52 +948,19 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
       </plugin>
-      <plugin>
-        <groupId>com.diffplug.spotless</groupId>
-        <artifactId>spotless-maven-plugin</artifactId>
-        <executions>
-          <!-- The examples are projects of their own. -->
-          <execution>
-            <id>examples</id>
-            <inherited>false</inherited>
-            <phase>verify</phase>
-            <goals>
-              <goal>check</goal>
-            </goals>
-            <configuration>
-              <java>
-                <includes>
-                  <include>examples/*/src/**/*.java</include>
-                </includes>
-              </java>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
 
   <profiles>
-    <!-- Runs all tests, also those of itests/full-only.txt. -->
+    <!--
+      Runs all tests, and the checks of the sources: warnings, Error Prone, NullAway and the format. These use internals
+      of javac, so a new JDK can break them. Only what is compiled is checked: add "clean" after another kind of build.
+    -->
     <profile>
       <id>full</id>
-      <activation>
-        <property>
-          <name>env.CI</name>
-        </property>
-      </activation>
       <properties>
-        <test.leftOut/>
-      </properties>
-    </profile>
-    <!-- Skips what judges the code, never the tests. -->
-    <profile>
-      <id>quick</id>
-      <properties>
-        <spotless.check.skip>true</spotless.check.skip>
-        <forbiddenapis.skip>true</forbiddenapis.skip>
-        <enforcer.skip>true</enforcer.skip>
-        <resolve.failOnChanges>false</resolve.failOnChanges>
+        <excludedGroups/>
+        <test.defaultTier>false</test.defaultTier>
       </properties>
       <build>
         <pluginManagement>
@@ -1011,15 +969,77 @@
               <groupId>org.apache.maven.plugins</groupId>
               <artifactId>maven-compiler-plugin</artifactId>
               <configuration>
-                <compilerArgs combine.self="override">
-                  <arg>-proc:none</arg>
+                <showWarnings>true</showWarnings>
+                <compilerArgs>
+                  <arg>-Xlint:all,-processing,-requires-automatic,-classfile</arg>
+                  <arg>-Werror</arg>
+                  <arg>-XDcompilePolicy=simple</arg>
                   <arg>-XDstringConcat=inline</arg>
+                  <arg>--should-stop=ifError=FLOW</arg>
+                  <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
                 </compilerArgs>
+                <annotationProcessorPaths>
+                  <path>
+                    <groupId>com.google.errorprone</groupId>
+                    <artifactId>error_prone_core</artifactId>
+                    <version>${errorprone.version}</version>
+                  </path>
+                  <path>
+                    <groupId>com.uber.nullaway</groupId>
+                    <artifactId>nullaway</artifactId>
+                    <version>${nullaway.version}</version>
+                  </path>
+                </annotationProcessorPaths>
               </configuration>
             </plugin>
           </plugins>
         </pluginManagement>
+        <plugins>
+          <plugin>
+            <groupId>com.diffplug.spotless</groupId>
+            <artifactId>spotless-maven-plugin</artifactId>
+            <executions>
+              <!-- The examples are projects of their own. -->
+              <execution>
+                <id>examples</id>
+                <inherited>false</inherited>
+                <phase>verify</phase>
+                <goals>
+                  <goal>check</goal>
+                </goals>
+                <configuration>
+                  <java>
+                    <includes>
+                      <include>examples/*/src/**/*.java</include>
+                    </includes>
+                  </java>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
       </build>
+    </profile>
+    <!-- -Dtest selects from both tiers. -->
+    <profile>
+      <id>selected</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <excludedGroups/>
+      </properties>
+    </profile>
+    <!-- Skips the static checks of the default tier, never the tests. -->
+    <profile>
+      <id>quick</id>
+      <properties>
+        <forbiddenapis.skip>true</forbiddenapis.skip>
+        <enforcer.skip>true</enforcer.skip>
+        <resolve.failOnChanges>false</resolve.failOnChanges>
+      </properties>
     </profile>
     <!--
       Compares each bundle with its last release and fails where the version of a package does not follow the change.

@@ -115,6 +115,7 @@
               <goal>verify</goal>
             </goals>
             <configuration>
+              <skip>${test.defaultTier}</skip>
               <descriptors>
                 <descriptor>mvn:org.apache.karaf.features/framework/${karaf.version}/xml/features</descriptor>
                 <descriptor>mvn:org.apache.karaf.features/standard/${karaf.version}/xml/features</descriptor>

@@ -17,6 +17,9 @@
   <properties>
     <!-- These tests wait for real processes, so they need more time. -->
     <forbiddenapis.skip>true</forbiddenapis.skip>
+    <!-- The whole module belongs to the full tier. JUnit 4 has no tags. -->
+    <skipITs>${test.defaultTier}</skipITs>
+    <mdep.skip>${test.defaultTier}</mdep.skip>
   </properties>
 
   <dependencies>
@@ -172,6 +175,9 @@
         <configuration>
           <!-- Pax Exam reads the standard input, so Maven must talk to the tests over a socket. -->
           <forkNode implementation="org.apache.maven.plugin.surefire.extensions.SurefireForkNodeFactory"/>
+          <!-- Also with -Dgroups=full. -->
+          <groups>none()</groups>
+          <failIfNoTests>true</failIfNoTests>
           <forkedProcessTimeoutInSeconds>900</forkedProcessTimeoutInSeconds>
           <systemPropertyVariables>
             <karaf.version>${karaf.version}</karaf.version>

@@ -182,6 +182,9 @@
               <goal>test</goal>
             </goals>
             <configuration>
+              <!-- This whole run belongs to the full tier, whatever the tags are. -->
+              <skip>${test.defaultTier}</skip>
+              <groups>any() | none()</groups>
               <includes>
                 <include>**/ClusterTest.java</include>
                 <include>**/CertificatesTest.java</include>

@@ -88,7 +88,7 @@
               <arguments>
                 <argument>${kvorum.root}</argument>
                 <argument>${maven.build.timestamp}</argument>
-                <argument>left-out=${test.leftOut}</argument>
+                <argument>${test.defaultTier}</argument>
               </arguments>
             </configuration>
           </execution>

@@ -12,7 +12,11 @@
   <artifactId>org.kvorum.itests.support</artifactId>
 
   <name>org.kvorum.itests.support</name>
-  <description>What several of the tests need to set a member up: free ports, a name server, a proxy. A library for tests, no bundle.</description>
+  <description>What several of the tests need to set a member up: free ports, a name server, a proxy, optional programs. A library for tests, no bundle.</description>
+
+  <properties>
+    <maven.deploy.skip>true</maven.deploy.skip>
+  </properties>
 
   <dependencies>
     <dependency>
@@ -22,6 +26,11 @@
     <dependency>
       <groupId>dnsjava</groupId>
       <artifactId>dnsjava</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.junit.jupiter</groupId>
+      <artifactId>junit-jupiter-api</artifactId>
+      <scope>provided</scope>
     </dependency>
   </dependencies>
 </project>

@@ -55,7 +55,9 @@
               <target>
                 <property file="${kvorum.root}/.mvn/commit"/>
                 <!-- git-dir: the sources may have been unpacked inside another repository -->
-                <exec executable="git" outputproperty="head.commit" errorproperty="git.error" failifexecutionfails="false" resultproperty="git.status">
+                <!-- env: Ant would log an error if Git is not installed -->
+                <exec executable="env" outputproperty="head.commit" errorproperty="git.error" failifexecutionfails="false" resultproperty="git.status">
+                  <arg value="git"/>
                   <arg value="--git-dir=${kvorum.root}/.git"/>
                   <arg value="rev-parse"/>
                   <arg value="HEAD"/>

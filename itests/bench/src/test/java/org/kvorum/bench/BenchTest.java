@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.PrintWriter;
 import java.io.StringWriter;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kvorum.bench.h2.Method;
 import picocli.CommandLine;
@@ -47,6 +48,7 @@ class BenchTest {
     }
 
     @Test
+    @Tag("full")
     void comparesTheClientLibraries() throws Exception {
         try (FakeEtcd server = new FakeEtcd()
                 .unary(Method.PUT.path(), request -> new byte[] {10, 0})

@@ -8,10 +8,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Ends the process of a member before every single change of its disk, while it receives and adopts a database. */
+@Tag("full")
 final class AdoptionSimTest {
     private static final int KEYS = 30;
 

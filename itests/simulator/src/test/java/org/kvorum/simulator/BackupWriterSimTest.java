@@ -19,6 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -38,6 +39,7 @@ import org.kvorum.settings.MemberSettings;
 import org.kvorum.settings.Setting;
 
 /** The writer of the backup does no harm after an operator's mistakes, and says when a restore would fail. */
+@Tag("full")
 final class BackupWriterSimTest {
     private static final Path TIMELINE_FILE = Path.of("/data/member/kvorum/timeline");
     private static final String RECIPIENT = "age1ql3z7hjy54pw3hyww5ayyfg7zqgvc7w3j2elw8zmrj2kg5sfn9aqmcac8p";

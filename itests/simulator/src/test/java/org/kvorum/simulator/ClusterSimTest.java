@@ -9,20 +9,32 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.env.system.SystemEnvironment;
 
 /** Runs the same seeds in every build. New ones are for the program {@code simulate}. */
 final class ClusterSimTest {
-    /** The system property that shortens the tests of this module if it is {@code short}. */
-    static final String LENGTH = "kvorum.simulation";
-
     private static final int SEEDS = 32;
 
+    /** A sample for the default tier. */
+    @ParameterizedTest
+    @ValueSource(longs = {SEEDS + 1, SEEDS + 2, SEEDS + 3})
+    void everyModeKeepsItsGuarantees(long seed) {
+        for (var scenario :
+                List.of(Scenario.of(seed), Scenario.ofRepair(seed), Scenario.ofBackup(seed), Scenario.ofClient(seed))) {
+            assertThat(Run.of(scenario, Sabotage.NONE, false).violations())
+                    .as("%s", scenario)
+                    .isEmpty();
+        }
+    }
+
     @Test
+    @Tag("full")
     void keepsItsGuaranteesDespiteFaults() {
         var statistics = new Statistics(new SystemEnvironment().ticker());
         for (long seed = 1; seed <= SEEDS; seed++) {
@@ -39,6 +51,7 @@ final class ClusterSimTest {
     }
 
     @Test
+    @Tag("full")
     void endsWholeWithoutHelp() {
         for (long seed = 1; seed <= SEEDS; seed++) {
             assertThat(Run.of(Scenario.ofRepair(seed), Sabotage.NONE, false).violations())
@@ -48,6 +61,7 @@ final class ClusterSimTest {
     }
 
     @Test
+    @Tag("full")
     void restoresAnyPointInTime() {
         for (long seed = 1; seed <= SEEDS / 2; seed++) {
             assertThat(Run.of(Scenario.ofBackup(seed), Sabotage.NONE, false).violations())
@@ -102,6 +116,7 @@ final class ClusterSimTest {
     /** A fault that never has its effect would pass all checks. */
     @ParameterizedTest(name = "{1}")
     @MethodSource("rareEvents")
+    @Tag("full")
     void reaches(Mixture mixture, List<String> events) {
         var missing = new TreeSet<>(events);
         for (long seed = 1; seed <= SEEDS && !missing.isEmpty(); seed++) {

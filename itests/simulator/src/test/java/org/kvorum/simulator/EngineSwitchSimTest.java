@@ -12,6 +12,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.api.auth.Caller;
@@ -25,6 +26,7 @@ import org.kvorum.command.RangeRequest;
 import org.kvorum.env.sim.Simulation;
 
 /** Simulates a power failure after every single disk change during an engine switch with concurrent writes. */
+@Tag("full")
 final class EngineSwitchSimTest {
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
     private static final int KEYS_BEFORE = 30;

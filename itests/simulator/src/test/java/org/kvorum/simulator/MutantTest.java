@@ -4,12 +4,12 @@ package org.kvorum.simulator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.stream.LongStream;
-import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Checks that the simulation detects every mutant. */
-@DisabledIfSystemProperty(named = ClusterSimTest.LENGTH, matches = "short")
+@Tag("full")
 final class MutantTest {
     /**
      * A change of the product changes the runs of all seeds. The mixture of a mutant finds it with at least every third

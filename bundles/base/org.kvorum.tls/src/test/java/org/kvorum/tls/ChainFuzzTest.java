@@ -4,29 +4,25 @@ package org.kvorum.tls;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.cert.CertificateException;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.api.io.TempDir;
+import org.kvorum.itests.support.Needs;
+import org.kvorum.itests.support.Program;
 
 /** Fuzzes the validation of chains. {@code -Dkvorum.seed} and {@code -Dkvorum.inputs} choose other and more chains. */
 final class ChainFuzzTest {
     @Test
-    @EnabledIfEnvironmentVariable(
-            named = "KVORUM_ETCDS",
-            matches = ".+",
-            disabledReason = "needs etcd: set KVORUM_ETCDS to the directory that itests/mixed/build-etcd prints")
+    @Needs(Program.ETCD)
     void randomChainsGetTheVerdictOfEtcd(@TempDir Path ownFiles, @TempDir Path etcdFiles) throws Exception {
         var chains = ChainCases.random(Long.getLong("kvorum.seed", 1), Integer.getInteger("kvorum.inputs", 500));
         var differences = new ArrayList<String>();
         int accepted = 0;
-        try (var releases = Files.newDirectoryStream(Path.of(System.getenv("KVORUM_ETCDS")), "3.7.*");
-                var etcd = new EtcdVerdicts(etcdFiles, releases.iterator().next(), chains.values());
+        try (var etcd = new EtcdVerdicts(etcdFiles, Program.ETCD.path().getParent(), chains.values());
                 var own = new OwnVerdicts(ownFiles, TlsProvider.AUTO, chains.values())) {
             for (var chain : chains.entrySet()) {
                 var probe = new Probe(chain.getValue().sent());

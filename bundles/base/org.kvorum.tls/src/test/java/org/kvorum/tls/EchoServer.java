@@ -26,7 +26,9 @@ import java.net.InetSocketAddress;
 import java.nio.charset.StandardCharsets;
 import java.time.InstantSource;
 import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -36,6 +38,10 @@ import java.util.function.Supplier;
 final class EchoServer implements AutoCloseable {
     private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, NioIoHandler.newFactory());
     private final ChannelGroup connections = new DefaultChannelGroup(loop.next());
+
+    /** A close future is too early: a handshake that the other side abandons fails in a later task of the loop. */
+    private final Queue<CompletableFuture<Void>> ends = new ConcurrentLinkedQueue<>();
+
     private final ServerTls tls;
     private boolean keeps;
     private final Channel listener;
@@ -61,12 +67,12 @@ final class EchoServer implements AutoCloseable {
 
     /** Returns whether the next client gets the JDK. Waits until the server has seen the end of all connections. */
     boolean hasNotedFailure() throws Exception {
-        connections.newCloseFuture().await();
+        ends.forEach(CompletableFuture::join);
         return loop.submit(() -> tls.choice().hasFallenBack("127.0.0.1")).get();
     }
 
     void forgetFailures() throws Exception {
-        connections.newCloseFuture().await();
+        ends.forEach(CompletableFuture::join);
         loop.submit(() -> tls.choice().forget("127.0.0.1")).get();
     }
 
@@ -126,7 +132,14 @@ final class EchoServer implements AutoCloseable {
             @Override
             protected void initChannel(Channel channel) {
                 connections.add(channel);
-                channel.pipeline().addLast(tls.get(), handler.get());
+                var end = new CompletableFuture<Void>();
+                ends.add(end);
+                channel.pipeline().addLast(tls.get(), handler.get(), new ChannelInboundHandlerAdapter() {
+                    @Override
+                    public void handlerRemoved(ChannelHandlerContext ctx) {
+                        end.complete(null);
+                    }
+                });
             }
         };
     }

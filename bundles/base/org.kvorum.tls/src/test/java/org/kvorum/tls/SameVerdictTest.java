@@ -10,16 +10,19 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiPredicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.kvorum.itests.support.Needs;
+import org.kvorum.itests.support.Program;
 
 /**
  * Certificates, keys and files get the same verdict as from etcd. Its verdicts are kept in {@code etcd-verdicts.txt};
  * after a change of the cases, run {@link #theTableIsTrue} with {@code -Dkvorum.rewrite=true}.
  */
+@Tag("full")
 final class SameVerdictTest {
     private static final Path TABLE = Path.of("src/test/resources/etcd-verdicts.txt");
 
@@ -100,13 +103,9 @@ final class SameVerdictTest {
     }
 
     @Test
-    @EnabledIfEnvironmentVariable(
-            named = "KVORUM_ETCDS",
-            matches = ".+",
-            disabledReason = "needs etcd: set KVORUM_ETCDS to the directory that itests/mixed/build-etcd prints")
+    @Needs(Program.ETCD)
     void theTableIsTrue() throws Exception {
-        try (var releases = Files.newDirectoryStream(Path.of(System.getenv("KVORUM_ETCDS")), "3.7.*");
-                var etcd = new EtcdVerdicts(directory, releases.iterator().next())) {
+        try (var etcd = new EtcdVerdicts(directory, Program.ETCD.path().getParent())) {
             etcd.ofClients();
             etcd.ofOwnFiles();
             var verdicts = etcd.ofPeersAndServers();

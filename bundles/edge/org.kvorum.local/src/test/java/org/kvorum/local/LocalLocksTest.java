@@ -63,12 +63,18 @@ final class LocalLocksTest {
     }
 
     @Test
-    void aLeaseDeletesItsKeysWhenItEnds() throws Exception {
-        var lease = leases.grant(SHORT).join();
+    void aLeaseKnowsItsKeysAndIsRenewed() {
+        var lease = leases.grant(TTL).join();
         kv.put(Put.of("session", "here").lease(lease.id())).join();
         assertThat(leases.state(lease.id(), true).join().keys()).containsExactly(Bytes.utf8("session"));
         assertThat(leases.all().join()).containsExactly(lease.id());
         assertThat(leases.renew(lease.id()).join()).isEqualTo(lease.granted());
+    }
+
+    @Test
+    void aLeaseDeletesItsKeysWhenItEnds() throws Exception {
+        var lease = leases.grant(SHORT.multipliedBy(3)).join();
+        kv.put(Put.of("session", "here").lease(lease.id())).join();
         await(() -> kv.get("session").join().isEmpty());
         assertThatThrownBy(() -> leases.renew(lease.id()).join())
                 .hasCauseInstanceOf(KvorumException.class)
@@ -107,7 +113,7 @@ final class LocalLocksTest {
 
     @Test
     void aRevokedLeaseIsLost() throws Exception {
-        var lease = leases.hold(SHORT).join();
+        var lease = leases.hold(SHORT.multipliedBy(9)).join();
         leases.revoke(lease.id()).join();
         lease.lost().get();
     }

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.within;
 import java.util.ArrayList;
 import java.util.Random;
 import org.assertj.core.data.Percentage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -62,6 +63,7 @@ final class IndexBytesTest {
 
     @ParameterizedTest
     @EnumSource
+    @Tag("full")
     void estimateIsNearWhatTheHeapHolds(Load load) {
         long before = liveBytes();
         var tree = load.tree();

@@ -10,6 +10,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -32,7 +33,14 @@ final class IndexHintTest {
     }
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8})
+    @ValueSource(longs = {3, 4, 5, 6, 7, 8})
+    @Tag("full")
+    void indexFromHintEqualsIndexFromRecordsInMoreCases(long seed) {
+        indexFromHintEqualsIndexFromRecords(seed);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2})
     void indexFromHintEqualsIndexFromRecords(long seed) {
         var random = new SplittableRandom(seed);
         int used = 0;

@@ -9,6 +9,7 @@ import java.util.NavigableMap;
 import java.util.Random;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.kvorum.bytes.Bytes;
@@ -44,13 +45,24 @@ final class KeyTreeTest {
     @ParameterizedTest
     @EnumSource
     void treeAndSortedMapNeverDiffer(Keys keys) {
+        compare(keys, 6_000);
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    @Tag("full")
+    void largeTreeAndSortedMapNeverDiffer(Keys keys) {
+        compare(keys, 60_000);
+    }
+
+    private void compare(Keys keys, int steps) {
         var random = new Random(1);
         var tree = new KeyTree();
         var states = new TreeMap<Bytes, KeyState>();
         var frozen = new ArrayList<Frozen>();
-        for (int i = 1; i < 60_000; i++) {
+        for (int i = 1; i < steps; i++) {
             // The tree mostly grows first, then mostly shrinks.
-            if (random.nextInt(100) < (i < 35_000 ? 80 : 10)) {
+            if (random.nextInt(100) < (i < steps * 7 / 12 ? 80 : 10)) {
                 var key = keys.next(random);
                 var before = states.get(key);
                 var state = changed(key, before, i, random);
@@ -67,7 +79,7 @@ final class KeyTreeTest {
             if (random.nextInt(50) == 0) {
                 tree.freeze();
             }
-            if (i % 6000 == 0) {
+            if (i % (steps / 10) == 0) {
                 var now = new Frozen(tree.freeze(), i, new TreeMap<>(states));
                 checkSizes(now, keys, random);
                 frozen.add(now);

@@ -23,6 +23,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.transport.SendFailure;
@@ -42,8 +43,8 @@ final class NettyTransportTest {
 
     @Test
     void messagesOfBothStreamsArriveCompletelyAndInOrder() throws IOException {
-        try (var a = Node.start(0xa, directory);
-                var b = Node.start(0xb, directory)) {
+        try (var a = Node.patient(0xa, directory);
+                var b = Node.patient(0xb, directory)) {
             Node.connect(a, b);
             a.reach(b);
             b.reach(a);
@@ -312,6 +313,7 @@ final class NettyTransportTest {
     }
 
     @Test
+    @Tag("full")
     void idleStreamsStayUp() throws IOException {
         try (var a = Node.start(0xa, directory);
                 var b = Node.start(0xb, directory);

@@ -4,9 +4,6 @@ package org.kvorum.server;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.net.BindException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -16,8 +13,6 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.ThreadLocalRandom;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
@@ -33,6 +28,7 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.command.PutRequest;
 import org.kvorum.command.RangeRequest;
 import org.kvorum.env.system.SystemEnvironment;
+import org.kvorum.itests.support.FreePorts;
 import org.kvorum.metrics.SeriesRegistry;
 import org.kvorum.server.start.MemberParts;
 import org.kvorum.settings.MemberSettings;
@@ -40,9 +36,6 @@ import org.kvorum.settings.MemberSettings;
 /** A cluster of members with real parts, connected over the loopback interface. */
 public final class LocalCluster implements AutoCloseable {
     private static final long TIMEOUT_SECONDS = 120;
-
-    private static final AtomicInteger NEXT_PORT =
-            new AtomicInteger(ThreadLocalRandom.current().nextInt(20_000));
 
     private final Path directory;
     private final Map<String, String> settings = new HashMap<>(Map.ofEntries(
@@ -68,7 +61,8 @@ public final class LocalCluster implements AutoCloseable {
             CompletableFuture<Void> ready,
             CompletableFuture<Throwable> ended,
             Runnable stepDown,
-            Runnable stop) {}
+            Runnable stop,
+            Runnable abort) {}
 
     public LocalCluster(Path directory) {
         this.directory = directory;
@@ -131,24 +125,9 @@ public final class LocalCluster implements AutoCloseable {
     /** Returns the peer URL of a member. The first call selects a free port. */
     public String url(String name) throws IOException {
         if (!urls.containsKey(name)) {
-            urls.put(name, "http://127.0.0.1:" + freePort());
+            urls.put(name, "http://127.0.0.1:" + FreePorts.of(1)[0]);
         }
         return urls.get(name);
-    }
-
-    /**
-     * Returns a free port below the range for outgoing connections, so that none of these can take it before the member
-     * does. Returns each port only once, because other members may be about to listen.
-     */
-    private static int freePort() throws IOException {
-        while (true) {
-            int port = 12_000 + NEXT_PORT.getAndIncrement() % 20_000;
-            try (var socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-                return socket.getLocalPort();
-            } catch (BindException taken) {
-                // Try the next port.
-            }
-        }
     }
 
     /** Removes a member from the list, because members that join later must not name it. */
@@ -267,11 +246,12 @@ public final class LocalCluster implements AutoCloseable {
         var parts = exchange.apply(RealParts.of(engine, environment, metrics, moreEngines));
         var ended = new CompletableFuture<Throwable>();
         var started = RunningMember.start(parts, config(name, state), ended::complete);
-        nodes.put(name, new Node(started, started.ready(), ended, started::stepDown, started::close));
+        nodes.put(name, new Node(started, started.ready(), ended, started::stepDown, started::close, started::abort));
     }
 
+    /** Without leadership transfers: one to a member that has just stopped would wait for its timeout. */
     @Override
     public void close() {
-        nodes.values().forEach(node -> node.stop().run());
+        nodes.values().forEach(node -> node.abort().run());
     }
 }

@@ -173,6 +173,8 @@ final class StoppingTest {
             for (var name : List.of("b", "c")) {
                 LocalCluster.get(leader.cluster().addMember(List.of(cluster.url(name)), true, Caller.process()));
                 LocalCluster.promote(leader, cluster.join(name).memberId());
+                // Until it has applied its promotion, it ignores a transfer.
+                LocalCluster.get(cluster.member(name).linearizableRead());
             }
             long term = leader.term();
 

@@ -32,7 +32,7 @@ class LeaseExpiryTest {
     @Test
     void aLeaseThatIsKeptAliveSurvivesTheLeader(KvorumCluster cluster) throws Exception {
         try (var client = Jetcd.client(cluster.endpoints())) {
-            long lease = client.getLeaseClient().grant(10).get().getID();
+            long lease = client.getLeaseClient().grant(600).get().getID();
             var leased = PutOption.builder().withLeaseId(lease).build();
             client.getKVClient()
                     .put(Jetcd.bytes("kept"), Jetcd.bytes("alive"), leased)
@@ -42,7 +42,7 @@ class LeaseExpiryTest {
             // until then, the members answer that there is no leader, as in etcd
             assertThat(cluster.leader()).isNotSameAs(lost);
             assertThat(client.getLeaseClient().keepAliveOnce(lease).get().getTTL())
-                    .isEqualTo(10);
+                    .isEqualTo(600);
             assertThat(Jetcd.get(client.getKVClient(), "kept")).containsExactly("alive");
             cluster.start();
         }

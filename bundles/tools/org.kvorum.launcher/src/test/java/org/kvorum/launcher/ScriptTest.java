@@ -27,6 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.api.member.KvorumBuild;
+import org.kvorum.itests.support.Needs;
+import org.kvorum.itests.support.Program;
 
 /** Runs the real script and the real launcher with only PATH in the environment, and without bundles. */
 @Tag("process")
@@ -342,6 +344,7 @@ class ScriptTest {
                 "plant; chmod 700 $own; chown 4711 a",
                 "chmod 1777 a; rmdir a/cache; other ln -s ../elsewhere a/cache"
             })
+    @Needs(Program.SETPRIV)
     void theCacheOfAnotherUserIsNotUsed(String commands, @TempDir Path directory) throws Exception {
         assertCacheIsRefused(directory, commands);
         assertThat(directory.resolve("elsewhere")).isEmptyDirectory();
@@ -353,6 +356,7 @@ class ScriptTest {
             named = "user.name",
             matches = "root",
             disabledReason = "only root can act as another user")
+    @Needs(Program.SETPRIV)
     void everyUserHasACacheInAStickyDirectory(@TempDir Path directory) throws Exception {
         assertThat(withCacheAfter(directory, "chmod 1777 a/cache; plant; as=other"))
                 .contains("-Dkvorum.cache=" + directory.toRealPath() + "/a/cache/kvorum-4711/test-21")
@@ -363,6 +367,12 @@ class ScriptTest {
     void aJdkThatOthersCanWriteToIsNotSelected(@TempDir Path user) throws Exception {
         var jdk = user.resolve(".sdkman/candidates/java/97");
         fakeJdk(jdk, 97, "exit 42");
+        // whatever the umask is
+        for (var path = jdk.resolve("bin/java");
+                !path.equals(user);
+                path = path.resolve("..").normalize()) {
+            Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rwxr-xr-x"));
+        }
         assertThat(run(Map.of("HOME", user.toString()), "--help").status()).isEqualTo(42);
 
         Files.setPosixFilePermissions(jdk, PosixFilePermissions.fromString("rwxrwxrwx"));

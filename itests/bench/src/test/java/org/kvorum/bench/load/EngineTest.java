@@ -16,6 +16,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.kvorum.bench.FakeEtcd;
 import org.kvorum.bench.h2.Method;
@@ -54,6 +55,7 @@ class EngineTest {
     }
 
     @Test
+    @Tag("full")
     void aTimedRunMeasuresItsIntervalOnly() throws Exception {
         server.unary(Method.PUT.path(), request -> header);
         try (Engine engine = engine(2, 1)) {
@@ -66,6 +68,7 @@ class EngineTest {
     }
 
     @Test
+    @Tag("full")
     void anOpenLoopKeepsItsRate() throws Exception {
         server.unary(Method.PUT.path(), request -> header);
         try (Engine engine = engine(2, 1)) {

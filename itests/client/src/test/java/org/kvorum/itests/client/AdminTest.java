@@ -9,10 +9,8 @@ import java.security.MessageDigest;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
-import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.Put;
 import org.kvorum.bytes.Bytes;
@@ -20,16 +18,23 @@ import org.kvorum.client.AuthAdmin;
 import org.kvorum.client.ClusterAdmin;
 import org.kvorum.client.KvorumClient;
 import org.kvorum.client.MaintenanceAdmin;
+import org.kvorum.itests.support.Needs;
+import org.kvorum.itests.support.Program;
 
 /** The typed calls for members, maintenance and users, against Kvorum and etcd. */
 final class AdminTest {
-    static Stream<Boolean> isEtcd() {
-        return System.getenv("KVORUM_ETCDS") == null ? Stream.of(false) : Stream.of(false, true);
+    @Test
+    void administersKvorum(@TempDir Path directory) throws Exception {
+        administer(false, directory);
     }
 
-    @ParameterizedTest(name = "etcd: {0}")
-    @MethodSource("isEtcd")
-    void administersAMember(boolean etcd, @TempDir Path directory) throws Exception {
+    @Test
+    @Needs(Program.ETCD)
+    void administersEtcd(@TempDir Path directory) throws Exception {
+        administer(true, directory);
+    }
+
+    private static void administer(boolean etcd, Path directory) throws Exception {
         try (var server = new Server(
                         etcd,
                         directory,

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.itests.client;
 
-import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
+import org.kvorum.itests.support.Needs;
+import org.kvorum.itests.support.Program;
 
-@EnabledIfEnvironmentVariable(named = "KVORUM_ETCDS", matches = ".+", disabledReason = EtcdTest.WITHOUT)
+@Needs(Program.ETCD)
 final class EtcdFaultTest extends FaultContract {
     @Override
     boolean isEtcd() {

@@ -1,12 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.itests.client;
 
-import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
+import org.kvorum.itests.support.Needs;
+import org.kvorum.itests.support.Program;
 
-@EnabledIfEnvironmentVariable(named = "KVORUM_ETCDS", matches = ".+", disabledReason = EtcdTest.WITHOUT)
+@Needs(Program.ETCD)
 final class EtcdTest extends NetworkContract {
-    static final String WITHOUT = "needs etcd: set KVORUM_ETCDS to the directory that itests/mixed/build-etcd prints";
-
     @Override
     boolean isEtcd() {
         return true;

@@ -29,8 +29,8 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -50,6 +50,8 @@ import org.kvorum.client.recipe.Election;
 import org.kvorum.client.recipe.PrefixCache;
 import org.kvorum.client.recipe.ServiceDiscovery;
 import org.kvorum.itests.support.FreePorts;
+import org.kvorum.itests.support.Needs;
+import org.kvorum.itests.support.Program;
 import org.kvorum.itests.support.Relay;
 
 /**
@@ -131,7 +133,7 @@ abstract class FaultContract {
     }
 
     @Test
-    @EnabledIfEnvironmentVariable(named = "KVORUM_ETCDS", matches = ".+", disabledReason = EtcdTest.WITHOUT)
+    @Needs(Program.ETCD)
     void recipesWorkAgainAfterARestoreWithAnotherClusterId() throws Exception {
         var relay = relay();
         var far = connect(relay.url());
@@ -224,6 +226,7 @@ abstract class FaultContract {
     }
 
     @Test
+    @Tag("full")
     void aLeaseSurvivesAHalfOpenConnection() throws Exception {
         var relay = relay();
         var lease = connect(relay.url()).leases().hold(TTL).join();
@@ -235,6 +238,7 @@ abstract class FaultContract {
     }
 
     @Test
+    @Tag("full")
     void eachAddressOfANameIsAMember() throws Exception {
         int port = FreePorts.of("127.0.0.11", 1)[0];
         var members = new ArrayList<Relay>();
@@ -422,6 +426,7 @@ abstract class FaultContract {
     }
 
     @Test
+    @Tag("full")
     void largeWritesOnASlowLinkDoNotStarveALease() throws Exception {
         var relay = relay();
         relay.throttle(1 << 20);

@@ -17,8 +17,8 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -46,6 +46,8 @@ import org.kvorum.client.rpc.Credentials;
 import org.kvorum.client.rpc.RpcClient;
 import org.kvorum.client.rpc.Scheduler;
 import org.kvorum.client.spi.ClientRuntime;
+import org.kvorum.itests.support.Needs;
+import org.kvorum.itests.support.Program;
 import org.kvorum.itests.support.Relay;
 import org.kvorum.tls.TestCertificates;
 import org.kvorum.tls.TlsFiles;
@@ -117,6 +119,7 @@ abstract class NetworkContract extends ClientContract {
     }
 
     @Test
+    @Tag("full")
     void leavesAMemberThatIsSilent() throws Exception {
         try (var one = new Relay(server.url());
                 var two = new Relay(server.url())) {
@@ -401,6 +404,7 @@ abstract class NetworkContract extends ClientContract {
     }
 
     @Test
+    @Needs(Program.ETCD)
     void logsInAgainAfterARestore(@TempDir Path directory) throws Exception {
         try (var guarded = new Server(isEtcd(), directory, "http://127.0.0.1:PORT");
                 var relay = new Relay(guarded.url());
@@ -495,7 +499,7 @@ abstract class NetworkContract extends ClientContract {
     }
 
     @Test
-    @EnabledIfEnvironmentVariable(named = "KVORUM_ETCDS", matches = ".+", disabledReason = EtcdTest.WITHOUT)
+    @Needs(Program.ETCD)
     void sharesLocksAndElectionsWithEtcdctl() throws Exception {
         var lock = client.locks().lock(LockRequest.of(p + "l").ttl(TTL)).join();
         var election = new Election(client, p + "e");
@@ -525,7 +529,7 @@ abstract class NetworkContract extends ClientContract {
     }
 
     private Process etcdctl(String... words) throws IOException {
-        var line = new ArrayList<>(List.of(Server.program("etcdctl").toString(), "--endpoints=" + server.url()));
+        var line = new ArrayList<>(List.of(Program.ETCD.path("etcdctl").toString(), "--endpoints=" + server.url()));
         line.addAll(List.of(words));
         return new ProcessBuilder(line)
                 .redirectError(ProcessBuilder.Redirect.DISCARD)

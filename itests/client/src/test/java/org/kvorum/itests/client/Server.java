@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.embed.KvorumConfig;
 import org.kvorum.embed.KvorumServer;
 import org.kvorum.itests.support.FreePorts;
+import org.kvorum.itests.support.Program;
 
 /** A cluster of one member: Kvorum in this process, or real etcd. */
 final class Server implements AutoCloseable {
@@ -77,7 +78,8 @@ final class Server implements AutoCloseable {
     }
 
     private void restore(Path snapshot) {
-        var words = new ArrayList<>(List.of(program("etcdutl").toString(), "snapshot", "restore", snapshot.toString()));
+        var words = new ArrayList<>(
+                List.of(Program.ETCD.path("etcdutl").toString(), "snapshot", "restore", snapshot.toString()));
         words.add("--data-dir=" + directory.resolve("data"));
         for (var name : List.of("name", "initial-cluster", "initial-advertise-peer-urls")) {
             words.add("--" + name + "=" + flags.get(name));
@@ -89,10 +91,6 @@ final class Server implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-    }
-
-    static Path program(String name) {
-        return Path.of(System.getenv("KVORUM_ETCDS"), "3.7.5", name);
     }
 
     String url() {
@@ -112,7 +110,7 @@ final class Server implements AutoCloseable {
             embedded = KvorumServer.start(config);
             return;
         }
-        var words = new ArrayList<>(List.of(program("etcd").toString(), "--data-dir=" + directory.resolve("data")));
+        var words = new ArrayList<>(List.of(Program.ETCD.path().toString(), "--data-dir=" + directory.resolve("data")));
         flags.forEach((name, value) -> words.add("--" + name + "=" + value));
         try {
             var log = Files.createTempFile(Files.createDirectories(directory), "etcd", ".log");

@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -21,6 +22,7 @@ import org.kvorum.itests.support.Relay;
  * Injects faults for {@code -Dkvorum.soak.seconds} between a server and a {@link SoakClient}, which has its own JVM.
  * Afterwards, the client must have the heap, threads and connections of its start, and hold nothing else.
  */
+@Tag("full")
 final class SoakTest {
     private static final Duration FAULTS = Duration.ofSeconds(Long.getLong("kvorum.soak.seconds", 8));
     private static final Duration SETTLING_MAX = Duration.ofMinutes(3);

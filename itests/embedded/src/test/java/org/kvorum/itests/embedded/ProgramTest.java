@@ -72,6 +72,7 @@ class ProgramTest {
         var out = directory.resolve("out");
         var process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-XX:TieredStopAtLevel=1",
                         "-p",
                         classes() + File.pathSeparator + path,
                         // the Xodus engine needs this JDK package to keep its files open when threads are interrupted

@@ -29,6 +29,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.kvorum.itests.support.Needs;
+import org.kvorum.itests.support.Program;
 
 /**
  * Runs the example of docs/extend/karaf-cluster.md by its script, and injects faults. It prints the failover times, and
@@ -36,6 +38,7 @@ import org.junit.jupiter.api.condition.OS;
  * uses the election timeout of the example, which is too short for a busy machine.
  */
 @EnabledOnOs(OS.LINUX)
+@Needs(Program.PS)
 final class KarafClusterExampleTest {
     private static final int ROUNDS = Integer.getInteger("kvorum.rounds", 0);
     private static final String ELECTION = "etc/org.kvorum.leader-job.cfg";
@@ -68,9 +71,6 @@ final class KarafClusterExampleTest {
         assumeThat(Runtime.version().feature())
                 .as("a JDK on which Karaf 4.4 runs")
                 .isLessThan(23);
-        assumeThat(cluster.checkout.run("command -v ps || true"))
-                .as("ps is installed")
-                .isNotEmpty();
         assertThat(cluster.example.resolve("pom.xml"))
                 .content()
                 .contains("<karaf.version>" + System.getProperty("karaf.version") + "<")

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.spi.ToolProvider;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * Projects that do not inherit Kvorum's POM, made of the snippets of docs/extend/embedding.md. Maven selects their
  * libraries from the published POMs, and an application runs with them.
  */
+@Tag("full")
 class PublishedPomsTest {
     private static final String VERSION = System.getProperty("kvorum.version");
     private static final String SPRING = "<groupId>org.springframework.boot</groupId><artifactId>%s</artifactId>"

@@ -7,9 +7,11 @@ import static org.junit.jupiter.api.Assumptions.assumeFalse;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Follows docs/extend/first-plugin.md, and the section about JPMS of docs/extend/osgi.md. */
+@Tag("full")
 class SmallExamplesTest {
     @Test
     void theFirstPluginListensHasACommandAndIsConfigured() throws IOException, InterruptedException {

@@ -2,20 +2,23 @@
 package org.kvorum.itests.examples;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assumptions.assumeThat;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.kvorum.itests.support.Needs;
+import org.kvorum.itests.support.Program;
 
 /**
  * The example engine, built only from published artifacts, in distributions that do not contain it. The commands are
  * those of docs/extend/write-an-engine.md.
  */
+@Tag("full")
 class StorageEngineExampleTest {
     private static final String EXAMPLE = "examples/storage-engine";
     private static final int KEYS = 200;
@@ -42,10 +45,8 @@ class StorageEngineExampleTest {
     }
 
     @Test
+    @Needs(Program.CURL)
     void theExampleStoresAKey() throws IOException, InterruptedException {
-        assumeThat(checkout.run("command -v curl || true"))
-                .as("curl is installed")
-                .isNotEmpty();
         try (var member = start(page.with("--plugins-dir").replace("/tmp/kvorum", directory.toString()))) {
             var requests = page.with("curl")
                     .replace("/tmp/kvorum", directory.toString())

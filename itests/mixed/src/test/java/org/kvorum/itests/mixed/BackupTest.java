@@ -2,7 +2,6 @@
 package org.kvorum.itests.mixed;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.gson.JsonParser;
 import io.etcd.jetcd.ByteSequence;
@@ -11,12 +10,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.kvorum.itests.support.Needs;
+import org.kvorum.itests.support.Program;
 
 /** A Kvorum learner backs up a cluster of etcd, and etcd's tools read the result. */
-@WithEtcd
+@Needs(Program.ETCD)
 class BackupTest {
     @TempDir
     Path directory;
@@ -58,8 +58,8 @@ class BackupTest {
     }
 
     @Test
+    @Needs({Program.AGE, Program.ZSTD})
     void ageZstdAndEtcdutlAloneRestoreASnapshot() throws Exception {
-        assumeTrue(Stream.of("age", "age-keygen", "zstd").allMatch(BackupTest::isInstalled), "needs age and zstd");
         var identity = directory.resolve("identity").toString();
         run("age-keygen", "-o", identity);
         var flags = List.of(
@@ -116,11 +116,6 @@ class BackupTest {
         var installed = Kind.KVORUM.program().resolveSibling("kvorumutl");
         return (Files.exists(installed) ? installed : installed.resolveSibling("distro/target/kvorum/bin/kvorumutl"))
                 .toString();
-    }
-
-    private static boolean isInstalled(String program) {
-        return Stream.of(System.getenv("PATH").split(":", -1))
-                .anyMatch(dir -> Files.isExecutable(Path.of(dir, program)));
     }
 
     /** Runs a program that must succeed, and returns its standard output. */

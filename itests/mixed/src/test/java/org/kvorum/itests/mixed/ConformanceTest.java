@@ -2,30 +2,26 @@
 package org.kvorum.itests.mixed;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Named;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.kvorum.itests.support.Needs;
+import org.kvorum.itests.support.Program;
 
 /** The same commands get the same answers from etcd and from Kvorum: each group of {@code itests/conformance}. */
-@WithEtcd
+@Needs({Program.ETCD, Program.PYTHON, Program.CURL})
 @Execution(ExecutionMode.SAME_THREAD)
 class ConformanceTest {
     /** The groups mostly wait, so several run at once. */
@@ -35,14 +31,6 @@ class ConformanceTest {
     static void endRuns() throws InterruptedException {
         RUNS.shutdown();
         assertThat(RUNS.awaitTermination(10, TimeUnit.MINUTES)).isTrue();
-    }
-
-    @BeforeAll
-    static void needsPython() {
-        assumeTrue(
-                Stream.of(System.getenv("PATH").split(File.pathSeparator, -1))
-                        .anyMatch(directory -> Files.isExecutable(Path.of(directory, "python3"))),
-                "needs python3");
     }
 
     static List<Named<Future<String>>> groups() throws Exception {

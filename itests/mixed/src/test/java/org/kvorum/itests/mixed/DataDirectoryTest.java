@@ -12,9 +12,11 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.kvorum.itests.support.Needs;
+import org.kvorum.itests.support.Program;
 
 /** Data directories that the tools of etcd have made, or that an older etcd takes over. */
-@WithEtcd
+@Needs(Program.ETCD)
 class DataDirectoryTest {
     private static final String UNSEALED = "was last written by etcd";
 

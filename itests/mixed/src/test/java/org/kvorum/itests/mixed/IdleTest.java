@@ -10,12 +10,14 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.kvorum.itests.support.Needs;
+import org.kvorum.itests.support.Program;
 
 /**
  * etcd closes a stream that is silent for five seconds. The streams between two followers carry nothing but the
  * heartbeats of the link.
  */
-@WithEtcd
+@Needs(Program.ETCD)
 class IdleTest {
     private static final Duration IDLE = Duration.ofSeconds(Long.getLong("kvorum.mixed.idle", 12));
 

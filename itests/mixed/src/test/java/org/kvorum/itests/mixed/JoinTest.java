@@ -19,9 +19,11 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.kvorum.itests.support.Needs;
+import org.kvorum.itests.support.Program;
 
 /** Members of one kind join a cluster led by the other kind, and follow. */
-@WithEtcd
+@Needs(Program.ETCD)
 class JoinTest {
     /** More entries than a member keeps for followers when snapshots are frequent. */
     private static final int MANY = 400;

@@ -1,25 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.itests.mixed;
 
-import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
 import java.util.List;
-import java.util.stream.StreamSupport;
+import org.kvorum.itests.support.Program;
 
 /** The server program of a member. */
 enum Kind {
     /** The release of etcd that Kvorum follows. */
-    ETCD("3.7"),
+    ETCD(Program.ETCD_RELEASE),
     /** An earlier release, for tests in which the version matters. */
-    OLDER_ETCD(System.getProperty("kvorum.etcd.older", "3.6")),
+    OLDER_ETCD(Program.OLDER_ETCD_RELEASE),
 
-    KVORUM("3.7");
-
-    /** Names the directory with one directory of programs for each version of etcd, such as {@code 3.7.5/etcdctl}. */
-    static final String DIRECTORY_VARIABLE = "KVORUM_ETCDS";
+    KVORUM(Program.ETCD_RELEASE);
 
     private final String release;
 
@@ -69,17 +63,7 @@ enum Kind {
 
     /** Returns a program of this release of etcd: {@code etcd}, {@code etcdctl} or {@code etcdutl}. */
     Path tool(String name) {
-        var directory = Path.of(System.getenv(DIRECTORY_VARIABLE));
-        try (var versions = Files.newDirectoryStream(directory, release + ".*")) {
-            return StreamSupport.stream(versions.spliterator(), false)
-                    .max(Comparator.comparingInt(version ->
-                            Integer.parseInt(version.getFileName().toString().substring(release.length() + 1))))
-                    .orElseThrow(() -> new IllegalStateException(
-                            directory + " has no etcd " + release + "; itests/mixed/build-etcd builds it"))
-                    .resolve(name);
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
-        }
+        return (this == OLDER_ETCD ? Program.OLDER_ETCD : Program.ETCD).path(name);
     }
 
     private static Path kvorum() {

@@ -9,9 +9,11 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.kvorum.itests.support.Needs;
+import org.kvorum.itests.support.Program;
 
 /** All members have the same keys after many operations of all kinds, with changing leaders and restarts. */
-@WithEtcd
+@Needs(Program.ETCD)
 class LoadTest {
     private static final int OPERATIONS = Integer.getInteger("kvorum.mixed.operations", 10_000);
     private static final int ROUNDS = Math.max(5, OPERATIONS / 10_000);

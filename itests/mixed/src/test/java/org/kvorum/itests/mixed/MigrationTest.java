@@ -18,9 +18,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.kvorum.itests.support.Needs;
+import org.kvorum.itests.support.Program;
 
 /** A cluster of etcd is migrated to Kvorum, member by member, while clients write. */
-@WithEtcd
+@Needs(Program.ETCD)
 class MigrationTest {
     /** Allows to return to etcd. */
     private static final String CAP = "--max-cluster-version=" + Kind.OLDER_ETCD.release();

@@ -11,9 +11,11 @@ import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.kvorum.itests.support.Needs;
+import org.kvorum.itests.support.Program;
 
 /** kvorumutl on the data of etcd, with etcdutl as the control. */
-@WithEtcd
+@Needs(Program.ETCD)
 class OfflineToolTest {
     private final Path etcdutl = Kind.ETCD.tool("etcdutl");
     private final Path kvorumutl = kvorumutl();

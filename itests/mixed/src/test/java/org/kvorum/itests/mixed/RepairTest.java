@@ -9,9 +9,11 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.kvorum.itests.support.Needs;
+import org.kvorum.itests.support.Program;
 
 /** A member with {@code --auto-repair} needs only what etcd understands. */
-@WithEtcd
+@Needs(Program.ETCD)
 class RepairTest {
     @TempDir
     Path directory;

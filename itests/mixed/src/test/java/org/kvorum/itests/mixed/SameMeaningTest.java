@@ -21,9 +21,11 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.kvorum.itests.support.Needs;
+import org.kvorum.itests.support.Program;
 
 /** All members understand a request and a token alike, whichever member has received it. */
-@WithEtcd
+@Needs(Program.ETCD)
 class SameMeaningTest {
     private static final String PUT = "KV/Put";
     private static final String OK = "OK";

@@ -24,9 +24,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.kvorum.itests.support.Needs;
+import org.kvorum.itests.support.Program;
 
 /** New clusters with members of both kinds. */
-@WithEtcd
+@Needs(Program.ETCD)
 class StaticClusterTest {
     @TempDir
     Path directory;

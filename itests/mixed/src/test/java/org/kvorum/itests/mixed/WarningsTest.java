@@ -18,13 +18,15 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.kvorum.itests.support.Needs;
+import org.kvorum.itests.support.Program;
 import org.kvorum.tls.TestCertificates;
 
 /**
  * etcd and Kvorum in the same failure. Kvorum's line has the level, the message and all fields of etcd's, and its error
  * begins with etcd's. Scripts wait for such lines, often without a timeout.
  */
-@WithEtcd
+@Needs(Program.ETCD)
 class WarningsTest {
     private final List<MixedMember> members = new ArrayList<>();
 

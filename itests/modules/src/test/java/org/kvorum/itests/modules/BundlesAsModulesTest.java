@@ -125,7 +125,9 @@ class BundlesAsModulesTest {
         var names = path.bundles().stream()
                 .map(module -> module.descriptor().name())
                 .toList();
-        var configuration = ModuleLayer.boot().configuration().resolveAndBind(path.finder(), ModuleFinder.of(), names);
+        // The boot layer of a newer JDK lacks jdk.crypto.ec, which a library requires.
+        var configuration =
+                ModuleLayer.boot().configuration().resolveAndBind(path.finder(), ModuleFinder.ofSystem(), names);
         var layer = ModuleLayer.boot().defineModulesWithOneLoader(configuration, ClassLoader.getSystemClassLoader());
         assertThat(layer.modules().stream().map(Module::getName)).containsAll(names);
     }

@@ -33,13 +33,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.MethodSource;
 import org.kvorum.itests.osgi.brought.singleton.NightlyJob;
 import org.kvorum.itests.support.FreePorts;
+import org.kvorum.itests.support.Needs;
+import org.kvorum.itests.support.Program;
 import org.kvorum.itests.support.Relay;
 import org.osgi.framework.FrameworkUtil;
 
@@ -70,10 +70,6 @@ final class ClusterServicesTest {
     @SuppressWarnings("NullAway.Init")
     private EtcdClient keys;
 
-    static Stream<Boolean> isEtcd() {
-        return System.getenv("KVORUM_ETCDS") == null ? Stream.of(false) : Stream.of(false, true);
-    }
-
     private <T extends AutoCloseable> T own(T resource) {
         opened.push(resource);
         return resource;
@@ -100,8 +96,7 @@ final class ClusterServicesTest {
     }
 
     private void startEtcd(Seat seat) throws Exception {
-        var command = new ArrayList<>(
-                List.of(Path.of(System.getenv("KVORUM_ETCDS"), "3.7.5", "etcd").toString()));
+        var command = new ArrayList<>(List.of(Program.ETCD.path().toString()));
         seat.properties().forEach((name, value) -> command.add(name.replace("kvorum.config.", "--") + "=" + value));
         var log = Files.createTempFile(directory, "etcd", ".log");
         var process = new ProcessBuilder(command)
@@ -180,9 +175,18 @@ final class ClusterServicesTest {
         return framework.context().getAllServiceReferences(null, filter) != null;
     }
 
-    @ParameterizedTest(name = "etcd: {0}")
-    @MethodSource("isEtcd")
-    void frameworksCooperate(boolean etcd) throws Exception {
+    @Test
+    void frameworksCooperate() throws Exception {
+        cooperate(false);
+    }
+
+    @Test
+    @Needs(Program.ETCD)
+    void frameworksCooperateThroughEtcd() throws Exception {
+        cooperate(true);
+    }
+
+    private void cooperate(boolean etcd) throws Exception {
         start(etcd);
         aSingletonRunsOnce();
         frameworksAreListed();

@@ -7,12 +7,14 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.itests.osgi.brought.oracle.OracleDiscovery;
 import org.kvorum.itests.support.SrvServer;
 
 /** Two members find each other with every discovery mode of the distribution, and with one that is installed later. */
+@Tag("full")
 class DiscoveryTest {
     @TempDir
     private Path directory;

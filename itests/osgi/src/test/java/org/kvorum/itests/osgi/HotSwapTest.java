@@ -8,6 +8,7 @@ import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -24,6 +25,7 @@ class HotSwapTest {
 
     @ParameterizedTest
     @MethodSource("engines")
+    @Tag("full")
     void memberWaitsForItsEngineAndStartsWhenItsBundleIsThere(String engine) throws Exception {
         var jar = Distribution.bringing("kvorum.storage.engine", engine);
         var seat = Seat.free(directory, "m").with("storage-engine", engine);
@@ -58,6 +60,7 @@ class HotSwapTest {
     }
 
     @Test
+    @Tag("full")
     void memberWaitsForItsModeOfDiscovery() throws Exception {
         var jar = Distribution.bringing("kvorum.discovery.mode", "static");
         try (var framework = KvorumFramework.start(Seat.free(directory, "m"), Distribution.symbolicName(jar))) {

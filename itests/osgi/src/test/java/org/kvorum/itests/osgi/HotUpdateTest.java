@@ -12,6 +12,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.osgi.framework.Bundle;
@@ -33,6 +34,7 @@ class HotUpdateTest {
     }
 
     @Test
+    @Tag("full")
     void clientApiIsStoppedAndStarted() throws Exception {
         underLoad("org.kvorum.rpc", HotUpdateTest::stopAndStart);
     }
@@ -43,6 +45,7 @@ class HotUpdateTest {
     }
 
     @Test
+    @Tag("full")
     void lockIsStoppedAndStarted() throws Exception {
         underLoad("org.kvorum.lock", HotUpdateTest::stopAndStart);
     }
@@ -63,6 +66,7 @@ class HotUpdateTest {
     }
 
     @Test
+    @Tag("full")
     void watchIsStoppedAndStarted() throws Exception {
         underLoad("org.kvorum.watch", HotUpdateTest::stopAndStart);
     }
@@ -73,6 +77,7 @@ class HotUpdateTest {
     }
 
     @Test
+    @Tag("full")
     void waitingForALockContinuesWhenWatchIsUpdated() throws Exception {
         underLoad("org.kvorum.watch", (framework, bundle) -> {
             var line = new SeenEvents();
@@ -91,11 +96,13 @@ class HotUpdateTest {
     }
 
     @Test
+    @Tag("full")
     void metricsAreStoppedAndStarted() throws Exception {
         underLoad("org.kvorum.metrics", HotUpdateTest::stopAndStart);
     }
 
     @Test
+    @Tag("full")
     void metricsAreUpdatedAndServedAgain() throws Exception {
         underLoad("org.kvorum.metrics", (framework, bundle) -> {
             assertThat(metrics(framework)).contains("etcd_server_has_leader 1");
@@ -106,11 +113,13 @@ class HotUpdateTest {
     }
 
     @Test
+    @Tag("full")
     void engineThatIsNotInUseIsUpdated() throws Exception {
         underLoad("org.kvorum.storage.memory", this::update);
     }
 
     @Test
+    @Tag("full")
     void updatingDiscoveryAfterTheStartHasNoEffect() throws Exception {
         underLoad("org.kvorum.discovery.fixed", this::update);
     }
@@ -123,6 +132,7 @@ class HotUpdateTest {
     }
 
     @Test
+    @Tag("full")
     void allThatNeedsALibraryThatIsUpdatedIsRefreshedAndNothingIsLost() throws Exception {
         try (var framework = start()) {
             var member = framework.bundle("org.kvorum.server").loadClass("org.kvorum.api.member.KvorumMember");

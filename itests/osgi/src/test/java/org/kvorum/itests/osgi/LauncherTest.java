@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -47,6 +48,7 @@ class LauncherTest {
     }
 
     @Test
+    @Tag("full")
     void bundleOfTheClassPathIsUpdatedWhileClientsWriteAndIsItselfAgainAtTheNextStart() throws Exception {
         var home = homeWithUpdater();
         var seat = Seat.free(directory, "m");
@@ -127,6 +129,7 @@ class LauncherTest {
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(
                         seat.directory().resolve("log").toFile()));
+        builder.environment().keySet().removeIf(name -> name.startsWith("ETCD"));
         builder.environment().putAll(Map.of("KVORUM_ARCHIVE", "no", "KVORUM_JAVA_OPTS", options));
         builder.environment().remove("KVORUM_CACHE_DIR");
         var process = builder.start();

@@ -9,11 +9,13 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the commands of docs/extend/osgi.md for Felix and Equinox, with free ports. */
+@Tag("full")
 class PlainFrameworksTest {
     @TempDir
     private Path directory;
@@ -56,7 +58,7 @@ class PlainFrameworksTest {
                 .collect(Collectors.joining(" "));
         return block.replace(
                         "java --", "exec '" + System.getProperty("java.home") + "/bin/java' -XX:TieredStopAtLevel=1 --")
-                .replace("/opt/kvorum", Distribution.home().toString())
+                .replace("/opt/kvorum", "'" + Distribution.home() + "'")
                 .replace("-Dkvorum.config.name=default", settings);
     }
 }

@@ -16,6 +16,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.itests.osgi.brought.faulty.StillbornEngine;
@@ -24,6 +25,7 @@ import org.osgi.framework.Bundle;
 import org.osgi.framework.FrameworkUtil;
 
 /** The platform for operators: Gogo commands, configurations, and several members in one framework. */
+@Tag("full")
 class PlatformTest {
     private static final String FACTORY = "org.osgi.service.cm.ManagedServiceFactory";
     private static final long PAUSE_MILLIS = 20;

@@ -27,12 +27,15 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.itests.osgi.brought.faulty.StillbornEngine;
 import org.kvorum.itests.osgi.brought.logging.TalkativeComponent;
+import org.kvorum.itests.support.Needs;
+import org.kvorum.itests.support.Program;
 import org.kvorum.itests.support.ShellClient;
 
 /**
  * Runs the {@code kvorum>} lines of all pages, and the {@code $} lines of the pages about the shell and about plugins.
  * Only the ports differ from the pages. The lines after a command are its output, with any numbers and with more lines.
  */
+@Needs(Program.JQ)
 class ShellPagesTest {
     private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
     private static final Path SHELL = ROOT.resolve("docs/operate/shell.md");
@@ -234,8 +237,7 @@ class ShellPagesTest {
             sh("exec " + step.command().substring(0, step.command().length() - 2), "log");
             clients.add(new ShellClient(directory.resolve("default.etcd")));
             shell().await("endpoint health", shown -> !shown.contains("Error"));
-        } else if (!step.command().contains("| jq")
-                || sh("command -v jq", "out").waitFor() == 0) {
+        } else {
             assertThat(runToEnd(step.command(), ""))
                     .as(step.line())
                     .matches(text -> shows(step, text), "shows " + step.output());

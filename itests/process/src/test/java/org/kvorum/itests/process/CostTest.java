@@ -13,6 +13,7 @@ import java.net.http.HttpResponse;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -20,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Counts what does not depend on the speed of the machine, to notice when a member becomes more expensive. If a change
  * is worth its price, raise the number and say why in the commit; if it saves something, lower it.
  */
+@Tag("full")
 class CostTest {
     /** With the first compiler only, which removes no allocations. */
     private static final double BYTES_PER_PUT = 9_500;

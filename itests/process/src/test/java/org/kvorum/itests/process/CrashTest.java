@@ -25,6 +25,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.zip.CRC32C;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,6 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * their times and order.
  */
 @Timeout(value = 1, unit = TimeUnit.DAYS) // it may be configured to run for hours
+@Tag("full")
 class CrashTest {
     private static final int ROUNDS = Integer.getInteger("kvorum.crash.rounds", 20);
     private static final int ROUNDS_WITH_SMALL_SNAPSHOTS = Math.max(1, ROUNDS / 5);

@@ -16,12 +16,14 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.itests.support.FreePorts;
 import org.kvorum.itests.support.SrvServer;
 
 /** Three members find each other without knowing their addresses. */
+@Tag("full")
 class DiscoveryTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(3);
 

@@ -2,7 +2,6 @@
 package org.kvorum.itests.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -22,11 +21,14 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.itests.support.FreePorts;
+import org.kvorum.itests.support.Needs;
+import org.kvorum.itests.support.Program;
 
 /**
  * The end of the process as a service manager sees it. Java and shells report both the signal TERM and the status 143
  * as 143, so Perl is the parent.
  */
+@Needs(Program.PERL)
 class ExitTest {
     private static final String PARENT = """
             my $child = fork or exec @ARGV;
@@ -104,10 +106,8 @@ class ExitTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"TERM", "INT"})
+    @Needs(Program.NAMESPACES)
     void firstProcessOfAContainerExitsWithZero(String signal) throws Exception {
-        var probe = new ArrayList<>(NAMESPACE);
-        probe.add("true");
-        assumeTrue(succeeds(probe), "needs PID namespaces");
         start(NAMESPACE, member(), READY);
 
         assertThat(stop(child().children().findFirst().orElseThrow(), signal)).isEqualTo("status 0");
@@ -151,7 +151,6 @@ class ExitTest {
     }
 
     private void start(List<String> wrapper, List<String> arguments, String awaited) throws Exception {
-        assumeTrue(succeeds(List.of("perl", "-e", "1")), "needs perl");
         var command = new ArrayList<>(List.of("perl", "-e", PARENT, "--"));
         command.addAll(wrapper);
         command.add(MemberProcess.program().toString());
@@ -175,8 +174,7 @@ class ExitTest {
     }
 
     private String stop(ProcessHandle process, String signal) throws Exception {
-        assertThat(succeeds(List.of("sh", "-c", "kill -s " + signal + " " + process.pid())))
-                .isTrue();
+        MemberProcess.signal(process.pid(), signal);
         return ending();
     }
 
@@ -188,13 +186,5 @@ class ExitTest {
 
     private String log() throws IOException {
         return Files.readString(directory.resolve("stderr"));
-    }
-
-    private static boolean succeeds(List<String> command) throws InterruptedException {
-        try {
-            return new ProcessBuilder(command).start().waitFor() == 0;
-        } catch (IOException notInstalled) {
-            return false;
-        }
     }
 }

@@ -31,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,6 +39,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.itests.support.FreePorts;
 
 /** Limits and signals from shells, supervisors and log rotation. */
+@Tag("full")
 class HostileEnvironmentTest {
     private static final int CONNECTIONS = 800;
     private static final int INTERRUPTED = 130;
@@ -256,7 +258,7 @@ class HostileEnvironmentTest {
 
     private void prepareAfter(String command) throws IOException {
         var script = directory.resolve("start");
-        Files.writeString(script, "#!/bin/sh\n" + command + "\nexec " + MemberProcess.program() + " \"$@\"\n");
+        Files.writeString(script, "#!/bin/sh\n" + command + "\nexec '" + MemberProcess.program() + "' \"$@\"\n");
         Files.setPosixFilePermissions(script, PosixFilePermissions.fromString("rwx------"));
         member.setProgram(script);
     }

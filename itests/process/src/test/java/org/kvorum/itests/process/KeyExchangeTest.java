@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,6 +24,7 @@ import org.kvorum.tls.TestCertificates;
 
 /** Checks the table of key exchanges in docs/operate/security.md, by the first messages of TLS 1.3 handshakes. */
 @Timeout(300)
+@Tag("full")
 final class KeyExchangeTest {
     private static final int X25519 = 0x001d, X25519MLKEM768 = 0x11ec;
     private static final int SIGNATURES = 13, GROUPS = 10, VERSIONS = 43, KEY_SHARE = 51;

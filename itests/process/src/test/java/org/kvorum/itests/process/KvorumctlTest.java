@@ -3,7 +3,6 @@ package org.kvorum.itests.process;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.File;
 import java.io.IOException;
@@ -18,10 +17,13 @@ import java.util.regex.Pattern;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.itests.support.FreePorts;
+import org.kvorum.itests.support.Needs;
+import org.kvorum.itests.support.Program;
 
 /** The client as users have it: the built start script with only PATH set, against a built member. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -58,9 +60,7 @@ class KvorumctlTest {
          * those receive SIGTERM.
          */
         int interrupt() throws IOException, InterruptedException {
-            new ProcessBuilder("kill", ignoresInterrupts() ? "-TERM" : "-INT", Long.toString(process.pid()))
-                    .start()
-                    .waitFor();
+            MemberProcess.signal(process.pid(), ignoresInterrupts() ? "TERM" : "INT");
             assertThat(process.waitFor(TIMEOUT.toSeconds(), TimeUnit.SECONDS)).isTrue();
             return process.exitValue();
         }
@@ -199,6 +199,7 @@ class KvorumctlTest {
 
     /** Mirrors to the same member, with another prefix. */
     @Test
+    @Tag("full")
     void mirrorFollowsUntilItIsInterrupted() throws Exception {
         output("put", "mirrored/one", "1");
         Running watch = start("watch", "there/", "--prefix", "--rev=1");
@@ -231,6 +232,7 @@ class KvorumctlTest {
     }
 
     @Test
+    @Tag("full")
     void measuresTheMemoryOfData() throws Exception {
         assertThat(output("check", "datascale"))
                 .startsWith("Start data scale check for work load [10000 key-value pairs, 1024 bytes per key-value, 50")
@@ -287,13 +289,13 @@ class KvorumctlTest {
     }
 
     @Test
+    @Needs(Program.SCRIPT)
     void aTerminalGetsTheErrorWithoutALogLine() throws Exception {
-        assumeTrue(Files.isExecutable(Path.of("/usr/bin/script")), "needs script of util-linux");
         Path script = KvorumProcess.script().resolveSibling("distro/target/kvorum/bin/kvorumctl");
         var command = "'" + script + "' --command-timeout 1m --endpoints "
                 + member.clientUrls().get(0) + " lease revoke 1 >/dev/null";
 
-        var running = run(List.of("/usr/bin/script", "-qec", command, "/dev/null"));
+        var running = run(List.of("script", "-qec", command, "/dev/null"));
 
         assertThat(running.process().waitFor()).isOne();
         assertThat(Files.readString(running.output()))

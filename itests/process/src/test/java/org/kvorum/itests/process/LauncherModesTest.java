@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -95,6 +96,7 @@ class LauncherModesTest {
     }
 
     @Test
+    @Tag("full")
     void theShellSocketSurvivesACrashAndItsDeletion() throws Exception {
         var data = directory.resolve("a");
         var flags = flags("a", 1, Map.of("shell-socket", "true", "auto-tls", "true"));
@@ -133,6 +135,7 @@ class LauncherModesTest {
     /** The second member comes from a configuration file, so this also shows that these work. */
     @ParameterizedTest(name = "isolated: {0}")
     @ValueSource(booleans = {false, true})
+    @Tag("full")
     void theShellAsksOtherMembersWithTlsAndWithAuthentication(boolean isolated) throws Exception {
         var authority = TestCertificates.authority(directory, "ca");
         var own = authority.issue("member", "127.0.0.1");

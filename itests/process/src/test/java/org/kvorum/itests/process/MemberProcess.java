@@ -228,13 +228,19 @@ public final class MemberProcess implements AutoCloseable {
 
     /** Sends a signal, by its name without SIG or by its number. */
     public void signal(String name) {
+        signal(pid(), name);
+    }
+
+    /** Uses the shell, because a minimal system has no executable {@code kill}. */
+    static void signal(long pid, String name) {
+        var command = "kill -" + name + " " + pid;
         try {
-            int status = new ProcessBuilder("kill", "-" + name, Long.toString(pid()))
+            int status = new ProcessBuilder("sh", "-c", command)
                     .redirectErrorStream(true)
                     .start()
                     .waitFor();
             if (status != 0) {
-                throw new AssertionError("kill -" + name + " " + pid() + " ended with " + status);
+                throw new AssertionError(command + " ended with " + status);
             }
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -3,7 +3,6 @@ package org.kvorum.itests.process;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
@@ -27,6 +26,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.itests.support.FreePorts;
+import org.kvorum.itests.support.Needs;
+import org.kvorum.itests.support.Program;
 
 /** Checks the dashboard and the alerts with promtool, and with a Prometheus that also scrapes itself. */
 final class MonitoringTest {
@@ -69,16 +70,16 @@ final class MonitoringTest {
     }
 
     @Test
+    @Needs(Program.PROMETHEUS)
     void promtoolAcceptsAndTestsTheAlerts() throws Exception {
-        require("promtool");
         run("promtool", "check", "rules", ALERTS.toString());
         run("promtool", "test", "rules", "src/test/resources/alerts-test.yml");
     }
 
     @Test
     @Timeout(300)
+    @Needs(Program.PROMETHEUS)
     void queriesShowOnlyMembers(@TempDir Path directory) throws Exception {
-        require("prometheus");
         try (var member = KvorumProcess.start(directory)) {
             var url = member.clientUrls().get(0);
             var instance = URI.create(url).getAuthority();
@@ -170,12 +171,6 @@ final class MonitoringTest {
 
     private static String text(JsonElement object, String field) {
         return object.getAsJsonObject().get(field).getAsString();
-    }
-
-    private static void require(String program) throws Exception {
-        assumeTrue(
-                new ProcessBuilder("sh", "-c", "command -v " + program).start().waitFor() == 0,
-                "needs " + program + ", which .ci/run installs");
     }
 
     private static void run(String... command) throws Exception {

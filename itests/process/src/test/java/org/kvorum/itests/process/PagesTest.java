@@ -2,7 +2,6 @@
 package org.kvorum.itests.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -11,10 +10,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.kvorum.itests.support.Needs;
+import org.kvorum.itests.support.Program;
 
 /**
  * Runs the commands of README.md and of the docs as they are written. Each page has one shell, and a network of its
@@ -28,22 +29,13 @@ import org.junit.jupiter.params.provider.MethodSource;
  *   <li>Not run are blocks marked {@code shell}, the build itself, and commands with {@code sudo}.
  * </ul>
  */
+@Needs({Program.NAMESPACES, Program.BASH, Program.CURL, Program.JQ, Program.OPENSSL})
 final class PagesTest {
     private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
-    private static final List<String> ISOLATION =
-            List.of("unshare", "--map-root-user", "--net", "--pid", "--mount-proc", "--kill-child");
     private static final Pattern PART =
             Pattern.compile("(?ms)^```(\\w+)(?: (\\S+))?\\n(.*?)^```$|^<!--\\s+test:\\s(.*?)\\s+-->$");
     private static final Pattern COMMAND_START = Pattern.compile("\\n(?!\\s|done)");
     private static final Pattern COMMENT = Pattern.compile("(?:^|\\s+)# (?:→ (.*)|.*)$");
-
-    @BeforeAll
-    static void requireNamespaces() throws Exception {
-        var probe = String.join(" ", ISOLATION) + " ip link set lo up && command -v bash curl jq openssl";
-        assumeTrue(
-                new ProcessBuilder("sh", "-c", probe).start().waitFor() == 0,
-                "needs Linux with user namespaces, and the programs ip, bash, curl, jq and openssl");
-    }
 
     static List<Path> pages() throws IOException {
         var pages = new ArrayList<Path>();
@@ -63,22 +55,24 @@ final class PagesTest {
     void theCommandsWork(Path page, @TempDir Path directory) throws Exception {
         var script = script(Files.readString(ROOT.resolve(page)))
                 .replaceAll("(?<=[\\s='])/(var/lib|etc|opt)/", directory + "/$1/");
-        var etcd = etcd();
-        assumeTrue(
-                !etcd.isEmpty()
-                        || !Pattern.compile("etcdutl |[' ]etcd ")
-                                .matcher(script)
-                                .find(),
-                "needs etcd: set KVORUM_ETCDS to the directory that itests/mixed/build-etcd prints");
+        var noEtcd = Program.ETCD.problem();
+        if (Pattern.compile("etcdutl |[' ]etcd ").matcher(script).find()) {
+            noEtcd.ifPresent(Assumptions::abort);
+        }
         Files.writeString(directory.resolve("page.sh"), script);
         var output = directory.resolve("page.log");
-        var builder = new ProcessBuilder(Stream.concat(ISOLATION.stream(), Stream.of("bash", "page.sh"))
+        var builder = new ProcessBuilder(Stream.concat(Program.ISOLATION.stream(), Stream.of("bash", "page.sh"))
                         .toList())
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile());
         builder.environment().put("KVORUM_ROOT", ROOT.toString());
-        builder.environment().put("KVORUM_ETCD", etcd);
+        builder.environment()
+                .put(
+                        "KVORUM_ETCD",
+                        noEtcd.isPresent()
+                                ? ""
+                                : String.valueOf(Program.ETCD.path().getParent()));
         builder.environment().put("CLASSPATH", System.getProperty("java.class.path"));
         var shell = builder.start();
         try {
@@ -87,16 +81,6 @@ final class PagesTest {
             throw new AssertionError("the last command does not end:\n" + Files.readString(output), e);
         } finally {
             shell.destroyForcibly();
-        }
-    }
-
-    private static String etcd() throws IOException {
-        var releases = System.getenv().getOrDefault("KVORUM_ETCDS", "");
-        if (releases.isEmpty()) {
-            return "";
-        }
-        try (var found = Files.newDirectoryStream(Path.of(releases), "3.7.*")) {
-            return found.iterator().next().toAbsolutePath().toString();
         }
     }
 

@@ -17,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,7 +39,9 @@ class ProcessContractTest {
     @ValueSource(booleans = {false, true})
     void writesNothingButJsonLinesAndNoWarningInANormalLife(boolean isolated) throws Exception {
         List<String> lines;
-        try (var member = KvorumProcess.start(directory, "--isolate-bundles=" + isolated)) {
+        // The default is in the checkout, and causes a warning if other users can write to that.
+        var configurations = "--config-dir=" + Files.createTempDirectory(directory, "conf");
+        try (var member = KvorumProcess.start(directory, configurations, "--isolate-bundles=" + isolated)) {
             assertThat(member.terminate()).isEqualTo(TERMINATED);
             lines = member.log();
         }
@@ -62,6 +65,7 @@ class ProcessContractTest {
 
     @ParameterizedTest(name = "isolated: {0}")
     @ValueSource(booleans = {false, true})
+    @Tag("full")
     void endsSoonAfterATermSignal(boolean isolated) throws Exception {
         try (var member = KvorumProcess.start(directory, "--isolate-bundles=" + isolated)) {
             long start = System.nanoTime();
@@ -74,6 +78,7 @@ class ProcessContractTest {
     /** {@code etcd gateway start} and {@code etcd grpc-proxy start}. */
     @ParameterizedTest
     @ValueSource(strings = {"gateway", "grpc-proxy"})
+    @Tag("full")
     void proxiesServeClientsAndWriteNothingButJsonLines(String program) throws Exception {
         int port = FreePorts.of(1)[0];
         var log = directory.resolve("proxy");
@@ -186,6 +191,8 @@ class ProcessContractTest {
                     Map.of(),
                     "--data-dir",
                     member.dataDirectory().toString(),
+                    "--listen-peer-urls",
+                    "http://127.0.0.1:0",
                     "--listen-client-urls",
                     "http://127.0.0.1:0",
                     "--advertise-client-urls",

@@ -10,12 +10,14 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.itests.process.backup.Utl;
 import org.kvorum.itests.support.ShellClient;
 
 /** The built plugin with the engine {@code rocksdb}, as an operator uses it. */
+@Tag("full")
 final class RocksDbPluginTest {
     private static final String BUNDLE = "org.kvorum.storage.rocksdb";
 

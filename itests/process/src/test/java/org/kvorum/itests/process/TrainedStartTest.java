@@ -15,12 +15,14 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Starts members with the ahead-of-time cache that the build of the distribution has trained. */
+@Tag("full")
 class TrainedStartTest {
     /**
      * Some methods wait for classes that a single idle member does not initialize, or the training calls them too

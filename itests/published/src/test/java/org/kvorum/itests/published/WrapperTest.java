@@ -11,11 +11,10 @@ import java.nio.file.Path;
 import java.security.MessageDigest;
 import java.util.HexFormat;
 import java.util.List;
-import java.util.Optional;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.kvorum.itests.support.Program;
 
 /** Runs {@code mvnw} with programs that download a file of the test, and that only say when they would unpack it. */
 final class WrapperTest {
@@ -25,10 +24,11 @@ final class WrapperTest {
     @CsvSource({"unzip, distributionSha256Sum", "tar, distributionTarSha256Sum"})
     void unpacksOnlyADownloadWithTheRightChecksum(String unpacker, String property, @TempDir Path directory)
             throws Exception {
-        assumeTrue(find("sha256sum").isPresent(), "sha256sum is missing");
+        assumeTrue(Program.onPath("sha256sum").isPresent(), "sha256sum is missing");
         var bin = Files.createDirectory(directory.resolve("bin"));
         for (var program : List.of("dirname", "basename", "uname", "tr", "mktemp", "mkdir", "rm", "sha256sum")) {
-            Files.createSymbolicLink(bin.resolve(program), find(program).orElseThrow());
+            Files.createSymbolicLink(
+                    bin.resolve(program), Program.onPath(program).orElseThrow());
         }
         script(bin.resolve("wget"), "for file; do :; done; printf download >\"$file\"");
         script(bin.resolve(unpacker), "echo unpacking; exit 1");
@@ -58,12 +58,5 @@ final class WrapperTest {
     private static void script(Path file, String text) throws IOException {
         Files.writeString(file, "#!/bin/sh\n" + text + "\n");
         assertThat(file.toFile().setExecutable(true)).isTrue();
-    }
-
-    private static Optional<Path> find(String program) {
-        return Stream.of(System.getenv().getOrDefault("PATH", "").split(":", -1))
-                .map(directory -> Path.of(directory, program))
-                .filter(Files::isExecutable)
-                .findFirst();
     }
 }

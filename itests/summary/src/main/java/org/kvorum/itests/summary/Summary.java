@@ -11,6 +11,8 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import javax.xml.parsers.DocumentBuilderFactory;
 import javax.xml.parsers.ParserConfigurationException;
 import org.w3c.dom.Element;
@@ -22,6 +24,8 @@ import org.xml.sax.SAXException;
  */
 public final class Summary {
     private static final int SLOWEST = 15;
+    private static final Pattern TEST_SOURCE = Pattern.compile("/src/test/java/org/kvorum/(.*)\\.java$");
+    private static final Pattern FULL_TIER = Pattern.compile("(?m)^( *)@(Tag\\(\"full\"|Needs\\()");
 
     /**
      * The directories from the top of the project to a report, such as
@@ -37,8 +41,8 @@ public final class Summary {
     private Summary() {}
 
     /**
-     * Takes the top directory of the project, the time at which the build began, and {@code left-out=FILE}, in which
-     * the file is empty with {@code -Pfull}. Ignores older reports.
+     * Takes the top directory of the project, the time at which the build began, and whether it ran only the default
+     * tier. Ignores older reports.
      */
     public static void main(String[] arguments) throws IOException, ParserConfigurationException, SAXException {
         var begun = Instant.parse(arguments[1]);
@@ -56,20 +60,24 @@ public final class Summary {
             summary.add(parser.parse(report.toFile()).getDocumentElement());
         }
         summary.print();
-        var leftOut = arguments[2].substring(arguments[2].indexOf('=') + 1);
-        if (!leftOut.isEmpty()) {
-            printLeftOut(Path.of(leftOut));
+        if (Boolean.parseBoolean(arguments[2])) {
+            printLeftOut(Path.of(arguments[0]));
         }
     }
 
-    private static void printLeftOut(Path list) throws IOException {
-        System.out.println("Left out, see " + list + "; ./mvnw -Pfull verify runs them:");
-        Files.readAllLines(list).stream()
-                .filter(line -> !line.isBlank() && !line.startsWith("#"))
-                .map(line -> line.replace("org.kvorum.", "").replaceFirst("#.*", " (in part)"))
-                .distinct()
-                .sorted()
-                .forEach(name -> System.out.println("  " + name));
+    private static void printLeftOut(Path root) throws IOException {
+        System.out.println("Left out; ./mvnw -Pfull verify runs them, the tests in Karaf, and Error Prone:");
+        try (var bundles = Files.walk(root.resolve("bundles"));
+                var others = Files.walk(root.resolve("itests"))) {
+            for (var file : Stream.concat(bundles, others).sorted().toList()) {
+                var source = TEST_SOURCE.matcher(file.toString());
+                var tag = FULL_TIER.matcher(source.find() ? Files.readString(file) : "");
+                if (tag.find()) {
+                    System.out.println("  " + source.group(1).replace('/', '.')
+                            + (tag.group(1).isEmpty() ? "" : " (in part)"));
+                }
+            }
+        }
     }
 
     private void add(Element suite) {

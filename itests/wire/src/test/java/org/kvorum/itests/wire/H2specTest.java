@@ -7,18 +7,16 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.embed.KvorumConfig;
 import org.kvorum.embed.KvorumServer;
+import org.kvorum.itests.support.Needs;
+import org.kvorum.itests.support.Program;
 
 /** Runs h2spec, the conformance tests for servers of HTTP/2 and HPACK, against the client port of a member. */
-@EnabledIfEnvironmentVariable(
-        named = "KVORUM_H2SPEC",
-        matches = ".+",
-        disabledReason = "needs h2spec: set KVORUM_H2SPEC to the file that itests/wire/build-h2spec prints")
+@Needs(Program.H2SPEC)
 class H2specTest {
     @ParameterizedTest
     @ValueSource(strings = {"http", "https"})
@@ -30,7 +28,7 @@ class H2specTest {
                 .flag("max-concurrent-streams", "100");
         try (var server = KvorumServer.start(config)) {
             var command = new ArrayList<>(List.of(
-                    System.getenv("KVORUM_H2SPEC"),
+                    Program.H2SPEC.path().toString(),
                     "--strict",
                     "--timeout=60",
                     "--host=127.0.0.1",

@@ -18,11 +18,12 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.embed.KvorumConfig;
 import org.kvorum.embed.KvorumServer;
 import org.kvorum.itests.support.FreePorts;
+import org.kvorum.itests.support.Needs;
+import org.kvorum.itests.support.Program;
 
 /** Sends the raw requests of {@code http1.txt} to a member, and to etcd as the control. */
 class Http1Test {
@@ -101,15 +102,12 @@ class Http1Test {
     }
 
     @Test
-    @EnabledIfEnvironmentVariable(
-            named = "KVORUM_ETCDS",
-            matches = ".+",
-            disabledReason = "needs etcd: set KVORUM_ETCDS to the directory that itests/mixed/build-etcd prints")
+    @Needs(Program.ETCD)
     void etcdAnswersAsInTheTable(@TempDir Path directory) throws Exception {
         var ports = FreePorts.of(2);
         var clients = "http://127.0.0.1:" + ports[0];
         var etcd = new ProcessBuilder(
-                        Path.of(System.getenv("KVORUM_ETCDS"), "3.7.5", "etcd").toString(),
+                        Program.ETCD.path().toString(),
                         "--data-dir=" + directory.resolve("data"),
                         "--listen-client-urls=" + clients,
                         "--advertise-client-urls=" + clients,

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.api.storage.Bucket;
@@ -32,7 +33,14 @@ final class PowerFailureTest {
     private final MemoryDisk disk = new MemoryDisk();
 
     @ParameterizedTest
-    @ValueSource(longs = {1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20})
+    @ValueSource(longs = {5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20})
+    @Tag("full")
+    void storeHasAllAcknowledgedBatchesInMoreCases(long seed) throws IOException {
+        storeHasAllAcknowledgedBatches(seed);
+    }
+
+    @ParameterizedTest
+    @ValueSource(longs = {1, 2, 3, 4})
     void storeHasAllAcknowledgedBatches(long seed) throws IOException {
         var random = new SplittableRandom(seed);
         var expected = new Model();

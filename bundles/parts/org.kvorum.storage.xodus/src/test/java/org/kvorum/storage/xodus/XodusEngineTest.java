@@ -171,6 +171,8 @@ final class XodusEngineTest extends StorageEngineContract {
             var first = files.filter(file -> file.toString().endsWith(".xd"))
                     .min(Path::compareTo)
                     .orElseThrow();
+            // Xodus makes a full file read-only.
+            assertThat(first.toFile().setWritable(true)).isTrue();
             Files.write(first, new byte[(int) Files.size(first)]);
         }
     }

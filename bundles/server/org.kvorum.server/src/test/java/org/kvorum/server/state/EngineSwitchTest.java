@@ -11,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -31,7 +32,14 @@ final class EngineSwitchTest {
     private Path directory;
 
     @ParameterizedTest
-    @CsvSource({"xodus, memory", "memory, xodus", "bbolt, xodus", "memory, bbolt"})
+    @CsvSource({"memory, xodus", "bbolt, xodus", "memory, bbolt"})
+    @Tag("full")
+    void noDataIsLostUnderLoadOrAfterRestartsWithTheOldFlagInMoreCases(String first, String second) throws Exception {
+        noDataIsLostUnderLoadOrAfterRestartsWithTheOldFlag(first, second);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"xodus, memory"})
     void noDataIsLostUnderLoadOrAfterRestartsWithTheOldFlag(String first, String second) throws Exception {
         try (var cluster = new LocalCluster(directory).with("storage-engine", first)) {
             var member = cluster.found("m").member("m");

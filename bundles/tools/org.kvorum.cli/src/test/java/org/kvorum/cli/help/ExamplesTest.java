@@ -17,6 +17,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
@@ -67,6 +68,7 @@ final class ExamplesTest {
     private record Line(List<String> words, String input) {}
 
     @TestFactory
+    @Tag("full")
     Stream<DynamicTest> everyExampleRuns() {
         return Stream.concat(
                 all().stream()

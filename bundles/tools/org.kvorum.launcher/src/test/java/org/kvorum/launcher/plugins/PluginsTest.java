@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -18,6 +19,7 @@ import java.util.jar.Manifest;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -66,7 +68,7 @@ class PluginsTest {
 
     @Test
     void invalidJarsAreLoggedWithTheReasonAndTheOthersStart() throws IOException {
-        Files.writeString(directory.resolve("broken.jar"), "not a zip");
+        Files.writeString(jar("broken.jar", Map.of()), "not a zip");
         jar("lacking.jar", Map.of("Bundle-SymbolicName", "lacking", "Import-Package", "that.nobody.has"));
         jar("refusing.jar", Map.of("Bundle-SymbolicName", "refusing", "Bundle-Activator", "no.such.Activator"));
         jar("library.jar", Map.of());
@@ -152,6 +154,7 @@ class PluginsTest {
     }
 
     @Test
+    @Tag("full")
     void aStartThatDoesNotEndHoldsUpNoOtherPlugin() throws IOException {
         var context = framework.getBundleContext();
         // like an activator, this runs inside of the start
@@ -250,6 +253,7 @@ class PluginsTest {
         headers.forEach(attributes::putValue);
         var path = directory.resolve(name);
         new JarOutputStream(Files.newOutputStream(path), manifest).close();
-        return path;
+        // whatever the umask is
+        return Files.setPosixFilePermissions(path, PosixFilePermissions.fromString("rw-r--r--"));
     }
 }

@@ -21,6 +21,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -67,6 +68,7 @@ final class BackupStartTest {
     /** As in a pod: the credentials are for a web identity, and there is no temporary directory for zstd's library. */
     @ParameterizedTest(name = "isolated: {0}")
     @ValueSource(booleans = {false, true})
+    @Tag("full")
     void backsUpToS3InAHardenedContainer(boolean isolated) throws Exception {
         var tokens = new CopyOnWriteArrayList<String>();
         var sts = tokenService(tokens);

@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.backup.store.BackupTarget;
@@ -16,6 +17,7 @@ import org.kvorum.backup.s3.S3Target;
 import org.kvorum.itests.support.FreePorts;
 
 /** The contract, for the built bundle with its SDK. */
+@Tag("full")
 final class S3TargetTest extends BackupTargetContract {
     @SuppressWarnings("NullAway.Init")
     private static S3Server server;

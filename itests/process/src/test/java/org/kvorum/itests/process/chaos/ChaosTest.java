@@ -4,6 +4,7 @@ package org.kvorum.itests.process.chaos;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -11,6 +12,7 @@ import org.junit.jupiter.api.Test;
  *
  * <p>{@code -Dkvorum.seed=N} repeats the same faults and requests, but not at the same times.
  */
+@Tag("full")
 class ChaosTest {
     private static final Duration ROUND = Duration.ofSeconds(20);
     private static final Duration WHOLE = Duration.ofSeconds(45);

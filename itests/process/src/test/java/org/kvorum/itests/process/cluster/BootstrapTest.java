@@ -7,10 +7,12 @@ import static org.kvorum.itests.process.cluster.Asked.putSoon;
 import static org.kvorum.itests.process.cluster.Asked.read;
 
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The start of a cluster, and its restart after a disaster. */
+@Tag("full")
 class BootstrapTest {
     @TempDir
     private Path directory;

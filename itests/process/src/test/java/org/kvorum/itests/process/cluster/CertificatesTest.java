@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
@@ -34,6 +35,7 @@ import org.kvorum.tls.TestCertificates.Issued;
         named = "kvorum.secure",
         matches = "true",
         disabledReason = "needs URLs with https; the build runs it in that form, too")
+@Tag("full")
 final class CertificatesTest {
     private static final Duration STEP = Duration.ofSeconds(3);
 

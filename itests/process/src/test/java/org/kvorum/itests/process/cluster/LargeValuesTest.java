@@ -14,6 +14,7 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A request within the operator's limit is in the log of every member, so every member must be able to store it, now
  * and after a restart.
  */
+@Tag("full")
 class LargeValuesTest {
     private static final int VALUE_BYTES = 18_000_000;
 

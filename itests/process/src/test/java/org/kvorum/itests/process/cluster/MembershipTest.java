@@ -18,12 +18,14 @@ import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Membership changes in a running cluster of three; every test leaves three members. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("full")
 class MembershipTest {
     private KvorumCluster cluster;
 

@@ -11,11 +11,13 @@ import static org.kvorum.itests.process.cluster.KvorumCluster.get;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The number of members that a cluster can lose, and the effect of losing one more. */
+@Tag("full")
 class QuorumTest {
     /**
      * The possible errors for a write without a majority: the first one if it was forwarded to a leader, the second one

@@ -9,10 +9,12 @@ import java.io.File;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two members with {@code --restore-if-empty}. The simulator has the failures on the way. */
+@Tag("full")
 final class RestoreAtStartTest {
     @Test
     void clusterComesBackAfterTheLossOfAllDisks(@TempDir Path directory) throws Exception {

@@ -28,10 +28,12 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The traces that members send to a collector. */
+@Tag("full")
 class TracingTest {
     private static final String CLIENT_SPAN = "b7ad6b7169203331";
     private static final int SPANS = 8;

@@ -3,10 +3,8 @@ package org.kvorum.itests.process.console;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -14,7 +12,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.logging.Level;
 import java.util.stream.StreamSupport;
-import org.junit.jupiter.api.Assumptions;
+import org.kvorum.itests.support.Program;
 import org.openqa.selenium.By;
 import org.openqa.selenium.StaleElementReferenceException;
 import org.openqa.selenium.WebElement;
@@ -28,7 +26,6 @@ import org.openqa.selenium.support.ui.WebDriverWait;
 
 /** Chromium without a window. It loads nothing from other machines. */
 final class Browser implements AutoCloseable {
-    private static final List<String> PROGRAMS = List.of("/usr/bin/chromium", "/usr/bin/chromedriver");
     private static final Duration TIMEOUT = Duration.ofSeconds(Long.getLong("kvorum.timeout", 120));
     private static final Duration POLL = Duration.ofMillis(100);
 
@@ -38,7 +35,7 @@ final class Browser implements AutoCloseable {
         this.driver = driver;
     }
 
-    /** Starts a browser. Skips the test if none is installed. */
+    /** Starts a browser. */
     static Browser start() {
         return start(Map.of(), Map.of());
     }
@@ -50,7 +47,6 @@ final class Browser implements AutoCloseable {
      * @param home an empty directory
      */
     static Browser withCertificate(Path home, Path authority, Path certificate, Path key) throws Exception {
-        Assumptions.assumeTrue(Files.isExecutable(Path.of("/usr/bin/pk12util")), "install Debian's libnss3-tools");
         var script = """
                 mkdir -p .pki/nssdb
                 certutil -d sql:.pki/nssdb -N --empty-password
@@ -71,11 +67,8 @@ final class Browser implements AutoCloseable {
     }
 
     private static Browser start(Map<String, String> variables, Map<String, Object> preferences) {
-        Assumptions.assumeTrue(
-                PROGRAMS.stream().allMatch(program -> Files.isExecutable(Path.of(program))),
-                "no browser: install Debian's packages chromium and chromium-driver");
         var options = new ChromeOptions()
-                .setBinary(PROGRAMS.get(0))
+                .setBinary(Program.CHROMIUM.path().toFile())
                 .addArguments(
                         "--headless=new",
                         "--no-sandbox",
@@ -89,7 +82,7 @@ final class Browser implements AutoCloseable {
         options.setExperimentalOption("prefs", preferences);
         options.setCapability("goog:loggingPrefs", Map.of(LogType.BROWSER, "ALL"));
         var service = new ChromeDriverService.Builder()
-                .usingDriverExecutable(new File(PROGRAMS.get(1)))
+                .usingDriverExecutable(Program.CHROMIUM.path("chromedriver").toFile())
                 .usingAnyFreePort()
                 .withEnvironment(variables)
                 .withTimeout(TIMEOUT)

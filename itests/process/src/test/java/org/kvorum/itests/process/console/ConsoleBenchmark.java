@@ -17,11 +17,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.itests.process.cluster.ClusterMember;
 import org.kvorum.itests.process.cluster.KvorumCluster;
+import org.kvorum.itests.support.Needs;
+import org.kvorum.itests.support.Program;
 
 /**
  * Measures the console with a million keys. Not a test, so it runs only by name; docs/reference/benchmarks.md has the
  * command.
  */
+@Needs(Program.CHROMIUM)
 class ConsoleBenchmark {
     private static final int KEYS = Integer.getInteger("kvorum.keys", 1_000_000);
     private static final int PUTS_PER_REQUEST = 120;

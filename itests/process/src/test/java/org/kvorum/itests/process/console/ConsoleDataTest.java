@@ -12,11 +12,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Base64;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.itests.process.cluster.KvorumCluster;
 
 /** The data of the console, as a client without a browser gets it. */
+@Tag("full")
 final class ConsoleDataTest {
     private final HttpClient http = HttpClient.newHttpClient();
 

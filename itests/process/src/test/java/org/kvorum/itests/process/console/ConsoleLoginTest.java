@@ -15,9 +15,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.itests.process.MemberProcess;
 import org.kvorum.itests.process.cluster.KvorumCluster;
 import org.kvorum.itests.support.FreePorts;
+import org.kvorum.itests.support.Needs;
+import org.kvorum.itests.support.Program;
 import org.kvorum.tls.TestCertificates;
 
 /** The console in a browser, with users and with certificates. */
+@Needs(Program.CHROMIUM)
 class ConsoleLoginTest {
     @TempDir
     private Path directory;
@@ -85,6 +88,7 @@ class ConsoleLoginTest {
 
     /** Begins as kubeadm leaves a member, and ends as docs/operate/security.md recommends. */
     @Test
+    @Needs({Program.NSS_TOOLS, Program.OPENSSL})
     void aBrowserWithACertificateWorksWithAndWithoutUsers(@TempDir Path home) throws Exception {
         var authority = TestCertificates.authority(directory, "ca");
         var server = authority.issue("node1", "127.0.0.1");

@@ -33,10 +33,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.kvorum.itests.process.MemberProcess;
 import org.kvorum.itests.process.cluster.ClusterMember;
 import org.kvorum.itests.process.cluster.KvorumCluster;
+import org.kvorum.itests.support.Needs;
+import org.kvorum.itests.support.Program;
 import org.openqa.selenium.Keys;
 
 /** The pages of the console. The tests share a browser and a cluster of three with a backup, and use a follower. */
 @Execution(ExecutionMode.SAME_THREAD)
+@Needs(Program.CHROMIUM)
 final class ConsoleTest {
     private static final int KEYS = 5_000;
     private static final int PUTS_PER_REQUEST = 100;

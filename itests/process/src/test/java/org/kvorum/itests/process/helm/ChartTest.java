@@ -2,7 +2,6 @@
 package org.kvorum.itests.process.helm;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -18,21 +17,18 @@ import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.kvorum.itests.support.Needs;
+import org.kvorum.itests.support.Program;
 
 /** Checks what the chart renders, and runs {@link ChartLife}. */
+@Needs(Program.HELM)
 final class ChartTest {
-    private static final String HINT = "; .ci/run shows the packages of conda-forge";
-
-    /** All processes end with the first one, and nothing outside sees their ports or mounts. */
-    private static final List<String> ISOLATION =
-            List.of("unshare", "--map-root-user", "--net", "--pid", "--mount-proc", "--kill-child");
 
     private static final int LOG_LINES = 25;
 
@@ -40,15 +36,6 @@ final class ChartTest {
             + "backup.identitySecretName=key,backup.credentialsSecretName=s3,backup.verifyInterval=24h,"
             + "backup.retention.log=72h,backup.retention.age=0s,backup.retention.count=5,backup.restoreIfEmpty=true,"
             + "serviceAccount.create=true,serviceAccount.annotations.role=arn";
-
-    @BeforeAll
-    static void requireHelm() throws Exception {
-        assumeTrue(succeeds("command -v helm"), "needs Helm" + HINT);
-    }
-
-    private static boolean succeeds(String command) throws Exception {
-        return Programs.call(List.of("sh", "-c", command)).status() == 0;
-    }
 
     private static String render(String values) throws Exception {
         return Programs.run("helm", "template", "a", Programs.CHART, "--set", values);
@@ -234,15 +221,9 @@ final class ChartTest {
 
     @Test
     @Timeout(value = 20, unit = TimeUnit.MINUTES)
+    @Needs({Program.KUBERNETES, Program.NAMESPACES, Program.CURL})
     void everyChangeEndsHealthy(@TempDir Path directory) throws Exception {
-        assumeTrue(
-                succeeds("for p in kube-apiserver kube-controller-manager kube-scheduler coredns bwrap; do"
-                        + " command -v $p || exit 1; done"),
-                "needs the servers of Kubernetes, CoreDNS and bubblewrap" + HINT);
-        assumeTrue(
-                succeeds(String.join(" ", ISOLATION) + " ip link add name a type bridge && command -v curl"),
-                "needs Linux with user namespaces, and the programs ip and curl");
-        var command = new ArrayList<>(ISOLATION);
+        var command = new ArrayList<>(Program.ISOLATION);
         command.addAll(List.of(
                 "env", "HOME=" + directory, System.getProperty("java.home") + "/bin/java", "-XX:TieredStopAtLevel=1"));
         command.addAll(

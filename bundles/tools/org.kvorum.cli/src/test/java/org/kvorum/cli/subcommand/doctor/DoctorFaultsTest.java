@@ -18,6 +18,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.env.CpuDelays.Cause;
@@ -28,6 +29,7 @@ import org.kvorum.tls.TestCertificates;
  * Injects each fault into a cluster of its own. The doctor must find nothing before the fault, name its cause and
  * nothing else during it, and find nothing after the recovery. {@code -Dkvorum.fault=TEXT} selects faults by name.
  */
+@Tag("full")
 final class DoctorFaultsTest {
     /** The clusters mostly wait, so several run at the same time. */
     private static final int CLUSTERS = 7;

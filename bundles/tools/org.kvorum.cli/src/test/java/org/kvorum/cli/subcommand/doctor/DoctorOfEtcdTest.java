@@ -4,37 +4,28 @@ package org.kvorum.cli.subcommand.doctor;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.kvorum.itests.support.FreePorts;
+import org.kvorum.itests.support.Needs;
+import org.kvorum.itests.support.Program;
 
-/** With three members of each release of etcd that is there. */
-@EnabledIfEnvironmentVariable(
-        named = "KVORUM_ETCDS",
-        matches = ".+",
-        disabledReason = "needs etcd: set KVORUM_ETCDS to the directory that itests/mixed/build-etcd prints")
+/** With three members of each release of etcd. */
+@Needs(Program.ETCD)
 final class DoctorOfEtcdTest {
     private final List<Process> processes = new ArrayList<>();
 
     @TempDir
     private Path directory;
 
-    static List<Path> programs() throws IOException {
-        try (var directories = Files.list(Path.of(System.getenv("KVORUM_ETCDS")))) {
-            return directories
-                    .map(dir -> dir.resolve("etcd"))
-                    .filter(Files::isRegularFile)
-                    .sorted()
-                    .toList();
-        }
+    static List<Path> programs() {
+        return List.of(Program.OLDER_ETCD.path(), Program.ETCD.path());
     }
 
     @AfterEach
@@ -46,16 +37,9 @@ final class DoctorOfEtcdTest {
 
     /** Returns the client URL of the first member. */
     private String start(Path program) throws IOException {
-        var sockets = new ArrayList<ServerSocket>();
-        for (int i = 0; i < 6; i++) {
-            sockets.add(new ServerSocket(0, 1, InetAddress.getLoopbackAddress()));
-        }
-        var urls = sockets.stream()
-                .map(socket -> "http://127.0.0.1:" + socket.getLocalPort())
+        var urls = IntStream.of(FreePorts.of(6))
+                .mapToObj(port -> "http://127.0.0.1:" + port)
                 .toList();
-        for (var socket : sockets) {
-            socket.close();
-        }
         for (int i = 0; i < 3; i++) {
             processes.add(new ProcessBuilder(
                             program.toString(),

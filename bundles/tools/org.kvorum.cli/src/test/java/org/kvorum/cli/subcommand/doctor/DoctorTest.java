@@ -12,6 +12,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -37,6 +38,7 @@ final class DoctorTest {
         servers.addAll(KvorumServer.startAll(KvorumConfig.together(IntStream.rangeClosed(1, size)
                 .mapToObj(number -> change.apply(KvorumConfig.in(directory.resolve("m" + number))
                         .name("m" + number)
+                        .flag("unsafe-no-fsync", "true")
                         .flag("bcrypt-cost", "4")))
                 .toList())));
     }
@@ -51,6 +53,7 @@ final class DoctorTest {
     }
 
     @Test
+    @Tag("full")
     void followsAClusterFromHealthThroughTheLossOfItsMajorityToItsRecovery() throws Exception {
         start(3, config -> config);
         var ctl = new Ctl(url(0));
@@ -108,6 +111,7 @@ final class DoctorTest {
     }
 
     @Test
+    @Tag("full")
     void readsThePagesWhereNobodyCanLogIn() {
         start(2, config -> config.flag("auto-tls", "true").clientUrls("https://127.0.0.1:0"));
         var ctl = new Ctl(url(0));
@@ -125,6 +129,7 @@ final class DoctorTest {
     }
 
     @Test
+    @Tag("full")
     void aMemberThatStartsWithoutAMajorityTellsItsMembers() {
         start(2, config -> config);
         var url = url(0);

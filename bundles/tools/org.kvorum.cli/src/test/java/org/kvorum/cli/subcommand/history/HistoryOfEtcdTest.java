@@ -4,24 +4,19 @@ package org.kvorum.cli.subcommand.history;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.EnabledIfEnvironmentVariable;
 import org.junit.jupiter.api.io.TempDir;
+import org.kvorum.itests.support.FreePorts;
+import org.kvorum.itests.support.Needs;
+import org.kvorum.itests.support.Program;
 
-/** With the newest release of etcd that is there. It has none of Kvorum's own methods. */
-@EnabledIfEnvironmentVariable(
-        named = "KVORUM_ETCDS",
-        matches = ".+",
-        disabledReason = "needs etcd: set KVORUM_ETCDS to the directory that itests/mixed/build-etcd prints")
+/** With etcd, which has none of Kvorum's own methods. */
+@Needs(Program.ETCD)
 final class HistoryOfEtcdTest extends HistoryContract {
     @SuppressWarnings("NullAway.Init")
     private Process etcd;
@@ -30,14 +25,11 @@ final class HistoryOfEtcdTest extends HistoryContract {
 
     @BeforeAll
     void start(@TempDir Path directory) throws IOException {
-        String peer;
-        try (var one = new ServerSocket(0, 1, InetAddress.getLoopbackAddress());
-                var other = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-            endpoint = "http://127.0.0.1:" + one.getLocalPort();
-            peer = "http://127.0.0.1:" + other.getLocalPort();
-        }
+        var ports = FreePorts.of(2);
+        endpoint = "http://127.0.0.1:" + ports[0];
+        var peer = "http://127.0.0.1:" + ports[1];
         var command = new ArrayList<>(List.of(
-                program().toString(),
+                Program.ETCD.path().toString(),
                 "--data-dir=" + directory.resolve("data"),
                 "--listen-client-urls=" + endpoint,
                 "--advertise-client-urls=" + endpoint,
@@ -49,16 +41,6 @@ final class HistoryOfEtcdTest extends HistoryContract {
                 .start();
         // The first command waits for the server.
         ctl().ok("get none");
-    }
-
-    private static Path program() throws IOException {
-        try (var directories = Files.list(Path.of(System.getenv("KVORUM_ETCDS")))) {
-            return directories
-                    .map(dir -> dir.resolve("etcd"))
-                    .filter(Files::isRegularFile)
-                    .max(Comparator.naturalOrder())
-                    .orElseThrow();
-        }
     }
 
     @AfterAll
