@@ -4,6 +4,7 @@ package org.kvorum.env.system;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.NotDirectoryException;
@@ -48,7 +49,7 @@ final class SystemDisk implements Disk {
     @Override
     public OptionalLong sizeBytes(Path file) throws IOException {
         try {
-            var attributes = Files.readAttributes(file, BasicFileAttributes.class);
+            var attributes = attributes(file);
             return attributes.isRegularFile() ? OptionalLong.of(attributes.size()) : OptionalLong.empty();
         } catch (NoSuchFileException e) {
             return OptionalLong.empty();
@@ -207,8 +208,25 @@ final class SystemDisk implements Disk {
         return path.getFileSystem().supportedFileAttributeViews().contains("posix");
     }
 
+    /** JDK 25 reports a path below a regular file as missing. That is an error, as with JDK 17 and the other calls. */
+    private static BasicFileAttributes attributes(Path file) throws IOException {
+        try {
+            return Files.readAttributes(file, BasicFileAttributes.class);
+        } catch (NoSuchFileException e) {
+            var parent = file.getParent();
+            while (parent != null && !Files.exists(parent)) {
+                parent = parent.getParent();
+            }
+            if (parent != null
+                    && !Files.readAttributes(parent, BasicFileAttributes.class).isDirectory()) {
+                throw new FileSystemException(file.toString(), null, "Not a directory");
+            }
+            throw e;
+        }
+    }
+
     private static Object identity(Path file) throws IOException {
-        var key = Files.readAttributes(file, BasicFileAttributes.class).fileKey();
+        var key = attributes(file).fileKey();
         return key == null ? file.toRealPath() : key;
     }
 }

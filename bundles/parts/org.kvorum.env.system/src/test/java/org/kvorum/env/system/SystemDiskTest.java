@@ -13,7 +13,9 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.env.DiskLockedException;
@@ -39,6 +41,21 @@ final class SystemDiskTest {
             assertThat(new String(buffer.array(), 0, 4, UTF_8)).isEqualTo("\0log");
             assertThat(file.read(buffer, 8)).isEqualTo(-1);
         }
+    }
+
+    @Test
+    void aPathBelowAFileIsAnErrorAndNotMissing() throws IOException {
+        var file = Files.createFile(dir.resolve("file"));
+        for (var path : List.of(file.resolve("a"), file.resolve("a/b"))) {
+            for (var call : List.<ThrowingCallable>of(
+                    () -> disk.sizeBytes(path),
+                    () -> disk.openForReading(path),
+                    () -> disk.list(path),
+                    () -> disk.delete(path))) {
+                assertThatThrownBy(call).isInstanceOf(IOException.class).isNotInstanceOf(NoSuchFileException.class);
+            }
+        }
+        assertThat(disk.sizeBytes(dir.resolve("a/b"))).isEmpty();
     }
 
     @Test
