@@ -35,14 +35,21 @@ class LauncherTest {
     }
 
     @Test
-    void servesWithAClassLoaderForEachBundle() throws Exception {
+    void servesWithAClassLoaderForEachBundleAlsoFromAnotherDirectory() throws Exception {
         var home = homeWithUpdater();
         var seat = Seat.free(directory, "m");
-        start(home, seat, "-Dkvorum.isolated=true");
+        var process = start(home, seat, "-Dkvorum.isolated=true");
         try (var client = new EtcdClient(seat.clientUrl());
                 var calls = new RawCalls(seat.clientUrl())) {
             assertThat(calls.call("test.Updater/Describe", ENDPOINT)).contains("BundleClassLoader");
             client.put("k", "v");
+        }
+        process.destroy();
+        process.waitFor();
+
+        // The cache of the framework still has the old locations.
+        start(Files.move(home, directory.resolve("moved")), seat, "-Dkvorum.isolated=true");
+        try (var client = new EtcdClient(seat.clientUrl())) {
             assertThat(client.value("k")).hasValue("v");
         }
     }
@@ -130,8 +137,9 @@ class LauncherTest {
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(
                         seat.directory().resolve("log").toFile()));
         builder.environment().keySet().removeIf(name -> name.startsWith("ETCD"));
-        builder.environment().putAll(Map.of("KVORUM_ARCHIVE", "no", "KVORUM_JAVA_OPTS", options));
-        builder.environment().remove("KVORUM_CACHE_DIR");
+        builder.environment()
+                .putAll(Map.of("KVORUM_ARCHIVE", "no", "KVORUM_JAVA_OPTS", "-XX:TieredStopAtLevel=1 " + options));
+        builder.environment().put("KVORUM_CACHE_DIR", directory.resolve("cache").toString());
         var process = builder.start();
         processes.add(process);
         return process;

@@ -5,12 +5,14 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.FileLock;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.FileAttribute;
 import java.nio.file.attribute.PosixFilePermissions;
+import java.util.Arrays;
 import java.util.Comparator;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.launcher.trust.TrustedPaths;
@@ -111,14 +113,16 @@ final class CacheSlot implements AutoCloseable {
         return Files.createDirectory(scratch);
     }
 
-    /** Returns whether all bundles are installed in this slot. */
-    boolean complete() {
-        return Files.exists(directory.resolve(COMPLETE));
+    /** Returns whether all bundles are installed in this slot, from this directory: their locations contain it. */
+    boolean complete(Path home) throws IOException {
+        var marker = directory.resolve(COMPLETE);
+        return Files.exists(marker)
+                && Arrays.equals(Files.readAllBytes(marker), home.toString().getBytes(StandardCharsets.UTF_8));
     }
 
-    /** Records that all bundles are installed. */
-    void markComplete() throws IOException {
-        Files.write(directory.resolve(COMPLETE), new byte[0]);
+    /** Records that all bundles of the distribution in this directory are installed. */
+    void markComplete(Path home) throws IOException {
+        Files.writeString(directory.resolve(COMPLETE), home.toString());
     }
 
     /** Records that the slot no longer matches the distribution, so that the next start installs all bundles again. */

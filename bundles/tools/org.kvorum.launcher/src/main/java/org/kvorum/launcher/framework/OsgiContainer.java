@@ -271,7 +271,7 @@ public final class OsgiContainer {
         return new FlatConnector(distribution.all(), HeaderIndex.of(distribution::built, cache));
     }
 
-    private Map<String, String> settings(CacheSlot slot, Path scratch) {
+    private Map<String, String> settings(CacheSlot slot, Path scratch) throws IOException {
         var settings = new HashMap<String, String>();
         config.values().forEach((flag, value) -> settings.put("kvorum.config." + flag, value));
         settings.put("kvorum.isolated", String.valueOf(isolated));
@@ -281,7 +281,8 @@ public final class OsgiContainer {
         }
         settings.put("kvorum.platform", platformJars.toString());
         settings.put(Constants.FRAMEWORK_STORAGE, slot.storage().toString());
-        if (!slot.complete()) {
+        if (!slot.complete(distribution.home())) {
+            slot.invalidate();
             settings.put(Constants.FRAMEWORK_STORAGE_CLEAN, Constants.FRAMEWORK_STORAGE_CLEAN_ONFIRSTINIT);
         }
         // Xodus needs this JDK package to protect its files from interrupted threads
@@ -305,8 +306,8 @@ public final class OsgiContainer {
         for (var jar : distribution.bundles()) {
             bundles.add(context.installBundle(location(jar, connector)));
         }
-        if (!slot.complete() && !backsUp()) {
-            slot.markComplete();
+        if (!slot.complete(distribution.home()) && !backsUp()) {
+            slot.markComplete(distribution.home());
         }
         return bundles;
     }

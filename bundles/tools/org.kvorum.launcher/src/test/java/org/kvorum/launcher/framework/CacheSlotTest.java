@@ -11,21 +11,24 @@ import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.launcher.trust.TrustedPaths;
 
 class CacheSlotTest {
+    private static final Path HOME = Path.of("/opt/kvorum");
+
     @Test
     void aReleasedSlotIsReusedWithItsContent(@TempDir Path cache) throws IOException {
         Path storage;
         try (var slot = CacheSlot.acquire(cache)) {
-            assertThat(slot.complete()).isFalse();
-            slot.markComplete();
+            assertThat(slot.complete(HOME)).isFalse();
+            slot.markComplete(HOME);
             storage = slot.storage();
         }
         try (var again = CacheSlot.acquire(cache)) {
             assertThat(again.storage()).isEqualTo(storage);
-            assertThat(again.complete()).isTrue();
+            assertThat(again.complete(HOME)).isTrue();
+            assertThat(again.complete(Path.of("/opt/moved"))).isFalse();
             again.invalidate();
         }
         try (var fresh = CacheSlot.acquire(cache)) {
-            assertThat(fresh.complete()).isFalse();
+            assertThat(fresh.complete(HOME)).isFalse();
         }
     }
 
