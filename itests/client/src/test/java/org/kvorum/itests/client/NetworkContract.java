@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -31,6 +32,8 @@ import org.kvorum.api.client.LockRequest;
 import org.kvorum.api.client.Txn;
 import org.kvorum.api.client.WatchRequest;
 import org.kvorum.api.client.rpc.ApiMethod;
+import org.kvorum.api.client.rpc.ResponseStream;
+import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireWriter;
 import org.kvorum.client.KvorumClient;
@@ -318,8 +321,48 @@ abstract class NetworkContract extends ClientContract {
         call(server, "", ApiMethod.AUTH_ENABLE, new WireWriter(0));
     }
 
-    private static void call(Server server, String password, ApiMethod method, WireWriter request) throws IOException {
-        var options = new ConnectionOptions(
+    /** As the calls of the proxy. */
+    @Test
+    void aCallWithoutRetriesMovesToAnotherConnection() throws Exception {
+        try (var relay = new Relay(server.url());
+                var scheduler = Scheduler.system();
+                var balancer = new Balancer(
+                        List.of(relay.url()), new Dialer(plain(), scheduler), Balancer.Policy.ROUND_ROBIN)) {
+            relay.limitStreams(1);
+            balancer.failFast();
+            var rpc = new RpcClient(balancer, new Credentials("", "", ""), scheduler);
+            var once = CallOptions.within(Duration.ZERO).once();
+            var put = new WireWriter(16).string(1, p).toBytes();
+            rpc.call(ApiMethod.PUT, put, once).get();
+
+            var unfinished = rpc.open(ApiMethod.PUT, Map.of(), new Ignored());
+            rpc.open(ApiMethod.WATCH, Map.of(), new Ignored());
+            var queued = rpc.call(ApiMethod.PUT, put, once);
+            unfinished.cancelled();
+
+            queued.get();
+            assertThat(client.keyValue().get(p).join().orElseThrow().version()).isEqualTo(2);
+        }
+    }
+
+    private static final class Ignored implements ResponseStream {
+        @Override
+        public boolean isReady() {
+            return true;
+        }
+
+        @Override
+        public void send(Bytes response) {}
+
+        @Override
+        public void complete() {}
+
+        @Override
+        public void fail(RpcException error) {}
+    }
+
+    private static ConnectionOptions plain() throws IOException {
+        return new ConnectionOptions(
                 ConnectionOptions.tls(TlsFiles.NONE, "", false),
                 false,
                 Duration.ZERO,
@@ -327,6 +370,10 @@ abstract class NetworkContract extends ClientContract {
                 Duration.ZERO,
                 false,
                 1 << 20);
+    }
+
+    private static void call(Server server, String password, ApiMethod method, WireWriter request) throws IOException {
+        var options = plain();
         try (var scheduler = Scheduler.system();
                 var balancer = new Balancer(
                         List.of(server.url()), new Dialer(options, scheduler), Balancer.Policy.PICK_FIRST)) {

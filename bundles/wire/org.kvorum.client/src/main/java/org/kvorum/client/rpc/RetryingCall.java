@@ -180,7 +180,7 @@ final class RetryingCall {
             ended.timedOut();
         }
         options.attempts().accept(error);
-        boolean again = isRepeatable(error);
+        boolean again = isRepeatable(ended, error);
         // An unknown outcome stays unknown, even if a later attempt is not executed.
         if (lastError == null || !lastError.isIndeterminate() || !NOT_EXECUTED.contains(error.code())) {
             lastError = error;
@@ -192,9 +192,11 @@ final class RetryingCall {
         }
     }
 
-    private boolean isRepeatable(KvorumException error) {
+    private boolean isRepeatable(Attempt ended, KvorumException error) {
         if (!options.retries()) {
-            return error.code() == ErrorCode.UNREACHABLE && channels.problem().isEmpty();
+            // A connection that is being replaced returns its queued calls before the next one is ready.
+            return error.code() == ErrorCode.UNREACHABLE
+                    && (ended.isSent() || channels.problem().isEmpty());
         }
         if (tokens.isStale(error.getMessage())) {
             return logins++ < LOGINS_MAX;
