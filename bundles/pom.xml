@@ -242,7 +242,7 @@
                   <!-- the class path, as for the compiler: only the jars have module descriptors -->
                   <legacyMode>true</legacyMode>
                   <detectOfflineLinks>false</detectOfflineLinks>
-                  <!-- Error Prone judges the comments, in every build -->
+                  <!-- Error Prone judges the comments, with -Pfull -->
                   <doclint>none</doclint>
                   <quiet>true</quiet>
                   <use>false</use>

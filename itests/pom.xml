@@ -35,6 +35,11 @@
     <module>summary</module>
   </modules>
 
+  <properties>
+    <!-- Tests of bundles need the module support, so a release builds it. -->
+    <maven.deploy.skip>true</maven.deploy.skip>
+  </properties>
+
   <dependencyManagement>
     <dependencies>
       <!-- the versions of our own bundles -->

@@ -41,7 +41,7 @@ jobs:
             ~/.cache/kvorum/h2spec
           key: counterparts-${{ hashFiles('itests/mixed/build-etcd', 'itests/wire/build-h2spec') }}
       - run: go install github.com/rhysd/actionlint/cmd/actionlint@v1.7.7
-      # Without this variable, members would run on the newest JDK of the machine.
+      # Without this variable, members would run on the newest JDK of the machine, as in the default tier.
       - run: KVORUM_JAVA_HOME="$JAVA_HOME" .ci/run
       - if: failure()
         uses: actions/upload-artifact@v4

@@ -3,7 +3,6 @@
 <project xmlns="http://maven.apache.org/POM/4.0.0" xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance" xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 https://maven.apache.org/xsd/maven-4.0.0.xsd">
   <modelVersion>4.0.0</modelVersion>
 
-  <!-- not itests: tests of bundles need this module, and a release would publish its parent with them -->
   <parent>
     <groupId>org.kvorum</groupId>
     <artifactId>kvorum</artifactId>

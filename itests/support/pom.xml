@@ -14,10 +14,6 @@
   <name>org.kvorum.itests.support</name>
   <description>What several of the tests need to set a member up: free ports, a name server, a proxy, optional programs. A library for tests, no bundle.</description>
 
-  <properties>
-    <maven.deploy.skip>true</maven.deploy.skip>
-  </properties>
-
   <dependencies>
     <dependency>
       <groupId>org.kvorum</groupId>
