@@ -55,9 +55,11 @@
               <target>
                 <property file="${kvorum.root}/.mvn/commit"/>
                 <!-- git-dir: the sources may have been unpacked inside another repository -->
-                <!-- env: Ant would log an error if Git is not installed -->
-                <exec executable="env" outputproperty="head.commit" errorproperty="git.error" failifexecutionfails="false" resultproperty="git.status">
-                  <arg value="git"/>
+                <!-- sh: Ant would log an error without Git or without a repository -->
+                <exec executable="sh" outputproperty="head.commit" errorproperty="git.error" failifexecutionfails="false">
+                  <arg value="-c"/>
+                  <arg value='git "$@" || true'/>
+                  <arg value="sh"/>
                   <arg value="--git-dir=${kvorum.root}/.git"/>
                   <arg value="rev-parse"/>
                   <arg value="HEAD"/>
