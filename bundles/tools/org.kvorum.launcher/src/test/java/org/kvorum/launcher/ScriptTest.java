@@ -49,11 +49,10 @@ class ScriptTest {
         Files.createDirectories(home.resolve("lib"));
         Files.writeString(home.resolve("lib/build"), "test\n");
         var bin = Files.createDirectories(home.resolve("bin"));
-        Files.copy(SCRIPT, bin.resolve("kvorum"), java.nio.file.StandardCopyOption.COPY_ATTRIBUTES);
-        Files.copy(
-                SCRIPT.resolveSibling("kvorumctl"),
-                bin.resolve("kvorumctl"),
-                java.nio.file.StandardCopyOption.COPY_ATTRIBUTES);
+        for (var name : List.of("kvorum", "kvorumctl", "kvorumutl")) {
+            Files.copy(
+                    SCRIPT.resolveSibling(name), bin.resolve(name), java.nio.file.StandardCopyOption.COPY_ATTRIBUTES);
+        }
         for (var part : List.of("archive.sh", "jdk.sh", "memory.sh", "virtual-machine.sh")) {
             Files.copy(PARTS.resolve(part), home.resolve("lib").resolve(part));
         }
@@ -377,6 +376,24 @@ class ScriptTest {
 
         Files.setPosixFilePermissions(jdk, PosixFilePermissions.fromString("rwxrwxrwx"));
         assertThat(run(Map.of("HOME", user.toString()), "--help").status()).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"kvorum", "kvorumctl", "kvorumutl"})
+    void theCacheMayHaveASpaceInItsPath(String program, @TempDir Path jdk) throws Exception {
+        fakeJdk(jdk, 21, "printf '%s\\n' \"$@\"");
+        var script = """
+                export KVORUM_JAVA_HOME="$PWD" KVORUM_CACHE_DIR="$PWD/with space" KVORUM_ARCHIVE=
+                umask 077; mkdir -p 'with space/test-21'; cd 'with space/test-21'
+                for file in classes.archive classes.state ctl.jsa ctl.archived; do echo "$0" >$file; done
+                sh "$0/bin/$1"
+                """;
+        var builder = new ProcessBuilder("sh", "-ec", script, home.toRealPath().toString(), program);
+        var process = builder.directory(jdk.toFile()).redirectErrorStream(true).start();
+
+        assertThat(process.inputReader().lines())
+                .anyMatch(line -> line.matches("-XX:SharedArchiveFile=.*/with space/test-21/.*"))
+                .noneMatch(line -> line.startsWith("space/"));
     }
 
     private static void fakeJdk(Path jdk, int version, String script) throws IOException {
