@@ -86,6 +86,7 @@ final class WriteBuffers {
         checkUsable();
         logKnown = true;
         appliedSinceOpen = true;
+        divisionAllowed = false;
         state.active().applied(new AppliedPosition(index, term));
         sealIfWanted();
     }

@@ -145,6 +145,7 @@ final class BackendModelTest {
         try (var loop = new ThreadLoop();
                 var backend = new BufferedBackend(store("xodus", directory), true, options, loop)) {
             long index = 0;
+            backend.applied(index, 0);
             for (int round = 0; round < 20; round++) {
                 for (int i = 0; i < 100; i++) {
                     index++;

@@ -230,6 +230,10 @@ public final class Applier {
             return;
         }
         assert entry.index() == lastIndex + 1 : "gap between entries " + lastIndex + " and " + entry.index();
+        if (lastIndex == backend.consistentIndex()) {
+            // The backend keeps entries whole only after the first such call.
+            backend.applied(lastIndex, backend.consistentTerm());
+        }
         if (entry.type() == EntryType.NORMAL) {
             failPoints.reach(FailPoint.BEFORE_APPLY_ONE_ENTRY_NORMAL);
             if (entry.data().isEmpty()) {
