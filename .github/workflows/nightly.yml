@@ -13,6 +13,18 @@ permissions:
 
 jobs:
   simulate:
+    strategy:
+      fail-fast: false
+      matrix:
+        mode:
+          - ''
+          - --repair
+          - --backup
+          - --client
+          - --operator
+          - --operator --depth 4
+          - --operator --backup
+          - --operator --backup --depth 4
     runs-on: ubuntu-24.04
     timeout-minutes: 300
     steps:
@@ -25,7 +37,7 @@ jobs:
           java-version: 17
           cache: maven
       - run: ./mvnw -B -ntp -Pquick -DskipTests -pl itests/simulator -am package
-      - run: itests/simulator/simulate --hours 4
+      - run: itests/simulator/simulate ${{ matrix.mode }} --hours 4
 
   arm64:
     runs-on: ubuntu-24.04

@@ -69,6 +69,7 @@ spec:
             - --name=$(POD_NAME)
             - --data-dir=/var/lib/kvorum/data
             - --auto-repair
+            - --replace-if-empty
             - --members-file=/etc/kvorum/cluster/members
             - --initial-cluster=$(MEMBERS)
             - --initial-cluster-token={{ include "kvorum.host" . }}

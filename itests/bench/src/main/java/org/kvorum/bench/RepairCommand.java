@@ -73,7 +73,7 @@ final class RepairCommand extends CompareCommands.Base {
 
     @Override
     List<String> argumentsOfAll() {
-        return Stream.concat(super.argumentsOfAll().stream(), Stream.of("--auto-repair"))
+        return Stream.concat(super.argumentsOfAll().stream(), Stream.of("--auto-repair", "--replace-if-empty"))
                 .toList();
     }
 

@@ -25,8 +25,8 @@ import org.kvorum.simulator.Corruption.Kind;
  * Corrupts the files of one member at a time, and acts as its operator. The member may refuse to start, stop, or answer
  * with errors; all other checks stay in force. The operator then replaces the member, or puts the intact data back.
  *
- * <p>With {@code --auto-repair}, any minority may be corrupt at a time, and there is no operator. Only corruption that
- * a member has not noticed is taken back, so that the next one can follow.
+ * <p>With {@code --auto-repair}, any minority may be corrupt at a time, and the operator only approves repairs. Only
+ * corruption that a member has not noticed is taken back, so that the next one can follow.
  */
 final class CorruptionFaults {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(300);
@@ -66,6 +66,9 @@ final class CorruptionFaults {
          * them.
          */
         final String before;
+
+        /** Whether the files may all be intact. Any other case must be repaired without an operator. */
+        boolean mayNeedApproval;
 
         boolean replacing;
         int looks;
@@ -161,6 +164,7 @@ final class CorruptionFaults {
     private void replaceVolume(Machine machine, Map<Path, Bytes> files) {
         var begun = new Case(machine, List.of());
         begun.empty = true;
+        begun.mayNeedApproval = !files.isEmpty();
         open.put(machine, begun);
         machine.setFiles(files);
         machine.setCorrupt(true);
@@ -216,24 +220,25 @@ final class CorruptionFaults {
         if (isAllWell() && other != machine && dice.chance(0.5)) {
             world.trace().count("volumes swapped");
             swapped.addAll(List.of(machine, other));
-            swap();
+            swap(true);
             world.loop().schedule(dice.millis(2000, 6000), this::swapBack);
         }
     }
 
-    private void swap() {
+    private void swap(boolean wrong) {
         var both = List.copyOf(swapped);
         world.trace().add(() -> both.get(0).name() + " and " + both.get(1).name() + " swap their volumes");
         both.forEach(world::crash);
         var first = both.get(0).files();
         both.get(0).setFiles(both.get(1).files());
         both.get(1).setFiles(first);
+        both.forEach(each -> each.setCorrupt(wrong));
         both.forEach(world::start);
     }
 
     private void swapBack() {
         if (!swapped.isEmpty()) {
-            swap();
+            swap(false);
             swapped.clear();
         }
     }
@@ -348,6 +353,9 @@ final class CorruptionFaults {
                 .count("corruption: " + corruption.kind() + " of " + (now.ran ? "open " : "")
                         + CorruptionChoice.groupOf(corruption.file()));
         now.corruption = corruption;
+        // A WAL that has lost a block near its end looks like an older one.
+        now.mayNeedApproval = !corruption.kind().isInOneBlock()
+                || (0 <= segmentNumber(corruption.file()) && corruption.kind() != Kind.FLIPPED_BIT);
         now.machine.setCorrupt(true);
         now.machine.environment().disk().setContent(corruption.file(), after == null ? null : after.toByteArray());
         world.loop().schedule(POLL_INTERVAL, () -> poll(now));
@@ -361,6 +369,7 @@ final class CorruptionFaults {
         var leader = world.leader().filter(machine -> machine != now.machine).flatMap(Machine::member);
         if (unaided && now.machine.hasComplained()) {
             now.machine.complain();
+            leader.filter(member -> now.mayNeedApproval).ifPresent(now.machine::approveRepairAt);
             lookForRepair(now);
         } else if (now.replacing) {
             if (leader.isPresent() && reshaping.expel(leader.get(), now.machine)) {

@@ -23,6 +23,7 @@ import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MemberFault;
 import org.kvorum.api.member.MemberInfo;
+import org.kvorum.api.member.RepairApproval;
 import org.kvorum.api.member.RestartException;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.storage.Backend;
@@ -591,6 +592,22 @@ final class Machine {
         files.forEach((path, content) -> environment.disk().setContent(path, content.toByteArray()));
     }
 
+    /** Does what {@code kvorumctl repair approve} does at another member, if that one knows of a request. */
+    void approveRepairAt(KvorumMember other) {
+        for (var report : other.diagnostics().repairs().reports().values()) {
+            report.request().filter(request -> request.name().equals(name)).ifPresent(request -> {
+                trace.count("approvals");
+                var unused = other.cluster()
+                        .approveRepair(
+                                new RepairApproval(
+                                        request.token(),
+                                        other.term(),
+                                        other.status().revision()),
+                                Caller.process());
+            });
+        }
+    }
+
     /** Records that the member waits for a repair. */
     void complain() {
         complained = true;
@@ -736,6 +753,9 @@ final class Machine {
                             "--backup-retention-age=12s",
                             "--backup-retention-count=1",
                             "--backup-verify-interval=" + (scenario.seed() % 2 == 0 ? "4s" : "0s")));
+        }
+        if (scenario.get(Scenario.AUTO_REPAIR) && !ownFlags.contains("--auto-repair=false")) {
+            all.add(0, "--replace-if-empty");
         }
         all.addAll(ownFlags);
         var outcome = new SettingsReader(new NoHost()).read(all, Map.of());

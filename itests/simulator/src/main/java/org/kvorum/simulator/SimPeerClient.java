@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.member.Inspection;
+import org.kvorum.api.transport.LogDigest;
 import org.kvorum.api.transport.PeerClient;
 import org.kvorum.api.transport.PeerLeaseResponse;
 import org.kvorum.api.transport.PeerQuery;
@@ -177,6 +178,18 @@ final class SimPeerClient implements PeerClient {
             idle.handler().called(owner.callTo(0));
         }
         return idle.handler().report().thenApply(report -> Inspection.forPeers(Optional.empty(), Optional.of(report)));
+    }
+
+    @Override
+    public CompletionStage<LogDigest> logDigest(List<String> urls, Duration timeout) {
+        return network.idleAt(urls)
+                .map(idle -> exchange(
+                        idle.machine(),
+                        idle.loop(),
+                        timeout,
+                        () -> CompletableFuture.completedFuture(idle.handler().logDigest()),
+                        loop().orElseThrow()))
+                .orElseGet(() -> ask(urls, timeout, target -> target.service().logDigest()));
     }
 
     @Override

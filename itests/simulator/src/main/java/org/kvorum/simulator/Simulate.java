@@ -3,9 +3,14 @@ package org.kvorum.simulator;
 
 import java.io.PrintWriter;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.Callable;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Environment;
 import org.kvorum.checker.history.HistoryPage;
@@ -58,6 +63,21 @@ public final class Simulate implements Callable<Integer> {
     @Option(names = "--client", description = "Applications use the Java client, over connections with faults.")
     private boolean client;
 
+    @Option(
+            names = "--operator",
+            description =
+                    "Search sequences of operator actions instead of faults; with --backup, those for the backup.")
+    private boolean operator;
+
+    @Option(names = "--depth", description = "With --operator: run all sequences of up to this many actions.")
+    private int depth;
+
+    @Option(names = "--length", description = "With --operator, without --depth: the length of the random sequences.")
+    private int length = 12;
+
+    @Option(names = "--actions", split = ",", description = "With --operator: run only this sequence.")
+    private List<String> actions = new ArrayList<>();
+
     private final Environment environment = new SystemEnvironment();
 
     private Simulate() {}
@@ -76,7 +96,38 @@ public final class Simulate implements Callable<Integer> {
     @Override
     public Integer call() {
         var out = Objects.requireNonNull(spec).commandLine().getOut();
+        if (operator) {
+            return search(new OperatorSearch(Sabotage.NONE), out);
+        }
         return seed == null ? many(out) : one(seed, out);
+    }
+
+    private int search(Search search, PrintWriter out) {
+        var all = IntStream.rangeClosed(1, depth).boxed().flatMap(search::all);
+        var random = search.random(from == null ? environment.clock().millis() : from, length);
+        var sequences = (!actions.isEmpty() ? Stream.of(actions) : 0 < depth ? all : random).iterator();
+        long end = environment.ticker().nanos() + (long) (hours * NANOS_PER_HOUR);
+        long nextLine = environment.ticker().nanos() + PROGRESS_INTERVAL.toNanos();
+        var failures = new HashSet<String>();
+        long done = 0;
+        for (;
+                done < count
+                        && sequences.hasNext()
+                        && environment.ticker().nanos() - end < 0
+                        && (keepGoing || failures.isEmpty());
+                done++) {
+            var sequence = sequences.next();
+            search.failure(sequence).filter(failures::add).ifPresent(text -> out.println("FAILED --actions " + text));
+            if (environment.ticker().nanos() - nextLine > 0) {
+                nextLine += PROGRESS_INTERVAL.toNanos();
+                out.println(done + " sequences, now " + String.join(",", sequence));
+            }
+            out.flush();
+        }
+        out.println(done + " sequences, " + failures.size() + " failed"
+                + (0 < depth && sequences.hasNext() ? "; stopped before the end of the search" : ""));
+        out.flush();
+        return failures.isEmpty() ? 0 : 1;
     }
 
     private Scenario scenario(long number) {

@@ -10,16 +10,19 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.function.IntConsumer;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.extension.MemberExtensionFactory;
 import org.kvorum.api.extension.RecoveryOutcome;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.member.KvorumMember;
+import org.kvorum.api.member.RepairApproval;
 import org.kvorum.api.member.RepairReport;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.CompactionRequest;
@@ -66,6 +69,7 @@ final class OperatorSimTest {
         var volumes = bootstrapWithoutVolumes();
         assertThat(cluster.leader().clusterId()).isNotEqualTo(sameId);
 
+        cluster.machines().forEach(machine -> machine.setCorrupt(true));
         volumes.forEach((machine, files) -> {
             restart(machine, files);
             run(LONG);
@@ -132,20 +136,115 @@ final class OperatorSimTest {
         assertThat(m3.member().orElseThrow().memberId()).isEqualTo(id);
     }
 
-    @Test
-    void volumeThatReturnsAfterItsMemberWasReplacedIsRepaired() {
+    /** If its peers have been replaced too, none of them tells the member that it was removed. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 3})
+    void volumeThatReturnsAfterReplacementsNeedsAnApproval(int replacements) {
         write("key", 5);
+        run(Duration.ofSeconds(1));
         var volume = stop(m3);
-        restart(m3, Map.of());
-        cluster.await(() -> cluster.actions("promote") == 1);
-        long replaced = m3.lastId();
+        for (var machine : List.of(m3, m2, m1).subList(0, replacements)) {
+            restart(machine, Map.of());
+            run(LONG);
+        }
+        assertThat(cluster.actions("promote")).isEqualTo(replacements);
         m3.setCorrupt(true);
-
         restart(m3, volume);
+        run(LONG);
+        assertNothingQuarantined();
+        assertThat(request().data().keys()).isEqualTo(5);
 
-        cluster.await(() -> cluster.actions("promote") == 1 && cluster.members().size() == 3);
-        assertThat(m3.lastId()).isNotEqualTo(replaced);
+        approve(m3);
         assertThat(count(m3.member().orElseThrow(), "key")).isEqualTo(5);
+    }
+
+    @Test
+    void blockedMemberChangesNoFileAndItsQuarantineIsNeverDeleted() {
+        lead(m1);
+        m3.setCorrupt(true);
+        for (int i = 0; i < 4; i++) {
+            var old = m3.files();
+            write("key" + i, 5);
+            run(Duration.ofSeconds(1));
+            restart(m3, old);
+            run(LONG);
+            var blocked = stop(m3);
+            restart(m3, blocked);
+            run(LONG);
+            assertThat(m3.files()).isEqualTo(blocked);
+            approve(m3);
+        }
+        assertThat(m3.member().orElseThrow().diagnostics().repairs().quarantined())
+                .hasSize(4);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"restart", "leader", "revision", "volume"})
+    void approvalAppliesOnlyToTheStateThatWasShown(String change) {
+        lead(m1);
+        var members = cluster.leader().cluster().members();
+        var volume = stop(m3);
+        m3.setOwnFlags("--replace-if-empty=false");
+        restart(m3, Map.of());
+        run(LONG);
+        var status = cluster.leader().status();
+        var approval = new RepairApproval(
+                request().token(), status.term(), status.revision() + (change.equals("revision") ? 1 : 0));
+        switch (change) {
+            case "restart" -> restart(m3, Map.of());
+            case "leader" -> lead(m2);
+            case "volume" -> m3.setFiles(volume);
+            default -> {}
+        }
+        // The leader may not have seen the change yet.
+        var unused = cluster.leader().cluster().approveRepair(approval, Caller.process());
+        run(LONG);
+
+        assertThat(cluster.succeeds(cluster.leader().cluster().approveRepair(approval, Caller.process())))
+                .isFalse();
+        assertThat(cluster.leader().cluster().members()).isEqualTo(members);
+    }
+
+    @Test
+    void membersFileRemovesOnlyAMemberThatItOnceListed() {
+        IntConsumer list = size -> List.of(m1, m2).forEach(machine -> {
+            var files = stop(machine);
+            files.put(Path.of("/members"), Bytes.utf8(World.initialMembers(size)));
+            machine.setOwnFlags("--members-file=/members");
+            restart(machine, files);
+            run(LONG);
+        });
+        stop(m3);
+        list.accept(2);
+        list.accept(3);
+        assertThat(cluster.leader().cluster().members()).hasSize(3);
+        list.accept(2);
+        assertThat(cluster.leader().cluster().members()).hasSize(2);
+
+        // Its old data is intact, so it does not rejoin by itself.
+        list.accept(3);
+        var files = m3.files();
+        files.put(Path.of("/members"), Bytes.utf8(World.initialMembers(3)));
+        m3.setOwnFlags("--members-file=/members");
+        m3.setCorrupt(true);
+        restart(m3, files);
+        run(LONG);
+        assertNothingQuarantined();
+        approve(m3);
+    }
+
+    private RepairReport.Request request() {
+        return cluster.leader().diagnostics().repairs().reports().values().stream()
+                .flatMap(report -> report.request().stream())
+                .findFirst()
+                .orElseThrow();
+    }
+
+    private void approve(Machine machine) {
+        assertThat(machine.process()).isEmpty();
+        machine.approveRepairAt(cluster.leader());
+        run(LONG);
+        assertThat(cluster.members()).hasSize(3).allMatch(member -> Reshaping.voters(member) == 3);
     }
 
     @Test
@@ -159,7 +258,8 @@ final class OperatorSimTest {
         assertThat(cluster.members()).noneMatch(KvorumMember::isLeader);
 
         assertThat(m1.start()).isEmpty();
-        cluster.await(() -> cluster.actions("promote") == 1);
+        run(LONG);
+        approve(m3);
         assertThat(count(cluster.leader(), "key")).isEqualTo(50);
     }
 

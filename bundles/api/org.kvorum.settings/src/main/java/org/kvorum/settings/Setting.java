@@ -539,16 +539,22 @@ public final class Setting<T> {
             KVORUM_CLUSTER,
             "auto-repair",
             false,
-            "Repair this member automatically while a quorum of other members is healthy: corrupt or"
-                    + " lost data, a fragmented or full database, a slow leader. A new cluster then waits for"
+            "Repair this member automatically while a quorum of other members is healthy: corrupt"
+                    + " data, a fragmented or full database, a slow leader. A new cluster then waits for"
                     + " all its initial members.");
+    public static final Setting<Boolean> REPLACE_IF_EMPTY = bool(
+            KVORUM_CLUSTER,
+            "replace-if-empty",
+            false,
+            "If this member has no WAL, replace its old ID without 'kvorumctl repair approve'. Set it only if the"
+                    + " platform never starts the member without its volumes. Requires --auto-repair.");
     public static final Setting<String> MEMBERS_FILE = text(
             KVORUM_CLUSTER,
             "members-file",
             "",
             "With --auto-repair: file with the desired cluster membership, in the format of"
-                    + " --initial-cluster. Listed members join automatically; unlisted members are removed once"
-                    + " they have stopped.");
+                    + " --initial-cluster. Listed members join automatically; a member that is deleted from the"
+                    + " file is removed once it has stopped.");
     public static final Setting<String> BACKUP_TO = text(
             KVORUM_BACKUP,
             "backup-to",
@@ -608,7 +614,7 @@ public final class Setting<T> {
             "restore-if-empty",
             false,
             "If all initial members are empty, restore the cluster from --backup-to instead of"
-                    + " bootstrapping a new one. Requires --auto-repair.");
+                    + " bootstrapping a new one. Requires --auto-repair, and implies --replace-if-empty.");
     public static final Setting<String> MAX_CLUSTER_VERSION = text(
             KVORUM_CLUSTER,
             "max-cluster-version",

@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.assembly.PartSource;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.cluster.MembershipFactory;
 import org.kvorum.api.extension.MemberExtension;
 import org.kvorum.api.extension.RecoveringMember;
@@ -16,8 +17,10 @@ import org.kvorum.api.extension.SupervisedMember;
 import org.kvorum.api.member.EventLog;
 import org.kvorum.api.member.MaintenanceStatus;
 import org.kvorum.api.member.MemberInfo;
+import org.kvorum.api.member.RepairApproval;
 import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.member.RepairStatus;
+import org.kvorum.api.member.RequestException;
 import org.kvorum.api.offline.OfflineTools;
 
 /** The repair of one member, through its restarts. */
@@ -59,6 +62,8 @@ final class AutoRepair implements MemberExtension {
 
     @Override
     public void start(SupervisedMember member) {
+        var identity = new IdentityCheck(context, member, flags);
+        identity.requireOwnData();
         reload(member.member().diagnostics().eventLog());
         context.state()
                 .note(state -> state.running(
@@ -83,10 +88,24 @@ final class AutoRepair implements MemberExtension {
                 alarm,
                 slowLeader);
         var next = new Supervisor(
-                context, member, tasks, maintenance, recovery::progress, check::isConfirmed, flags.token());
+                context,
+                member,
+                tasks,
+                maintenance,
+                recovery::progress,
+                check::isConfirmed,
+                flags.token(),
+                membersFile);
         supervisor = next;
         reporter = next::report;
         next.start();
+        identity.start();
+    }
+
+    @Override
+    public CompletableFuture<?> approve(RepairApproval approval) {
+        var now = supervisor;
+        return now == null ? RequestException.failed(ErrorCode.STALE_APPROVAL) : now.approve(approval);
     }
 
     @Override

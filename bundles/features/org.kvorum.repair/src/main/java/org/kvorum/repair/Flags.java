@@ -17,8 +17,15 @@ import org.kvorum.settings.Setting;
  * @param discovers whether a discovery service names the members, and not {@code --initial-cluster}
  * @param joins whether {@code --initial-cluster-state} is {@code existing}
  * @param hasToken whether {@code --initial-cluster-token} differs from its default. {@code member add} prints none
+ * @param replaceIfEmpty whether a missing WAL is known to be lost, and not on a volume that is not mounted
  */
-record Flags(@Nullable InitialCluster initial, long token, boolean discovers, boolean joins, boolean hasToken) {
+record Flags(
+        @Nullable InitialCluster initial,
+        long token,
+        boolean discovers,
+        boolean joins,
+        boolean hasToken,
+        boolean replaceIfEmpty) {
     static Flags of(MemberSettings settings, MembershipFactory memberships) {
         var token = settings.get(Setting.INITIAL_CLUSTER_TOKEN);
         var discovery = settings.get(Setting.DISCOVERY_TOKEN)
@@ -38,6 +45,7 @@ record Flags(@Nullable InitialCluster initial, long token, boolean discovers, bo
                 crc.getValue() + 1,
                 !discovery.isEmpty() || settings.get(Setting.INITIAL_CLUSTER).isEmpty(),
                 !settings.get(Setting.INITIAL_CLUSTER_STATE).equals("new"),
-                !token.equals("etcd-cluster"));
+                !token.equals("etcd-cluster"),
+                settings.get(Setting.REPLACE_IF_EMPTY) || settings.get(Setting.RESTORE_IF_EMPTY));
     }
 }

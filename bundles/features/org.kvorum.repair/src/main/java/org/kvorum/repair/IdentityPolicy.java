@@ -2,6 +2,8 @@
 package org.kvorum.repair;
 
 import java.util.Collections;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -15,32 +17,65 @@ import org.kvorum.api.member.MemberInfo;
  */
 final class IdentityPolicy {
     private static final String KEEPS = "; nothing was changed. ";
-    private static final String DISCARD =
-            "To discard its data and join, stop this member and move its data directory elsewhere";
 
     private IdentityPolicy() {}
 
     /** Returns why no cluster may be chosen: between two histories, an operator must choose. */
     static Optional<String> conflict(RecoveryInput facts) {
-        var corruption = facts.self().corruption();
-        if (corruption != null && corruption.part() == Corruption.Part.HISTORY) {
-            return Optional.of(
-                    "this member has committed entries that the cluster does not have, and may hold the only copy"
-                            + KEEPS + "To continue from its data, use --force-new-cluster. " + DISCARD);
-        }
         var seen = facts.clusterIds();
-        long own = facts.self().data().clusterId();
-        if (own == 0 ? seen.size() < 2 : seen.isEmpty() || seen.contains(own)) {
-            return Optional.empty();
-        }
-        var names = seen.stream().map(Long::toHexString).collect(Collectors.joining(" and "));
-        return Optional.of(
-                own == 0
-                        ? "members of different clusters (" + names + ") are running at these addresses" + KEEPS
-                                + "Stop the members of the wrong cluster"
-                        : "the data directory belongs to cluster " + Long.toHexString(own)
-                                + ", but the other members belong to " + names + KEEPS
-                                + "Check the volumes of all members. " + DISCARD);
+        return seen.size() < 2 || seen.contains(facts.self().data().clusterId())
+                ? Optional.empty()
+                : Optional.of("members of different clusters ("
+                        + seen.stream().map(Long::toHexString).collect(Collectors.joining(" and "))
+                        + ") are running at these addresses" + KEEPS + "Stop the members of the wrong cluster");
+    }
+
+    /** Returns the owner of a data directory whose own member list has another member with this name and address. */
+    static Optional<MemberInfo> otherOwner(List<MemberInfo> stored, long id, String name, List<String> urls) {
+        return stored.stream()
+                .filter(owner -> owner.id() == id && Collections.disjoint(owner.peerUrls(), urls))
+                .filter(owner -> stored.stream()
+                        .anyMatch(each -> each.name().equals(name) && !Collections.disjoint(each.peerUrls(), urls)))
+                .findFirst();
+    }
+
+    /**
+     * Returns a peer with a quorum that shows that a member cannot run on its data: its cluster does not list it, or
+     * another cluster has its address and leaves no quorum for its own.
+     *
+     * @param stored the member list in that data
+     */
+    static Optional<PeerObservation> displacedBy(
+            List<PeerObservation> peers, long clusterId, long id, List<MemberInfo> stored, List<String> urls) {
+        var voters = stored.stream().filter(member -> !member.learner()).toList();
+        long free = voters.stream()
+                .filter(voter -> peers.stream()
+                        .noneMatch(
+                                peer -> peer.isAt(voter.peerUrls()) && peer.current() && peer.clusterId() != clusterId))
+                .count();
+        boolean hopeless = free <= voters.size() / 2 || !MembersFile.has(stored, urls);
+        return peers.stream()
+                .filter(PeerObservation::current)
+                .filter(peer -> peer.clusterId() == clusterId
+                        ? peer.members().stream().noneMatch(member -> member.id() == id)
+                        : hopeless && MembersFile.has(peer.members(), urls))
+                .findFirst();
+    }
+
+    /** Returns whether a member that was stopped for its identity sees its own cluster again. */
+    static boolean isExpectedAgain(RecoveryInput facts) {
+        var self = facts.self();
+        var data = self.data();
+        return self.is(Corruption.Part.IDENTITY)
+                && !data.members().isEmpty()
+                && otherOwner(data.members(), data.memberId(), self.name(), self.urls())
+                        .isEmpty()
+                && displacedBy(facts.peers(), data.clusterId(), data.memberId(), data.members(), self.urls())
+                        .isEmpty()
+                && facts.peers().stream()
+                        .filter(peer -> peer.clusterId() == data.clusterId())
+                        .flatMap(peer -> peer.members().stream())
+                        .anyMatch(member -> member.id() == data.memberId());
     }
 
     /**
@@ -50,21 +85,9 @@ final class IdentityPolicy {
      */
     static Optional<String> objection(RecoveryInput facts, PeerObservation source, @Nullable MemberInfo expected) {
         var self = facts.self();
-        long dataId = self.data().memberId();
-        if (expected != null && expected.id() == dataId) {
+        boolean sameCluster = self.data().clusterId() == source.clusterId();
+        if (sameCluster && expected != null && expected.id() == self.data().memberId()) {
             return Optional.empty();
-        }
-        var forced = forcedOut(facts, source);
-        if (forced.isPresent()) {
-            return forced;
-        }
-
-        var owner = source.members().stream()
-                .filter(member -> member.id() == dataId)
-                .findFirst();
-        if (owner.isPresent()) {
-            return Optional.of("the data directory belongs to member " + RecoveryPolicy.names(owner.stream()) + " at "
-                    + String.join(",", owner.get().peerUrls()) + KEEPS + "Check the volumes and the peer URLs");
         }
         if (expected != null && !expected.name().isEmpty() && !expected.name().equals(self.name())) {
             return Optional.of("cluster " + Long.toHexString(source.clusterId()) + " expects member " + expected.name()
@@ -75,21 +98,65 @@ final class IdentityPolicy {
                 && expected.name().isEmpty()
                 && self.flags().joins()
                 && !self.flags().hasToken();
-        return self.data().clusterId() != 0 || added || describes(facts, source)
+        return sameCluster || added || describes(facts, source)
                 ? Optional.empty()
                 : Optional.of("--initial-cluster and --initial-cluster-token do not match cluster "
                         + Long.toHexString(source.clusterId()) + ", which is running at these addresses" + KEEPS
                         + "To join it, use its token, and list its current members in --initial-cluster");
     }
 
-    /** Returns why a member that a forced recovery has removed must keep its data: that may have been a mistake. */
-    static Optional<String> forcedOut(RecoveryInput facts, PeerObservation source) {
-        long dataId = facts.self().data().memberId();
-        return facts.views(source.clusterId()).anyMatch(view -> view.forcedOut().contains(dataId))
-                ? Optional.of("the cluster was recreated with --force-new-cluster without this member, which may have"
-                        + " writes that the cluster lacks" + KEEPS
-                        + "If that was a mistake, stop the forced member, and restart this one. " + DISCARD)
-                : Optional.empty();
+    /**
+     * Returns why only an operator may let this member give up its data directory or an ID. This is the limit of the
+     * automation's authority: without approval, it replaces only the corrupt data of the member that is expected here.
+     *
+     * @param expected as for {@link #objection}
+     * @param removes whether the repair would remove that member
+     */
+    static Optional<String> needsApproval(
+            RecoveryInput facts, PeerObservation source, @Nullable MemberInfo expected, boolean removes) {
+        var self = facts.self();
+        var data = self.data();
+        if (data.clusterId() != 0 && data.clusterId() != source.clusterId()) {
+            return Optional.of("the data directory belongs to cluster " + Long.toHexString(data.clusterId())
+                    + ", but the other members belong to " + Long.toHexString(source.clusterId()));
+        }
+        if (isForcedOut(facts, source)) {
+            return Optional.of(
+                    "the cluster was recreated with --force-new-cluster without this member, which may have writes that the cluster lacks");
+        }
+        if (data.memberId() != 0 && (expected == null || expected.id() != data.memberId())) {
+            return Optional.of("the data directory belongs to member "
+                    + source.members().stream()
+                            .filter(owner -> owner.id() == data.memberId())
+                            .map(owner -> owner.label() + " at " + String.join(",", owner.peerUrls()))
+                            .findFirst()
+                            .orElse(Long.toHexString(data.memberId()) + ", which the cluster does not list"));
+        }
+        if (self.hasUnfitWal()) {
+            return Optional.of("the WAL is intact but does not fit, and may hold the only copy of acknowledged writes");
+        }
+        var state = data.state();
+        boolean begun = state.replacementPending()
+                && expected != null
+                && (expected.id() == state.memberId()
+                        || (expected.learner()
+                                && facts.views(source.clusterId())
+                                        .allMatch(view -> Objects.equals(
+                                                state.replacement(),
+                                                view.replacements().get(expected.id())))));
+        boolean harmless = data.files() == RecoveryInput.Files.NONE && !removes;
+        return data.files() == RecoveryInput.Files.WITH_WAL
+                        || harmless
+                        || begun
+                        || self.flags().replaceIfEmpty()
+                ? Optional.empty()
+                : Optional.of("this member has no WAL, but its volume may only be unmounted");
+    }
+
+    /** A member that a forced recovery has removed must not exit as removed: that may have been a mistake. */
+    static boolean isForcedOut(RecoveryInput facts, PeerObservation source) {
+        return facts.views(source.clusterId())
+                .anyMatch(view -> view.forcedOut().contains(facts.self().data().memberId()));
     }
 
     /**

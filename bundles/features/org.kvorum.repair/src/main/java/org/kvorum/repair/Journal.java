@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 final class Journal {
     private static final Logger LOG = LoggerFactory.getLogger(Journal.class);
     /** The actions that are not a sign of trouble. */
-    private static final Set<String> ROUTINE = Set.of("defragment", "promote", "clear-nospace");
+    private static final Set<String> ROUTINE = Set.of("defragment", "promote", "approve", "clear-nospace");
 
     private final InstantSource clock;
     private final Metrics.Counter actions;

@@ -22,7 +22,7 @@ import org.kvorum.settings.Setting;
 /** Finds the other members for a recovering member, and polls them in rounds. Loop of the recovery. */
 final class PeerPoller {
     /** Running members try to connect at least once a second. */
-    private static final Duration LISTENING = Duration.ofMillis(1500);
+    static final Duration LISTENING = Duration.ofMillis(1500);
 
     private static final Duration CALL_MEMORY = Duration.ofSeconds(5);
 

@@ -5,10 +5,13 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.cluster.InitialCluster;
@@ -21,6 +24,7 @@ import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.member.RepairReport.State;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.member.StepProgress;
+import org.kvorum.api.transport.LogDigest;
 import org.kvorum.concurrent.Futures;
 import org.kvorum.settings.Setting;
 import org.kvorum.text.FileFailure;
@@ -35,6 +39,8 @@ import org.slf4j.LoggerFactory;
 final class RecoveryDriver {
     private static final Logger LOG = LoggerFactory.getLogger(RecoveryDriver.class);
     private static final Duration ROUND = Duration.ofMillis(200);
+    private static final Duration BLOCKED_ROUND = Duration.ofSeconds(1);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final Duration REMINDER = Duration.ofSeconds(30);
 
     /** For this long, it is not a reason for a warning that an empty member waits for the others. */
@@ -45,7 +51,7 @@ final class RecoveryDriver {
     private final MembersFile membersFile;
     private final Flags flags;
 
-    /** The member list when this process last ran a member. */
+    /** The member list when this process last ran a member, or else that in its store. */
     private final List<MemberInfo> known;
 
     private final PeerPoller poller;
@@ -55,15 +61,23 @@ final class RecoveryDriver {
     private final @Nullable Corruption corruption;
     private final String cause;
     private final long salt;
+    private final long nonce;
 
     private volatile Status status;
 
     // These fields belong to the loop.
     private Phase phase = new Phase.Waiting();
     private RetryState attempts = RetryState.NONE;
+    private Optional<RepairReport.Request> request = Optional.empty();
     private Line logged = new Line("", 0);
 
-    private record Status(State state, String detail, boolean blank, long announcedClusterId, String error) {}
+    private record Status(
+            State state,
+            String detail,
+            boolean blank,
+            long announcedClusterId,
+            String error,
+            Optional<RepairReport.Request> request) {}
 
     private record Line(String reason, long nanos) {}
 
@@ -79,7 +93,7 @@ final class RecoveryDriver {
         this.member = member;
         this.membersFile = membersFile;
         this.flags = flags;
-        this.known = known;
+        this.known = known.isEmpty() ? member.storedMembers() : known;
         this.poller = new PeerPoller(context, member, recovered::completeExceptionally);
         this.hashes = new PeerHashes(context, member);
         this.selfRestore = new AutoRestore(context, backup);
@@ -98,7 +112,9 @@ final class RecoveryDriver {
         this.salt = state.salt() != 0
                 ? state.salt()
                 : context.environment().random().nextLong() | 1;
-        this.status = new Status(corruption == null ? State.EMPTY : State.CORRUPT, cause, isBlank(), 0, "");
+        this.status =
+                new Status(corruption == null ? State.EMPTY : State.CORRUPT, cause, isBlank(), 0, "", Optional.empty());
+        this.nonce = context.environment().random().nextLong();
     }
 
     /** Begins the rounds. Any thread. */
@@ -129,21 +145,38 @@ final class RecoveryDriver {
                 MaintenanceStatus.NONE,
                 now.state() == State.REPAIRING
                         ? member.incomingSnapshot().orError(now.error())
-                        : StepProgress.NONE.orError(now.error()));
+                        : StepProgress.NONE.orError(now.error()),
+                now.request());
     }
 
     private void round() {
         var listed = membersFile.read();
         var initialMembers = poller.initialMembers();
         var unused = poller.ask(Stream.concat(listed.stream(), known.stream()).toList())
-                .thenCompose(peers -> take(decide(facts(listed, initialMembers, peers))))
+                .thenCompose(peers -> logsOf(peers)
+                        .thenComposeAsync(
+                                logs -> take(decide(facts(listed, initialMembers, peers, logs))), member.loop()))
                 .whenComplete((done, failure) -> {
                     if (failure != null) {
                         recovered.completeExceptionally(Futures.unwrap(failure));
                     } else if (!recovered.isDone()) {
-                        member.loop().schedule(ROUND, this::round);
+                        member.loop()
+                                .schedule(
+                                        status.state() == State.BLOCKED || status.state() == State.BACKOFF
+                                                ? BLOCKED_ROUND
+                                                : ROUND,
+                                        this::round);
                     }
                 });
+    }
+
+    private CompletableFuture<Map<List<String>, LogDigest>> logsOf(List<PeerObservation> peers) {
+        return PeerQueries.of(
+                peers.stream()
+                        .filter(peer -> member.memberId() != 0)
+                        .map(PeerObservation::urls)
+                        .toList(),
+                urls -> member.peers().logDigest(urls, TIMEOUT).thenApply(Optional::of));
     }
 
     /** The data directory is read after the other members have responded, so immediately before the step. */
@@ -162,11 +195,19 @@ final class RecoveryDriver {
                     "a repair step keeps failing, and is retried in "
                             + attempts.backoff().toSeconds() + " s: " + attempts.error());
         }
-        return member.hasReceivedStore() ? new RecoveryStep.Install() : RecoveryPolicy.decide(facts);
+        boolean compared =
+                facts.peers().stream().anyMatch(peer -> peer.current() && peer.clusterId() == member.clusterId());
+        return HistoryPolicy.decide(facts)
+                .orElseGet(() -> compared && member.hasReceivedStore()
+                        ? new RecoveryStep.Install()
+                        : RecoveryPolicy.decide(facts));
     }
 
     private RecoveryInput facts(
-            List<MemberInfo> listed, @Nullable InitialCluster initialMembers, List<PeerObservation> peers) {
+            List<MemberInfo> listed,
+            @Nullable InitialCluster initialMembers,
+            List<PeerObservation> peers,
+            Map<List<String>, LogDigest> logs) {
         var settings = context.settings();
         var state = context.state().get();
         boolean hasWal = member.memberId() != 0;
@@ -175,7 +216,12 @@ final class RecoveryDriver {
                 hasWal ? member.memberId() : member.corruption().isPresent() ? state.memberId() : 0,
                 hasWal && corruption != null && corruption.part() == Corruption.Part.STORE,
                 context.environment().disk().freeBytes(settings.dataDirectory()).orElse(Long.MAX_VALUE),
-                state);
+                state,
+                member.hasWal()
+                        ? RecoveryInput.Files.WITH_WAL
+                        : member.corruption().isPresent() ? RecoveryInput.Files.WITHOUT_WAL : RecoveryInput.Files.NONE,
+                member.logDigest(),
+                member.storedMembers());
         var self = new RecoveryInput.Self(
                 settings.get(Setting.NAME),
                 settings.get(Setting.INITIAL_ADVERTISE_PEER_URLS),
@@ -185,9 +231,10 @@ final class RecoveryDriver {
                 settings.get(Setting.MAX_LEARNERS),
                 corruption,
                 data);
-        var progress =
-                new RecoveryInput.Progress(phase, context.nanos(), salt, hashes.agreeing(), selfRestore.backup());
-        return new RecoveryInput(self, progress, initialMembers, poller.calls(), peers, context.now(), poller.waited());
+        var progress = new RecoveryInput.Progress(
+                phase, context.nanos(), salt, nonce, hashes.agreeing(), selfRestore.backup());
+        return new RecoveryInput(
+                self, progress, initialMembers, poller.calls(), peers, logs, context.now(), poller.waited());
     }
 
     private CompletionStage<?> take(RecoveryStep step) {
@@ -196,7 +243,13 @@ final class RecoveryDriver {
             context.state().note(state -> state.bootstrapping(salt));
         }
         phase = phase.after(step, context.nanos());
-        if (step instanceof RecoveryStep.Wait wait) {
+        request = Optional.empty();
+        if (step instanceof RecoveryStep.RequestApproval approval) {
+            request = Optional.of(new RepairReport.Request(
+                    approval.token(), context.settings().get(Setting.NAME), member.summary()));
+            hashes.expireSoon();
+            waitFor(approval.state(), approval.reason());
+        } else if (step instanceof RecoveryStep.Wait wait) {
             hashes.expireSoon();
             waitFor(wait.state(), wait.reason());
         } else if (step instanceof RecoveryStep.Refuse refuse) {
@@ -257,16 +310,18 @@ final class RecoveryDriver {
         if (step instanceof RecoveryStep.Replay) {
             return rebuilt("the WAL", member.quarantine(Corruption.Part.STORE, false));
         }
-        if (member.corruption().isPresent()) {
-            // Without a cluster ID, nothing shows that the cluster has what these files have.
-            boolean doubtful = member.clusterId() == 0 && context.state().get().clusterId() == 0;
-            record(
-                    "quarantine",
-                    "quarantined the data of this member in " + member.quarantine(Corruption.Part.LOG, doubtful));
+        if (step instanceof RecoveryStep.SetFinding set) {
+            member.setFinding(set.finding());
+            if (set.finding() == null) {
+                record("resume", "starting again, because the logs of all voters belong to one history");
+            }
+            recovered.complete(new RecoveryOutcome.Restart());
+            return recovered;
         }
         if (step instanceof RecoveryStep.Leave leave) {
             long clusterId = leave.healthyQuorum().clusterId();
-            context.state().update(state -> state.replacing(clusterId, leave.mark()));
+            quarantine(
+                    clusterId, state -> state.replacing(clusterId, leave.old().id(), leave.mark()));
             journal.accept(
                     "remove-old-id",
                     "removing member " + Long.toHexString(leave.old().id()) + ", which has lost its Raft state");
@@ -275,7 +330,7 @@ final class RecoveryDriver {
         }
         if (step instanceof RecoveryStep.Add add) {
             long clusterId = add.healthyQuorum().clusterId();
-            context.state().update(state -> state.replacing(clusterId, add.mark()));
+            quarantine(clusterId, state -> state.replacing(clusterId, state.memberId(), add.mark()));
             journal.accept("add-learner", "adding a learner at " + String.join(",", add.urls()));
             // If an earlier attempt succeeds after all, this one is rejected for its URLs.
             var learner =
@@ -284,8 +339,23 @@ final class RecoveryDriver {
         }
         var announce = (RecoveryStep.Announce) step;
         long clusterId = announce.healthyQuorum().clusterId();
-        context.state().update(state -> state.joining(clusterId));
+        quarantine(clusterId, state -> state.joining(clusterId));
         return member.proposeStart(through(announce.healthyQuorum()), clusterId, announce.id());
+    }
+
+    /** The state comes first: after a crash, an empty directory without it would need another approval. */
+    private void quarantine(long clusterId, UnaryOperator<RepairState> change) throws IOException {
+        var found = member.corruption();
+        // Only the corrupt WAL of a known member of this cluster is no reason for a warning.
+        boolean doubtful = found.filter(Corruption::intact).isPresent()
+                || member.clusterId() != 0
+                || context.state().get().clusterId() != clusterId;
+        context.state().update(change);
+        if (found.isPresent()) {
+            record(
+                    "quarantine",
+                    "quarantined the data of this member in " + member.quarantine(Corruption.Part.LOG, doubtful));
+        }
     }
 
     /** If this member could not save a snapshot, it knows the cause better than the sender. */
@@ -328,7 +398,7 @@ final class RecoveryDriver {
         // A member that waits for another reason must report that reason, and not an earlier error.
         var error =
                 state == State.REPAIRING || attempts.isBackingOff(context.nanos()) ? attempts.persistentError() : "";
-        status = new Status(state, detail + " (" + cause + ")", isBlank(), announced, error);
+        status = new Status(state, detail + " (" + cause + ")", isBlank(), announced, error, request);
     }
 
     /** Returns whether this member allows bootstrapping an empty cluster. */
@@ -346,6 +416,7 @@ final class RecoveryDriver {
             // The initial members of a new cluster are started one after another.
             boolean normal = (state == State.EMPTY || state == State.BOOTSTRAP)
                     && isBlank()
+                    && request.isEmpty()
                     && poller.waited().compareTo(FIRST_START) < 0;
             (state == State.BACKOFF || state == State.BLOCKED ? LOG.atError() : normal ? LOG.atInfo() : LOG.atWarn())
                     .addKeyValue("reason", reason)

@@ -22,6 +22,7 @@ import org.kvorum.api.member.Replacement;
  *
  * <ol>
  *   <li>The member must show that it belongs to the cluster: {@link IdentityPolicy}.
+ *   <li>Intact data and a missing WAL need an operator: {@link IdentityPolicy#needsApproval}.
  *   <li>Nothing is changed unless a quorum of the voters, without this one, is healthy and has the same hash.
  *   <li>A member touches an id only if that quorum is connecting to this process under that id.
  *   <li>A member without its log takes only an id that has never started, and records its start first.
@@ -73,13 +74,18 @@ final class RecoveryPolicy {
                 return bootstrap.get();
             }
         }
+        if (IdentityPolicy.isExpectedAgain(facts)) {
+            return new RecoveryStep.Start(new RecoveryOutcome.Restart());
+        }
         var conflict = IdentityPolicy.conflict(facts);
         if (conflict.isPresent()) {
             return blocked(conflict.get());
         }
         long dataCluster = facts.self().data().clusterId();
+        boolean anyCluster =
+                !facts.clusterIds().contains(dataCluster) || facts.self().is(Corruption.Part.IDENTITY);
         var statusSource = facts.peers().stream()
-                .filter(peer -> !peer.members().isEmpty() && (dataCluster == 0 || dataCluster == peer.clusterId()))
+                .filter(peer -> !peer.members().isEmpty() && (anyCluster || dataCluster == peer.clusterId()))
                 .max(Comparator.comparing(PeerObservation::current));
         if (statusSource.isPresent()) {
             return new RecoveryPolicy(facts, statusSource.get()).decide();
@@ -107,7 +113,7 @@ final class RecoveryPolicy {
             return blocked(objection.get());
         }
         var state = self.data().state();
-        boolean isOwnId = self.data().memberId() == listed.id();
+        boolean isOwnId = self.data().clusterId() == clusterId && self.data().memberId() == listed.id();
         if (isOwnId && isRemoved()) {
             return source.current()
                     ? blocked(
@@ -132,23 +138,53 @@ final class RecoveryPolicy {
         if (facts.progress().phase().equals(new Phase.Announced(listed.id())) && PeerObservation.hasStarted(listed)) {
             return new RecoveryStep.Start(new RecoveryOutcome.Join(listed.id(), clusterId, members));
         }
-        if (isOwnId || PeerObservation.hasStarted(listed)) {
-            return obstacle(listed, backoffOf(listed), true).orElseGet(() -> leave(listed));
-        }
-        if (isNeededForQuorum(listed)) {
+        boolean used = isOwnId || PeerObservation.hasStarted(listed);
+        if (!used && isNeededForQuorum(listed)) {
             return new RecoveryStep.Start(new RecoveryOutcome.Join(listed.id(), clusterId, members));
         }
-        if (mayHaveAnOpenVote(listed)) {
-            return obstacle(listed, RepairBackoff.NONE, true).orElseGet(() -> leave(listed));
+        if (used || mayHaveAnOpenVote(listed)) {
+            var backoff = used && !isApproved(listed) ? backoffOf(listed) : RepairBackoff.NONE;
+            return withoutApproval(listed, true)
+                    .or(() -> obstacle(listed, backoff, true))
+                    .orElseGet(() -> leave(listed));
         }
-        return withoutQuorum()
+        return withoutApproval(listed, false)
+                .or(this::withoutQuorum)
                 .or(() -> notCalled(listed))
                 .orElseGet(() -> new RecoveryStep.Announce(healthyQuorum, listed.id()));
     }
 
     private boolean isRemoved() {
-        var corruption = self.corruption();
-        return corruption != null && corruption.part() == Corruption.Part.MEMBERSHIP;
+        return self.is(Corruption.Part.MEMBERSHIP);
+    }
+
+    /** Every step that quarantines a WAL or changes the membership passes this check. */
+    private Optional<RecoveryStep> withoutApproval(@Nullable MemberInfo expected, boolean removes) {
+        boolean empty = self.data().files() == RecoveryInput.Files.NONE;
+        var command = facts.views(clusterId).findAny().isPresent()
+                ? "run 'kvorumctl repair approve " + self.name() + "'"
+                : "move its data directory elsewhere, and run 'member remove' and 'member add'";
+        return IdentityPolicy.needsApproval(facts, source, expected, removes)
+                .filter(reason -> !isApproved(expected))
+                .map(reason -> reason + "; nothing was changed. Check the volumes of all members")
+                .map(reason -> withoutQuorum()
+                        .map(step -> empty ? step : blocked(reason + "; " + ((RecoveryStep.Wait) step).reason()))
+                        .orElse(new RecoveryStep.RequestApproval(
+                                self.corruption() == null ? State.EMPTY : State.BLOCKED,
+                                reason + ". To replace this member, " + command,
+                                token(expected))));
+    }
+
+    /** The member fetches the approval, because anyone may send requests to a peer port. */
+    private boolean isApproved(@Nullable MemberInfo expected) {
+        return members.stream()
+                .filter(this::isHealthy)
+                .flatMap(member -> reportOf(member).stream())
+                .anyMatch(report -> report.cluster().approved().contains(token(expected)));
+    }
+
+    private long token(@Nullable MemberInfo expected) {
+        return facts.progress().nonce() ^ clusterId ^ (expected == null ? 0 : expected.id());
     }
 
     private RecoveryStep leave(MemberInfo old) {
@@ -179,10 +215,6 @@ final class RecoveryPolicy {
      * belong to this cluster.
      */
     private RecoveryStep join() {
-        var forced = IdentityPolicy.forcedOut(facts, source);
-        if (forced.isPresent()) {
-            return blocked(forced.get());
-        }
         var pendingReplacement = pendingReplacements()
                 .filter(gone -> !Collections.disjoint(gone.peerUrls(), self.urls()))
                 .findFirst();
@@ -192,15 +224,20 @@ final class RecoveryPolicy {
                 .map(this::successorOf)
                 .or(() -> Optional.ofNullable(state.replacementPending() ? state.replacement() : null));
         if (mark.isEmpty() && !self.wanted()) {
-            return isRemoved() && source.current()
-                    ? new RecoveryStep.Start(new RecoveryOutcome.Removed())
-                    : withoutQuorum()
-                            .orElseGet(() -> blocked("the cluster has no member at " + String.join(",", self.urls())
-                                    + "; to add one, run 'member add' or list it in --members-file"));
+            if (isRemoved() && source.current() && !IdentityPolicy.isForcedOut(facts, source)) {
+                return new RecoveryStep.Start(new RecoveryOutcome.Removed());
+            }
+            var unlisted = "the cluster has no member at " + String.join(",", self.urls())
+                    + "; to add one, run 'member add' or list it in --members-file";
+            return IdentityPolicy.needsApproval(facts, source, null, false)
+                    .map(reason -> blocked(reason + "; " + unlisted))
+                    .or(this::withoutQuorum)
+                    .orElseGet(() -> blocked(unlisted));
         }
         var urls = pendingReplacement.map(MemberInfo::peerUrls).orElse(self.urls());
         return IdentityPolicy.objection(facts, source, pendingReplacement.orElse(null))
                 .map(RecoveryPolicy::blocked)
+                .or(() -> withoutApproval(pendingReplacement.orElse(null), false))
                 .or(() -> obstacle(null, RepairBackoff.NONE, true))
                 .orElseGet(() -> new RecoveryStep.Add(
                         healthyQuorum,
@@ -414,6 +451,8 @@ final class RecoveryPolicy {
     }
 
     private static RecoveryStep waitFor(RecoveryInput facts, String reason) {
-        return new RecoveryStep.Wait(facts.self().corruption() == null ? State.EMPTY : State.CORRUPT, reason);
+        return facts.self().hasUnfitWal()
+                ? blocked(reason)
+                : new RecoveryStep.Wait(facts.self().corruption() == null ? State.EMPTY : State.CORRUPT, reason);
     }
 }

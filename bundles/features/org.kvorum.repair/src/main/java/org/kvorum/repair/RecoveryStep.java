@@ -2,8 +2,10 @@
 package org.kvorum.repair;
 
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 import org.kvorum.api.cluster.InitialCluster;
 import org.kvorum.api.extension.RecoveryOutcome;
+import org.kvorum.api.member.Corruption;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.RepairReport.State;
 import org.kvorum.api.member.Replacement;
@@ -12,6 +14,9 @@ import org.kvorum.api.member.Replacement;
 sealed interface RecoveryStep {
     /** Nothing, for this reason. */
     record Wait(State state, String reason) implements RecoveryStep {}
+
+    /** Nothing, until an operator approves the request with this token. */
+    record RequestApproval(State state, String reason, long token) implements RecoveryStep {}
 
     /** Aborts the start, because no repair will ever be possible. */
     record Refuse(String reason) implements RecoveryStep {}
@@ -45,6 +50,14 @@ sealed interface RecoveryStep {
                 return "adding a learner";
             }
             return this instanceof Announce ? "joining the cluster" : "rebuilding the database";
+        }
+    }
+
+    /** Replaces the durable finding, or deletes it, and reads the data directory again. */
+    record SetFinding(@Nullable Corruption finding) implements Change {
+        @Override
+        public String task() {
+            return "updating the file 'finding'";
         }
     }
 

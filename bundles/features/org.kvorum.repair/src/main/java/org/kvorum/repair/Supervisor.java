@@ -4,6 +4,7 @@ package org.kvorum.repair;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -12,17 +13,22 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.extension.SupervisedMember;
 import org.kvorum.api.member.Inspection;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MaintenanceStatus;
+import org.kvorum.api.member.MemberCluster;
 import org.kvorum.api.member.MemberFault;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberStatus;
+import org.kvorum.api.member.RepairApproval;
 import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.member.RepairReport.State;
+import org.kvorum.api.member.RequestException;
 import org.kvorum.api.member.StepProgress;
 import org.kvorum.api.telemetry.Metrics;
 import org.slf4j.Logger;
@@ -45,6 +51,7 @@ final class Supervisor {
     private final Supplier<StepProgress> progress;
     private final BooleanSupplier confirmed;
     private final long token;
+    private final MembersFile membersFile;
     private final Metrics.Gauge states;
 
     // These fields belong to the loop.
@@ -52,6 +59,7 @@ final class Supervisor {
     private final Set<Long> asked = new HashSet<>();
 
     private volatile Map<Long, RepairReport> reports = Map.of();
+    private final Set<Long> approved = ConcurrentHashMap.newKeySet();
     private volatile List<String> quarantined = List.of();
 
     Supervisor(
@@ -61,7 +69,9 @@ final class Supervisor {
             Supplier<MaintenanceStatus> maintenance,
             Supplier<StepProgress> progress,
             BooleanSupplier confirmed,
-            long token) {
+            long token,
+            MembersFile membersFile) {
+        this.membersFile = membersFile;
         this.token = token;
         this.progress = progress;
         this.confirmed = confirmed;
@@ -111,6 +121,29 @@ final class Supervisor {
         return member.cluster().members();
     }
 
+    /** See {@link MemberCluster#approveRepair}. Any thread. */
+    CompletableFuture<?> approve(RepairApproval approval) {
+        return member.linearizableRead()
+                .thenRunAsync(
+                        () -> {
+                            var request = reports.values().stream()
+                                    .flatMap(report -> report.request().stream())
+                                    .filter(each -> each.token() == approval.token())
+                                    .filter(each -> approval.term() == member.term()
+                                            && approval.revision()
+                                                    <= member.status().revision())
+                                    .findFirst()
+                                    .orElseThrow(() -> new RequestException(ErrorCode.STALE_APPROVAL));
+                            if (approved.add(request.token())) {
+                                context.journal()
+                                        .record(
+                                                "approve",
+                                                "an operator has approved the replacement of " + request.name());
+                            }
+                        },
+                        supervised.loop());
+    }
+
     /** Returns the report of this member. Any thread. */
     CompletableFuture<RepairReport> report() {
         var status = member.status();
@@ -146,9 +179,11 @@ final class Supervisor {
                         token,
                         membership.pendingReplacements(),
                         membership.replacements(),
-                        membership.forcedOut()),
+                        membership.forcedOut(),
+                        approved),
                 maintenance.get(),
-                state == State.REPAIRING ? progress.get() : StepProgress.NONE);
+                state == State.REPAIRING ? progress.get() : StepProgress.NONE,
+                Optional.empty());
     }
 
     private void round() {
@@ -169,7 +204,12 @@ final class Supervisor {
         // No other peer connects to the address of a pending replacement. The member there may know no peer, and would
         // bootstrap a cluster.
         var all = new TreeMap<>(known);
-        for (var pending : supervised.membership().pendingReplacements()) {
+        var absent = new ArrayList<>(supervised.membership().pendingReplacements());
+        // A member of the file that has old data needs an approval to join.
+        absent.addAll(membersFile.read().stream()
+                .filter(each -> !MembersFile.has(members, each.peerUrls()) && !MembersFile.has(absent, each.peerUrls()))
+                .toList());
+        for (var pending : absent) {
             ask(pending);
             Optional.ofNullable(others.get(pending.id())).ifPresent(report -> all.put(pending.id(), report));
         }

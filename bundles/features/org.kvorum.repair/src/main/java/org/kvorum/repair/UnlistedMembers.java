@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.extension.SupervisedMember;
@@ -15,7 +16,10 @@ import org.kvorum.concurrent.Futures;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Removes the members that {@code --members-file} no longer names, after they have stopped. One at a time. */
+/**
+ * Removes the members that {@code --members-file} once named and no longer names, after they have stopped. One at a
+ * time.
+ */
 final class UnlistedMembers implements MaintenanceTask {
     private static final Logger LOG = LoggerFactory.getLogger(UnlistedMembers.class);
     private static final Duration SILENCE = Duration.ofSeconds(10);
@@ -36,7 +40,15 @@ final class UnlistedMembers implements MaintenanceTask {
 
     @Override
     public void round(ClusterSample now) {
+        var listed = file.read();
+        var managed = now.members().stream()
+                .filter(each -> MembersFile.has(listed, each.peerUrls())
+                        || context.state().get().listed().contains(each.id()))
+                .map(MemberInfo::id)
+                .collect(Collectors.toSet());
+        context.state().note(state -> state.listing(managed));
         var silent = now.members().stream()
+                .filter(each -> managed.contains(each.id()))
                 .filter(each ->
                         !now.connected().contains(each.id()) && !now.reports().containsKey(each.id()))
                 .toList();
@@ -45,7 +57,6 @@ final class UnlistedMembers implements MaintenanceTask {
         if (removing || silent.isEmpty() || !isInCharge(now)) {
             return;
         }
-        var listed = file.read();
         silent.stream()
                 .filter(each -> file.namesThisMember(listed) && !MembersFile.has(listed, each.peerUrls()))
                 .filter(each -> SILENCE.toNanos() < now.nanos() - silentSince.getOrDefault(each.id(), now.nanos()))
@@ -75,8 +86,7 @@ final class UnlistedMembers implements MaintenanceTask {
                                 context.journal()
                                         .record(
                                                 "remove-unlisted",
-                                                "removed " + name
-                                                        + ", which has stopped and is not listed in --members-file");
+                                                "removed " + name + ", which --members-file no longer lists");
                             } else {
                                 silentSince.remove(gone.id());
                                 LOG.atWarn()

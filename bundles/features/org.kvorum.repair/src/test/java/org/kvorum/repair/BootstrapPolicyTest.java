@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,6 +17,7 @@ import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.member.RepairReport.State;
 import org.kvorum.api.member.StepProgress;
+import org.kvorum.api.transport.LogDigest;
 import org.kvorum.api.transport.PeerClient;
 
 /**
@@ -60,16 +62,25 @@ final class BootstrapPolicyTest {
                 new RecoveryInput.Self(
                         own.name(),
                         own.peerUrls(),
-                        new Flags(INITIAL_MEMBERS, 1, false, false, false),
+                        new Flags(INITIAL_MEMBERS, 1, false, false, false, true),
                         true,
                         List.of(),
                         1,
                         null,
-                        new RecoveryInput.Data(0, 0, false, Long.MAX_VALUE, RepairState.NONE)),
-                new RecoveryInput.Progress(new Phase.Waiting(), 0, 1, null, backup),
+                        new RecoveryInput.Data(
+                                0,
+                                0,
+                                false,
+                                Long.MAX_VALUE,
+                                RepairState.NONE,
+                                RecoveryInput.Files.NONE,
+                                LogDigest.NONE,
+                                List.of())),
+                new RecoveryInput.Progress(new Phase.Waiting(), 0, 1, 9, null, backup),
                 INITIAL_MEMBERS,
                 List.of(),
                 peers,
+                Map.of(),
                 Instant.EPOCH,
                 Duration.ZERO));
 
@@ -90,7 +101,8 @@ final class BootstrapPolicyTest {
                 false,
                 RepairReport.Cluster.of(77),
                 MaintenanceStatus.NONE,
-                StepProgress.NONE);
+                StepProgress.NONE,
+                Optional.empty());
         return switch (kind) {
             case "blank" -> idle(urls, State.EMPTY, true);
             case "expecting" -> idle(urls, State.EMPTY, false);
@@ -109,7 +121,8 @@ final class BootstrapPolicyTest {
                                 false,
                                 RepairReport.Cluster.of(99),
                                 MaintenanceStatus.NONE,
-                                StepProgress.NONE),
+                                StepProgress.NONE,
+                                Optional.empty()),
                         null,
                         false));
             case "corrupt" -> idle(urls, State.CORRUPT, false);

@@ -6,6 +6,7 @@ import java.util.EnumSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.kvorum.api.member.MaintenanceStatus;
 import org.kvorum.api.member.MaintenanceStatus.Defragmentation;
@@ -75,7 +76,8 @@ final class MaintenanceRows {
                 false,
                 RepairReport.Cluster.NONE,
                 maintenance,
-                StepProgress.NONE);
+                StepProgress.NONE,
+                Optional.empty());
     }
 
     private static <E extends Enum<E>> E named(E usual, Set<String> words) {

@@ -10,6 +10,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Supplier;
@@ -25,6 +26,7 @@ import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.member.RepairReport.State;
 import org.kvorum.api.member.Replacement;
 import org.kvorum.api.member.StepProgress;
+import org.kvorum.api.transport.LogDigest;
 import org.kvorum.api.transport.PeerCall;
 import org.kvorum.api.transport.PeerClient;
 
@@ -50,8 +52,10 @@ final class RecoveryPolicyTest {
     private @Nullable Set<Long> agreeing = Set.of(1L, 2L);
     private final Map<Long, Replacement> replacements = new HashMap<>();
     private final Set<Long> forcedOut = new HashSet<>();
+    private final Set<Long> approved = new HashSet<>();
+    private RecoveryInput.Files files = RecoveryInput.Files.WITH_WAL;
     private String name = "m3";
-    private Flags flags = new Flags(INITIAL, TOKEN, false, false, true);
+    private Flags flags = new Flags(INITIAL, TOKEN, false, false, true, true);
     private long dataCluster = CLUSTER;
     private long dataMember = 3;
     private long freeBytes = Long.MAX_VALUE;
@@ -183,7 +187,8 @@ final class RecoveryPolicyTest {
                 false,
                 RepairReport.Cluster.NONE,
                 MaintenanceStatus.NONE,
-                StepProgress.NONE);
+                StepProgress.NONE,
+                Optional.empty());
         peers.put(5, () -> new PeerObservation(urls(5), voting, null, false));
         assertThat(decide()).as("a member without a store may be a candidate").isInstanceOf(RecoveryStep.Leave.class);
 
@@ -227,7 +232,8 @@ final class RecoveryPolicyTest {
                 false,
                 RepairReport.Cluster.of(CLUSTER),
                 MaintenanceStatus.NONE,
-                StepProgress.NONE);
+                StepProgress.NONE,
+                Optional.empty());
         peers.put(2, () -> new PeerObservation(urls(2), blank, list(), false));
         assertThat(decide()).isEqualTo(new RecoveryStep.Convince(5, CLUSTER));
     }
@@ -239,12 +245,12 @@ final class RecoveryPolicyTest {
 
         name = "m3";
         var alone = new InitialCluster(OTHER_CLUSTER, List.of(voter(3)));
-        flags = new Flags(alone, TOKEN, false, false, true);
+        flags = new Flags(alone, TOKEN, false, false, true, true);
         assertBlocked("do not match cluster 4d");
 
         var otherToken =
                 new InitialCluster(OTHER_CLUSTER, List.of(new MemberInfo(11, "m1", urls(1), List.of(), false)));
-        flags = new Flags(otherToken, TOKEN + 1, false, true, true);
+        flags = new Flags(otherToken, TOKEN + 1, false, true, true, true);
         assertBlocked("do not match cluster 4d");
 
         members.remove(2);
@@ -255,10 +261,10 @@ final class RecoveryPolicyTest {
     @Test
     void flagsOfAClusterThatHasGrownNeedItsTokenOrComeFromMemberAdd() {
         var grown = new InitialCluster(OTHER_CLUSTER, List.of(new MemberInfo(11, "m1", urls(1), List.of(), false)));
-        flags = new Flags(grown, TOKEN, false, false, true);
+        flags = new Flags(grown, TOKEN, false, false, true, true);
         assertThat(decide()).isInstanceOf(RecoveryStep.Leave.class);
 
-        flags = new Flags(grown, TOKEN + 1, false, true, false);
+        flags = new Flags(grown, TOKEN + 1, false, true, false, true);
         assertThat(decide()).isInstanceOf(RecoveryStep.Leave.class);
     }
 
@@ -266,15 +272,15 @@ final class RecoveryPolicyTest {
     void dataOfAnotherClusterOrMemberIsKept() {
         corruption = STORE;
         dataCluster = CLUSTER + 1;
-        assertBlocked("belongs to cluster 4e, but the other members belong to 4d");
+        assertNeedsApproval("belongs to cluster 4e, but the other members belong to 4d");
 
         dataCluster = CLUSTER;
         dataMember = 1;
-        assertBlocked("belongs to member m1");
+        assertNeedsApproval("belongs to member m1");
 
         dataMember = 3;
         corruption = new Corruption(Corruption.Part.HISTORY, "diverged");
-        assertBlocked("may hold the only copy");
+        assertNeedsApproval("may hold the only copy");
     }
 
     @Test
@@ -292,16 +298,19 @@ final class RecoveryPolicyTest {
         assertBlocked("others still list it");
 
         dataMember = 33;
+        approved.add(assertNeedsApproval("which the cluster does not list"));
         assertThat(decide()).isInstanceOf(RecoveryStep.Leave.class);
 
         members.remove(2);
         assertThat(decide()).isEqualTo(new RecoveryStep.Start(new RecoveryOutcome.Removed()));
 
         wanted = true;
+        approved.add(assertNeedsApproval("which the cluster does not list"));
         assertThat(decide()).isInstanceOf(RecoveryStep.Add.class);
+        approved.clear();
 
         forcedOut.add(33L);
-        assertBlocked("was recreated with --force-new-cluster");
+        assertNeedsApproval("was recreated with --force-new-cluster");
     }
 
     @Test
@@ -316,7 +325,7 @@ final class RecoveryPolicyTest {
     void replacementContinuesBesideEtcdAfterARestart() {
         members.remove(2);
         peers.replaceAll((number, peer) -> () -> new PeerObservation(urls(number), null, list(), true));
-        state = state.replacing(CLUSTER, new Replacement(true, 1, NOW));
+        state = state.replacing(CLUSTER, 3, new Replacement(true, 1, NOW));
         assertThat(addedMark()).isEqualTo(new Replacement(true, 1, NOW));
     }
 
@@ -332,6 +341,36 @@ final class RecoveryPolicyTest {
                 .isTrue();
         assertThat(streak.holdsBack(NOW.minusSeconds(3600), Duration.ofSeconds(60)))
                 .isFalse();
+    }
+
+    /** Tries every finding, owner and member list. */
+    @Test
+    void onlyTheCorruptWalOfTheExpectedMemberIsQuarantinedWithoutAnApproval() {
+        flags = new Flags(INITIAL, TOKEN, false, false, true, false);
+        wanted = true;
+        for (var listed : List.of(voter(3), new MemberInfo(3, "", urls(3), List.of(), true), voter(4))) {
+            members.set(2, listed);
+            for (var part : Corruption.Part.values()) {
+                for (int bits = 0; bits < 16; bits++) {
+                    corruption = (bits & 1) == 0 ? new Corruption(part, "") : new Corruption(part, "", true);
+                    dataCluster = CLUSTER + (bits & 2);
+                    dataMember = 3 + (bits & 4);
+                    files = (bits & 8) == 0 ? RecoveryInput.Files.WITH_WAL : RecoveryInput.Files.WITHOUT_WAL;
+                    boolean automatic = listed.id() == 3
+                            && (part == Corruption.Part.STORE ? bits <= 1 : part == Corruption.Part.LOG && bits == 0);
+                    assertThat(decide() instanceof RecoveryStep.Change)
+                            .as("%s, %s, %s", listed, part, bits)
+                            .isEqualTo(automatic);
+                }
+            }
+        }
+    }
+
+    private long assertNeedsApproval(String reason) {
+        var request = (RecoveryStep.RequestApproval) decide();
+        assertThat(request.state()).isEqualTo(State.BLOCKED);
+        assertThat(request.reason()).contains(reason);
+        return request.token();
     }
 
     private void assertBlocked(String reason) {
@@ -367,11 +406,15 @@ final class RecoveryPolicyTest {
                                 corruption == null ? 0 : dataMember,
                                 STORE.equals(corruption),
                                 freeBytes,
-                                state)),
-                new RecoveryInput.Progress(phase, 0, 1, agreeing, RecoveryInput.Backup.NONE),
+                                state,
+                                corruption == null ? RecoveryInput.Files.NONE : files,
+                                LogDigest.NONE,
+                                List.of())),
+                new RecoveryInput.Progress(phase, 0, 1, 9, agreeing, RecoveryInput.Backup.NONE),
                 flags.initial(),
                 calls,
                 peers.values().stream().map(Supplier::get).toList(),
+                Map.of(),
                 now,
                 Duration.ZERO));
     }
@@ -394,9 +437,10 @@ final class RecoveryPolicyTest {
                 new RepairReport.Data(100, 50, true, 4096),
                 id == 2,
                 confirmed,
-                new RepairReport.Cluster(CLUSTER, TOKEN, pendingReplacements, replacements, forcedOut),
+                new RepairReport.Cluster(CLUSTER, TOKEN, pendingReplacements, replacements, forcedOut, approved),
                 MaintenanceStatus.NONE,
-                StepProgress.NONE);
+                StepProgress.NONE,
+                Optional.empty());
     }
 
     private PeerClient.MemberList list() {

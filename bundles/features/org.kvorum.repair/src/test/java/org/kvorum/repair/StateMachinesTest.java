@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -80,7 +81,8 @@ final class StateMachinesTest {
     void stateSurvivesItsText() {
         var state = RepairState.NONE.running(-1, -2).rebuilt(Instant.ofEpochSecond(9));
 
-        for (var each : List.of(state.bootstrapping(-3), state.replacing(-1, MARK))) {
+        for (var each :
+                List.of(state.bootstrapping(-3), state.replacing(-1, -2, MARK), state.listing(Set.of(-4L, 5L)))) {
             assertThat(RepairState.parse(each.text())).isEqualTo(each);
         }
     }
@@ -88,7 +90,7 @@ final class StateMachinesTest {
     @Test
     void markBelongsOnlyToTheIdThatTheRepairHasAdded() {
         var replaced =
-                RepairState.NONE.running(1, 2).replacing(1, MARK).joining(1).running(1, 3);
+                RepairState.NONE.running(1, 2).replacing(1, 2, MARK).joining(1).running(1, 3);
 
         assertThat(replaced.running(1, 3).replacement()).isEqualTo(MARK);
         assertThat(replaced.replacementPending()).isFalse();

@@ -105,6 +105,9 @@ final class Validation {
         require(
                 !settings.get(Setting.DISCOVERY_FALLBACK).equals("proxy"),
                 "v2 proxy is deprecated: --discovery-fallback must be \"exit\"");
+        require(
+                !settings.get(Setting.REPLACE_IF_EMPTY) || settings.get(Setting.AUTO_REPAIR),
+                "--replace-if-empty requires --auto-repair");
         if (settings.get(Setting.RESTORE_IF_EMPTY)) {
             require(!settings.get(Setting.BACKUP_TO).isEmpty(), "--restore-if-empty requires --backup-to");
             require(

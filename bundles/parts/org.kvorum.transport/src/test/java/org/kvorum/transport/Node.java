@@ -23,6 +23,7 @@ import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberStatus;
 import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.telemetry.Metrics;
+import org.kvorum.api.transport.LogDigest;
 import org.kvorum.api.transport.PeerHandler;
 import org.kvorum.api.transport.PeerLeaseResponse;
 import org.kvorum.api.transport.PeerQuery;
@@ -266,6 +267,11 @@ final class Node implements PeerHandler, PeerService, AutoCloseable {
                     case 99 -> new KvHash.FutureRevision();
                     default -> new KvHash.Value(-2, 5, revision, 17);
                 });
+    }
+
+    @Override
+    public CompletionStage<LogDigest> logDigest() {
+        return CompletableFuture.completedFuture(LogDigest.NONE);
     }
 
     @Override

@@ -282,7 +282,12 @@ final class MemberAssembly {
                         runtime),
                 new LeaseRequests(dispatcher, leases, machine.lessor(), state.permissions),
                 new ClusterRequests(
-                        dispatcher, data.membership(), cluster.reconfiguration, cluster.promotion, questions),
+                        dispatcher,
+                        data.membership(),
+                        cluster.reconfiguration,
+                        cluster.promotion,
+                        questions,
+                        extensions),
                 new MaintenanceRequests(
                         dispatcher,
                         runtime,

@@ -96,7 +96,8 @@ public final class MemberStart implements StartedMember {
         try {
             // An invalid value must not be found only after a discovery or a repair.
             var unused = new ServerSettings(config).maxClusterVersion();
-            if (recovery != null && known != null) {
+            // A WAL that was missing may be back.
+            if (recovery != null && known != null && !(known.part() == Corruption.Part.LOG && known.intact())) {
                 recover(recovery, known);
             } else if (recovery != null) {
 
@@ -141,7 +142,10 @@ public final class MemberStart implements StartedMember {
 
     private void rejectIfFindingExists() {
         finding().ifPresent(found -> {
-            throw new StartException(found.part(), found.finding(), "start with --auto-repair, or replace this member");
+            throw new StartException(
+                    found.part(),
+                    found.finding(),
+                    "start with --auto-repair, and see \"When a member needs an operator\" in docs/operate/self-repair.md");
         });
     }
 

@@ -16,7 +16,6 @@ import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.RestartException;
 import org.kvorum.api.member.StepProgress;
 import org.kvorum.api.snapshot.SnapshotContent;
-import org.kvorum.api.storage.CorruptStoreException;
 import org.kvorum.api.transport.PeerClient;
 import org.kvorum.concurrent.EventLoop;
 import org.kvorum.server.cluster.Peers;
@@ -94,9 +93,9 @@ record Supervised(
 
     @Override
     public void differs(String finding) {
-        new FindingFile(runtime.environment().disk(), runtime.options())
-                .write(new Corruption(Corruption.Part.STORE, finding));
-        runtime.watchdog().corrupt(new CorruptStoreException(finding));
+        var corruption = new Corruption(Corruption.Part.STORE, finding, true);
+        new FindingFile(runtime.environment().disk(), runtime.options()).write(corruption);
+        runtime.watchdog().corrupt(new RestartException(corruption));
     }
 
     @Override

@@ -61,6 +61,7 @@ import org.osgi.service.component.runtime.ServiceComponentRuntime;
             "osgi.command.function=platform",
             "osgi.command.function=put",
             "osgi.command.function=raft",
+            "osgi.command.function=repair",
             "osgi.command.function=role",
             "osgi.command.function=sharedconfig",
             "osgi.command.function=snapshot",
@@ -190,6 +191,12 @@ public final class KvorumCommands {
     @Descriptor("doctor [--hashes] [--recover]: diagnoses the cluster and recommends actions")
     public void doctor(CommandSession session, String[] words) {
         member(session, "doctor", words);
+    }
+
+    /** Runs {@code repair approve}. */
+    @Descriptor("repair approve NAME: lets an empty or blocked member rejoin with a new ID")
+    public void repair(CommandSession session, String[] words) {
+        member(session, "repair", words);
     }
 
     /** Runs {@code downgrade validate}, {@code enable} and {@code cancel}. */

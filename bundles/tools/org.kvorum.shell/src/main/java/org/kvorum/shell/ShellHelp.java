@@ -33,6 +33,7 @@ final class ShellHelp {
 
             Cluster
               doctor [--hashes] [--recover]     Diagnose the cluster and recommend actions
+              repair approve NAME               Let an empty or blocked member rejoin
               status [--cluster]                Show leader, revision and size
               member list|add|remove|...        Show and change the members
               endpoint health|status|hashkv     Check this member, or all with --cluster

@@ -22,7 +22,9 @@ class RepairTest {
     void emptiedMemberBetweenTwoOfEtcdComesBackAsAVoter() throws Exception {
         var kinds = List.of(Kind.ETCD, Kind.KVORUM, Kind.ETCD);
         try (var cluster = MixedCluster.found(
-                directory, kinds, kind -> kind == Kind.KVORUM ? List.of("--auto-repair") : List.of())) {
+                directory,
+                kinds,
+                kind -> kind == Kind.KVORUM ? List.of("--auto-repair", "--replace-if-empty") : List.of())) {
             var etcd = cluster.first(Kind.ETCD);
             var member = cluster.first(Kind.KVORUM);
             cluster.lead(etcd);

@@ -93,6 +93,9 @@ public enum ErrorCode {
     NO_BACKUP(StatusCode.FAILED_PRECONDITION, "etcdserver: this member has no backup"),
     /** etcd has no such error. The message gives the reason and the recovery window. */
     BACKUP_UNREADABLE(StatusCode.FAILED_PRECONDITION, "etcdserver: cannot read the backup"),
+    /** etcd has no such error. */
+    STALE_APPROVAL(
+            StatusCode.FAILED_PRECONDITION, "etcdserver: the member or the cluster has changed; nothing was approved"),
     /** Only in clients: no member could be reached, so the request was not sent. */
     UNREACHABLE(StatusCode.UNAVAILABLE, "no endpoint is reachable"),
     /** Only in clients: the connection broke after the request was sent. */

@@ -3,9 +3,12 @@ package org.kvorum.api.extension;
 
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.member.BackupRange;
+import org.kvorum.api.member.MemberCluster;
 import org.kvorum.api.member.MemberKeys;
+import org.kvorum.api.member.RepairApproval;
 import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.command.RangeRequest;
@@ -58,6 +61,14 @@ public interface MemberExtension {
      */
     default CompletableFuture<RepairReport> report() {
         return CompletableFuture.failedFuture(new UnsupportedOperationException("this extension recovers no member"));
+    }
+
+    /**
+     * Serves {@link MemberCluster#approveRepair}, after the admission. Called only if the factory
+     * {@linkplain MemberExtensionFactory#recovers recovers}.
+     */
+    default CompletableFuture<?> approve(RepairApproval approval) {
+        return RequestException.failed(ErrorCode.STALE_APPROVAL);
     }
 
     /**

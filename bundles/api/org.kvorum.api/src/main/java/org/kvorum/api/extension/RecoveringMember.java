@@ -7,13 +7,16 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
+import org.jspecify.annotations.Nullable;
 import org.kvorum.api.cluster.InitialCluster;
 import org.kvorum.api.member.Corruption;
+import org.kvorum.api.member.DataSummary;
 import org.kvorum.api.member.EventLog;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.Replacement;
 import org.kvorum.api.member.StepProgress;
 import org.kvorum.api.offline.OfflineTools;
+import org.kvorum.api.transport.LogDigest;
 import org.kvorum.api.transport.PeerCall;
 import org.kvorum.api.transport.PeerClient;
 import org.kvorum.concurrent.EventLoop;
@@ -43,6 +46,25 @@ public interface RecoveringMember {
 
     /** Returns the cluster ID in the WAL; 0 if that is missing or corrupt. */
     long clusterId();
+
+    /** Returns whether the data directory has the files of a WAL, readable or not. */
+    boolean hasWal();
+
+    /** Returns the digest of the WAL when the recovery began. */
+    LogDigest logDigest();
+
+    /** Returns what the data directory contains. */
+    DataSummary summary();
+
+    /** Returns the member list in the store; empty if the store is not usable. */
+    List<MemberInfo> storedMembers();
+
+    /**
+     * Replaces the durable finding, which prevents a start on this data. The recovery must then end. Blocks.
+     *
+     * @param finding {@code null} deletes it
+     */
+    void setFinding(@Nullable Corruption finding) throws IOException;
 
     /** Returns the Raft term while the member votes without a store; otherwise 0. Any thread. */
     long term();
@@ -91,11 +113,10 @@ public interface RecoveringMember {
     Path installStore() throws IOException;
 
     /**
-     * Quarantines the store, or all data. Deletes the oldest quarantined data of which the cluster is known to have a
-     * copy. Blocks.
+     * Quarantines the store, or all data. Deletes nothing but older corrupt stores. Blocks.
      *
      * @param part {@link Corruption.Part#STORE}, or any other for all data
-     * @param doubtful whether the data may have writes that the cluster lacks; only an operator deletes it then
+     * @param doubtful whether the data may have writes that the cluster lacks; it is then reported until it is deleted
      * @return the directory
      */
     Path quarantine(Corruption.Part part, boolean doubtful) throws IOException;

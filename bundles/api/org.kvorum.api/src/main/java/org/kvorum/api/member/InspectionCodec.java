@@ -16,6 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -129,6 +130,22 @@ final class InspectionCodec {
                 .varint(21, report.progress().receivedBytes())
                 .varint(22, report.progress().totalBytes())
                 .string(23, report.progress().error());
+        cluster.approved().forEach(each -> out.varintPresent(24, each));
+        report.request().ifPresent(request -> out.message(25, body -> write(body, request)));
+    }
+
+    private static void write(WireWriter out, RepairReport.Request request) {
+        var data = request.data();
+        out.varint(1, request.token())
+                .string(2, request.name())
+                .varint(3, data.clusterId())
+                .varint(4, data.memberId())
+                .varint(5, data.lastIndex())
+                .varint(6, data.appliedIndex())
+                .varint(7, data.keys())
+                .varint(8, data.lastWrite().lastRevision())
+                .varint(9, data.lastWrite().fromMicros())
+                .varint(10, data.lastWrite().toMicros());
     }
 
     private static void write(WireWriter out, Replacement mark) {
@@ -227,16 +244,34 @@ final class InspectionCodec {
         return constant(RepairReport.State.values(), findNumber(2, report));
     }
 
-    private static RepairReport report(Bytes in) {
-        var forcedOut = new HashSet<Long>();
+    private static Set<Long> numbers(int field, Bytes in) {
+        var numbers = new HashSet<Long>();
         var fields = new WireReader(in);
         while (fields.next()) {
-            if (fields.tag() == VARINT + 16 || fields.tag() == BYTES + 16) {
-                fields.varints(forcedOut::add);
+            if (fields.tag() == VARINT + field || fields.tag() == BYTES + field) {
+                fields.varints(numbers::add);
             } else {
                 fields.skip();
             }
         }
+        return numbers;
+    }
+
+    private static RepairReport.Request request(Bytes in) {
+        var lastWrite = new RevisionTimes.Span(findNumber(8, in), findNumber(9, in), findNumber(10, in));
+        return new RepairReport.Request(
+                findNumber(1, in),
+                findText(2, in),
+                new DataSummary(
+                        findNumber(3, in),
+                        findNumber(4, in),
+                        findNumber(5, in),
+                        findNumber(6, in),
+                        findNumber(7, in),
+                        lastWrite));
+    }
+
+    private static RepairReport report(Bytes in) {
         var replacements = map(
                 15,
                 in,
@@ -260,10 +295,12 @@ final class InspectionCodec {
                         findNumber(13, in),
                         all(14, in).map(InspectionCodec::member).toList(),
                         replacements,
-                        forcedOut),
+                        numbers(16, in),
+                        numbers(24, in)),
                 new MaintenanceStatus(
                         defragmentation, findNumber(18, in) != 0, findNumber(19, in), findNumber(20, in) != 0),
-                new StepProgress(findNumber(21, in), findNumber(22, in), findText(23, in)));
+                new StepProgress(findNumber(21, in), findNumber(22, in), findText(23, in)),
+                all(25, in).findFirst().map(InspectionCodec::request));
     }
 
     private static SpaceStatus space(Bytes in) {

@@ -35,6 +35,13 @@ public interface MemberCluster {
     /** Removes a member permanently; completes with all members when this member has applied the change. */
     CompletableFuture<MemberChange> removeMember(long id, Caller caller);
 
+    /**
+     * Approves the repair of another member, which then quarantines its data and rejoins with a new ID. Needs a quorum.
+     * The approval is not durable: it ends when either member stops. Fails with {@link ErrorCode#STALE_APPROVAL} if the
+     * state is not the one that it names.
+     */
+    CompletableFuture<?> approveRepair(RepairApproval approval, Caller caller);
+
     /** Changes the peer URLs of a member; completes with all members when this member has applied the change. */
     CompletableFuture<MemberChange> updateMember(long id, List<String> peerUrls, Caller caller);
 

@@ -3,6 +3,7 @@ package org.kvorum.api.member;
 
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -18,6 +19,7 @@ import java.util.Set;
  * @param cluster what it knows about its cluster beyond the member list
  * @param maintenance its part in defragmentations, alarms and leadership transfers
  * @param progress of the current step of its repair
+ * @param request set while its repair waits for the approval of an operator
  */
 public record RepairReport(
         long memberId,
@@ -30,7 +32,8 @@ public record RepairReport(
         boolean confirmed,
         Cluster cluster,
         MaintenanceStatus maintenance,
-        StepProgress progress) {
+        StepProgress progress,
+        Optional<Request> request) {
     /** Returns the state for operators. A repair whose step keeps failing is {@code BLOCKED} also during a retry. */
     public State effectiveState() {
         return state == State.REPAIRING && !progress.error().isEmpty() ? State.BLOCKED : state;
@@ -49,8 +52,18 @@ public record RepairReport(
                 false,
                 Cluster.NONE,
                 MaintenanceStatus.NONE,
-                StepProgress.NONE);
+                StepProgress.NONE,
+                Optional.empty());
     }
+
+    /**
+     * A request for a {@link RepairApproval}.
+     *
+     * @param token changes when the member restarts, its files change, or it would replace another ID
+     * @param name the member's {@code --name}
+     * @param data what it would quarantine
+     */
+    public record Request(long token, String name, DataSummary data) {}
 
     /**
      * The applied state of a member.
@@ -72,13 +85,15 @@ public record RepairReport(
      * @param pendingReplacements the members that have left to be replaced, and whose address no member has yet
      * @param replacements by the IDs of members and pending replacements
      * @param forcedOut the IDs that {@code --force-new-cluster} has removed. Their data belongs to the earlier history
+     * @param approved the tokens of the requests that an operator has approved at this member
      */
     public record Cluster(
             long id,
             long token,
             List<MemberInfo> pendingReplacements,
             Map<Long, Replacement> replacements,
-            Set<Long> forcedOut) {
+            Set<Long> forcedOut,
+            Set<Long> approved) {
         /** The view of a member that is recovering. */
         public static final Cluster NONE = of(0);
 
@@ -86,11 +101,12 @@ public record RepairReport(
             pendingReplacements = List.copyOf(pendingReplacements);
             replacements = Map.copyOf(replacements);
             forcedOut = Set.copyOf(forcedOut);
+            approved = Set.copyOf(approved);
         }
 
         /** Returns a view that has only the cluster ID. */
         public static Cluster of(long id) {
-            return new Cluster(id, 0, List.of(), Map.of(), Set.of());
+            return new Cluster(id, 0, List.of(), Map.of(), Set.of(), Set.of());
         }
     }
 

@@ -9,15 +9,17 @@ public final class RestartException extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     private final Corruption.Part part;
+    private final boolean intact;
 
     /** Creates the exception with the reason for the repair. */
     public RestartException(Corruption corruption) {
         super(corruption.finding());
         this.part = corruption.part();
+        this.intact = corruption.intact();
     }
 
     /** Returns the reason for the repair. */
     public Corruption corruption() {
-        return new Corruption(part, String.valueOf(getMessage()));
+        return new Corruption(part, String.valueOf(getMessage()), intact);
     }
 }

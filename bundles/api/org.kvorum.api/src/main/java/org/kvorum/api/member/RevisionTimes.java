@@ -90,6 +90,13 @@ public record RevisionTimes(List<Span> spans) {
         return index < spans.size() ? Optional.of(spans.get(index)) : Optional.empty();
     }
 
+    /** Returns a span that ends with this revision; its times are 0 if the revision is newer than the table. */
+    public Span upTo(long revision) {
+        return of(revision)
+                .map(span -> new Span(revision, span.fromMicros(), span.toMicros()))
+                .orElse(new Span(revision, 0, 0));
+    }
+
     /** Returns the message {@code RevisionTimesResponse} of {@code kvorum.proto}. */
     public Bytes encode() {
         var out = new WireWriter(USUAL_SPAN_BYTES * spans.size());

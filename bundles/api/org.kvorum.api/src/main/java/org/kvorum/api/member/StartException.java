@@ -27,10 +27,10 @@ public final class StartException extends RuntimeException {
         this.corruption = null;
     }
 
-    /** Creates an exception for data that is corrupt or missing. The message is the finding, then the remedy. */
+    /** Creates an exception for files that are missing or do not fit. The message is the finding, then the remedy. */
     public StartException(Corruption.Part corrupt, String finding, String remedy) {
         super(finding + "; " + remedy);
-        this.corruption = new Corruption(corrupt, finding);
+        this.corruption = new Corruption(corrupt, finding, true);
     }
 
     /** Returns what is corrupt or missing, if this exception itself says so. */

@@ -31,6 +31,9 @@ public interface PeerClient extends AutoCloseable {
      */
     CompletionStage<Inspection> inspect(List<String> urls, Duration timeout);
 
+    /** Requests the digest of a member's log ({@code GET /kvorum/log}); {@link LogDigest#NONE} for an etcd member. */
+    CompletionStage<LogDigest> logDigest(List<String> urls, Duration timeout);
+
     /** Renews a lease ({@code POST /leases}). */
     CompletionStage<PeerLeaseResponse> renewLease(List<String> urls, long leaseId, Duration timeout);
 

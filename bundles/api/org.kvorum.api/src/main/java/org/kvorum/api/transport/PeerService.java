@@ -48,6 +48,9 @@ public interface PeerService {
     /** Returns the report of this member; empty without {@code --auto-repair}. */
     CompletionStage<Optional<RepairReport>> repairReport();
 
+    /** Returns the digest of the log in memory. */
+    CompletionStage<LogDigest> logDigest();
+
     /** Sends the database to a member that says that it needs it. Completes when the transfer is over. */
     CompletionStage<Void> sendDatabase(long to);
 

@@ -16,4 +16,7 @@ public interface RecoveringPeerHandler {
      * report.
      */
     void called(PeerCall call);
+
+    /** Returns the digest of the WAL for {@code GET /kvorum/log}. */
+    LogDigest logDigest();
 }

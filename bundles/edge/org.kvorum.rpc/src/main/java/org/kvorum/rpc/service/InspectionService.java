@@ -11,6 +11,7 @@ import org.kvorum.api.member.BackupRange;
 import org.kvorum.api.member.Inspection;
 import org.kvorum.api.member.KvorumBuild;
 import org.kvorum.api.member.KvorumMember;
+import org.kvorum.api.member.RepairApproval;
 import org.kvorum.api.member.RevisionTimes;
 import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.RpcMethod;
@@ -19,7 +20,7 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.raft.RaftStatus;
 
-/** {@code kvorum.Member}: diagnostic data and historical reads, which etcd's API does not offer. */
+/** {@code kvorum.Member}: diagnostic data, historical reads and repairs, which etcd's API does not offer. */
 public final class InspectionService extends MemberRpcService {
     private final InstantSource clock;
     private final long learnersMax;
@@ -36,7 +37,15 @@ public final class InspectionService extends MemberRpcService {
         return List.of(
                 UnaryReplies.admitted(ApiMethod.INSPECT, this::inspect),
                 UnaryReplies.passed(ApiMethod.REVISION_TIMES, this::revisionTimes),
-                UnaryReplies.passed(ApiMethod.RANGE_BACKUP, this::rangeBackup));
+                UnaryReplies.passed(ApiMethod.RANGE_BACKUP, this::rangeBackup),
+                UnaryReplies.passed(ApiMethod.APPROVE_REPAIR, this::approveRepair));
+    }
+
+    private void approveRepair(RpcContext context, Bytes message, UnaryReply reply) {
+        UnaryReplies.respond(
+                member.cluster().approveRepair(RepairApproval.decode(message), context.caller()),
+                reply,
+                done -> Bytes.EMPTY);
     }
 
     private void revisionTimes(RpcContext context, Bytes message, UnaryReply reply) {

@@ -45,6 +45,7 @@ import org.kvorum.api.member.MemberLeases;
 import org.kvorum.api.member.MemberMaintenance;
 import org.kvorum.api.member.MemberStatus;
 import org.kvorum.api.member.MemberUsers;
+import org.kvorum.api.member.RepairApproval;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.api.member.RevisionTimes;
 import org.kvorum.api.member.StorageState;
@@ -351,6 +352,11 @@ public final class FakeMember
     @Override
     public MemberKeys keys() {
         return this;
+    }
+
+    @Override
+    public CompletableFuture<?> approveRepair(RepairApproval approval, Caller caller) {
+        return RequestException.failed(ErrorCode.STALE_APPROVAL);
     }
 
     @Override

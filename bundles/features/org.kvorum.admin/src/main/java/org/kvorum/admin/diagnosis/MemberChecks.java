@@ -5,21 +5,52 @@ import static org.kvorum.admin.diagnosis.Finding.Severity.CRITICAL;
 import static org.kvorum.admin.diagnosis.Finding.Severity.WARNING;
 
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.kvorum.admin.diagnosis.Finding.Topic;
+import org.kvorum.api.member.DataSummary;
+import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.member.RepairStatus;
 
 /** Finds the members that do not work, are being repaired, or are behind. */
 final class MemberChecks {
+    /** The advice for data that differs. The number of members that have it does not show which is right. */
+    static final String COMPARE =
+            "Keep all data directories: the majority may be the one with the wrong data. Check the"
+                    + " volumes of all members, and compare their keys.";
+
     private MemberChecks() {}
 
     static List<Finding> of(ClusterObservations facts, ClusterMembers roster) {
         return Stream.of(
                         roster.withPending().flatMap(member -> condition(facts, roster, member).stream()),
+                        unlisted(roster),
                         roster.members().stream().flatMap(MemberChecks::quarantined))
                 .flatMap(findings -> findings)
                 .toList();
+    }
+
+    /** Finds the members of {@code --members-file} that cannot join because they have old data. */
+    private static Stream<Finding> unlisted(ClusterMembers roster) {
+        return roster.repairs().stream()
+                .flatMap(repairs -> repairs.reports().entrySet().stream())
+                .filter(report -> roster.withPending().noneMatch(member -> member.id() == report.getKey()))
+                .map(Map.Entry::getValue)
+                .flatMap(report -> report.request().stream().map(request -> approval(request, report.detail())))
+                .distinct();
+    }
+
+    private static Finding approval(RepairReport.Request request, String detail) {
+        var command = "'repair approve " + request.name() + "'";
+        return new Finding(
+                CRITICAL,
+                Topic.REPAIR,
+                request.name(),
+                FindingFormat.because("It waits for an operator", detail),
+                request.data().equals(DataSummary.NONE)
+                        ? "If its volume still exists, mount it. If it is lost, run " + command + "."
+                        : COMPARE + " " + command + " shows both sides before it changes anything.");
     }
 
     private static Stream<Finding> quarantined(MemberState member) {
@@ -44,6 +75,13 @@ final class MemberChecks {
     }
 
     private static Optional<Finding> condition(ClusterObservations facts, ClusterMembers roster, MemberState member) {
+        var request = roster.repairs().stream()
+                .flatMap(repairs -> Stream.ofNullable(repairs.reports().get(member.id())))
+                .flatMap(report -> report.request().stream())
+                .findFirst();
+        if (request.isPresent()) {
+            return Optional.of(approval(request.get(), member.detail()));
+        }
         return switch (member.condition()) {
             case HEALTHY -> member.observation().flatMap(seen -> lag(facts, roster, seen));
             case CONNECTED -> connected(facts, member);
@@ -72,7 +110,10 @@ final class MemberChecks {
                         isNeeded(roster, member)
                                 ? keepRunning(roster, member) + "Bring the other members back first."
                                 : roster.hasQuorum()
-                                        ? "Stop it, " + replacement(member)
+                                        ? (member.detail().matches("(?s).*(majority|CORRUPT alarm).*")
+                                                        ? COMPARE + " If its data is wrong, stop it, "
+                                                        : "Stop it, ")
+                                                + replacement(member)
                                         : "Stop it, and keep its files. Then run 'doctor' again: without it, quorum may be lost.");
             case WAITING ->
                 about(
@@ -150,7 +191,7 @@ final class MemberChecks {
 
     private static String afterLoss(ClusterMembers roster, MemberState member) {
         return roster.repairs().stream().anyMatch(RepairStatus::enabled)
-                ? "If its data is lost, start it anyway: with --auto-repair, it repairs itself."
+                ? "If its data is lost, start it anyway, and run 'repair approve " + member.name() + "'."
                 : "If its data is lost, " + replacement(member);
     }
 

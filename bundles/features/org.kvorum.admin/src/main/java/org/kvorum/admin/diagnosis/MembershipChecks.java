@@ -62,15 +62,14 @@ final class MembershipChecks {
                                     nonMember.endpoint(),
                                     "It belongs to a different cluster, " + Long.toHexString(cluster)
                                             + ", and serves different data.",
-                                    "Correct the endpoints of your clients. If it should be a"
-                                            + " member, stop it, and add it with an empty data directory.")
+                                    "Check the endpoints of your clients. " + MemberChecks.COMPARE)
                             : new Finding(
                                     CRITICAL,
                                     Topic.MEMBERSHIP,
                                     nonMember.endpoint(),
                                     "It is running as member " + Long.toHexString(nonMember.id())
                                             + ", which is not in the member list, and serves different data.",
-                                    "Stop it, and do not start it on this data again."));
+                                    "Keep clients away from it. " + MemberChecks.COMPARE));
         }
     }
 

@@ -86,7 +86,8 @@ final class QuorumChecks {
                         "",
                         "The CORRUPT alarm is active: the members' data is inconsistent, and the cluster rejects"
                                 + " requests.",
-                        "Replace the inconsistent member; 'doctor --hashes' identifies it. Then run 'alarm disarm'."));
+                        "'doctor --hashes' shows which members differ. " + MemberChecks.COMPARE
+                                + " Replace the members with the wrong data, and run 'alarm disarm'."));
     }
 
     /** A member that differs from a quorum is corrupt. This is about the differences that remain without those. */

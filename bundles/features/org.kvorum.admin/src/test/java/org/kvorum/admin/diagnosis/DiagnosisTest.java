@@ -213,7 +213,7 @@ final class DiagnosisTest {
                         three().vacated(3),
                         "DEGRADED 0; WARNING MEMBER m3",
                         "removed from the member list"),
-                row("a lost disk with the flag", three().down(3), "DEGRADED 0; WARNING MEMBER m3", "it repairs itself"),
+                row("a lost disk with the flag", three().down(3), "DEGRADED 0; WARNING MEMBER m3", "repair approve m3"),
                 row("etcd has no flag", three().all(m -> m.kvorum = false), "HEALTHY 1", ""),
                 row("alone", new Scene(1), "HEALTHY 0; NOTE MEMBERSHIP; NOTE REPAIR", "at least three voters"),
                 row(

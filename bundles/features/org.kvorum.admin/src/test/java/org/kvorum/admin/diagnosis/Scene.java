@@ -159,9 +159,10 @@ final class Scene {
                 RepairReport.Data.NONE,
                 false,
                 false,
-                new RepairReport.Cluster(0, 0, pending, replacements, Set.of()),
+                new RepairReport.Cluster(0, 0, pending, replacements, Set.of(), Set.of()),
                 MaintenanceStatus.NONE,
-                progress);
+                progress,
+                Optional.empty());
     }
 
     Scene vacated(long id) {

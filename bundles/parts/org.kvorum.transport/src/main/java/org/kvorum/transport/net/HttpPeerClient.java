@@ -25,6 +25,7 @@ import java.util.function.Supplier;
 import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.member.Inspection;
 import org.kvorum.api.member.MemberInfo;
+import org.kvorum.api.transport.LogDigest;
 import org.kvorum.api.transport.PeerClient;
 import org.kvorum.api.transport.PeerLeaseResponse;
 import org.kvorum.api.transport.PeerQuery;
@@ -43,6 +44,9 @@ import org.kvorum.text.MemberUrl;
 public final class HttpPeerClient implements PeerClient {
     /** The path of the status of a Kvorum member: {@link Inspection#forPeers}. etcd responds with 404. */
     public static final String STATUS_PATH = "/kvorum/status";
+
+    /** The path of the {@link LogDigest}. etcd responds with 404. */
+    public static final String LOG_PATH = "/kvorum/log";
 
     /** The path of the request for a database; the ID of the receiver follows, in hexadecimal. */
     public static final String DATABASE_PATH = "/kvorum/database/";
@@ -182,6 +186,17 @@ public final class HttpPeerClient implements PeerClient {
             }
             expectOk(reply);
             return Inspection.decode(reply.body());
+        });
+    }
+
+    @Override
+    public CompletionStage<LogDigest> logDigest(List<String> urls, Duration timeout) {
+        return ask(urls, timeout, () -> get(LOG_PATH), reply -> {
+            if (reply.status() == 404) {
+                return LogDigest.NONE;
+            }
+            expectOk(reply);
+            return LogDigest.decode(reply.body());
         });
     }
 

@@ -16,6 +16,7 @@ import org.kvorum.api.member.Inspection;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberStatus;
 import org.kvorum.api.member.RepairReport;
+import org.kvorum.api.transport.LogDigest;
 import org.kvorum.api.transport.PeerLeaseResponse;
 import org.kvorum.api.transport.PeerQuery;
 import org.kvorum.api.transport.PeerService;
@@ -71,6 +72,8 @@ final class PeerRequestEndpoints {
             case "/version" ->
                 get(exchange, () -> HttpResponses.json(exchange, 200, JsonResponses.versions(service.versions())));
             case HttpPeerClient.STATUS_PATH -> get(exchange, () -> status(exchange));
+            case HttpPeerClient.LOG_PATH ->
+                get(exchange, () -> later(exchange, service.logDigest(), log -> log(exchange, log)));
             case "/downgrade/enabled" -> get(exchange, () -> downgrade(withCluster(exchange)));
             case "/members/hashkv" -> get(exchange, () -> hash(withCluster(exchange), body));
             case "/leases" ->
@@ -112,6 +115,10 @@ final class PeerRequestEndpoints {
 
     static void status(HttpExchange exchange, Optional<MemberStatus> status, Optional<RepairReport> report) {
         exchange.respond(200, PROTOBUF, Inspection.forPeers(status, report).encode());
+    }
+
+    static void log(HttpExchange exchange, LogDigest log) {
+        exchange.respond(200, PROTOBUF, log.encode());
     }
 
     private void database(HttpExchange exchange) {

@@ -41,6 +41,9 @@ final class RecoveringEndpoints {
         if (receiver != null && (path.equals("/raft/snapshot") || path.equals(ResumeMessage.PATH))) {
             return Objects.requireNonNull(receiver.open(exchange));
         }
+        if (path.equals(HttpPeerClient.LOG_PATH) && exchange.method().equals("GET")) {
+            return HttpResponses.afterBody(() -> PeerRequestEndpoints.log(exchange, handler.logDigest()));
+        }
         boolean report =
                 path.equals(HttpPeerClient.STATUS_PATH) && exchange.method().equals("GET");
         if (report || path.startsWith("/raft/stream/")) {

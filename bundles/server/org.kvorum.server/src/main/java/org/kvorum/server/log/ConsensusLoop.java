@@ -169,6 +169,14 @@ public final class ConsensusLoop {
         return entries;
     }
 
+    /** The end of the durable log, and its durable commit index. The first entry has only its term and index. */
+    public record Tail(List<Entry> entries, long commit) {}
+
+    /** Returns the last entries of the log in memory; any thread. */
+    public CompletableFuture<Tail> tail(int countMax) {
+        return CompletableFuture.supplyAsync(() -> retention.tail(countMax), loop);
+    }
+
     /**
      * Enqueues a message of another member; any thread, but in order for each sender.
      *

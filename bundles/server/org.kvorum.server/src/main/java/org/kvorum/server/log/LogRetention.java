@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server.log;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.raft.ConfState;
@@ -26,6 +27,15 @@ record LogRetention(Raft raft, MemoryLog log) {
         long from = Math.max(fromIndex, log.firstIndex());
         long end = Math.min(log.lastIndex(), from + countMax - 1) + 1;
         return from < end ? log.entries(from, end, SHOWN_BYTES_MAX) : List.of();
+    }
+
+    ConsensusLoop.Tail tail(int countMax) {
+        long before = Math.max(log.firstIndex() - 1, log.lastIndex() - countMax);
+        var entries = new ArrayList<>(List.of(Entry.normal(log.term(before), before, Bytes.EMPTY)));
+        if (before < log.lastIndex()) {
+            entries.addAll(log.entries(before + 1, log.lastIndex() + 1, Long.MAX_VALUE));
+        }
+        return new ConsensusLoop.Tail(entries, log.hardState().commit());
     }
 
     /**

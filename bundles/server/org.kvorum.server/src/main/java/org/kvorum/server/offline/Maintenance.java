@@ -9,6 +9,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.kvorum.api.kv.KvHash;
+import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.offline.OfflineMaintenance;
 import org.kvorum.api.storage.Backend;
@@ -51,7 +52,7 @@ public record Maintenance(MemberParts parts) implements OfflineMaintenance {
 
     @Override
     public Summary summarize(MemberSettings member) throws IOException {
-        return read(member, state -> {
+        return read(member, true, state -> {
             var summarizer = new Summarizer(Bucket.all());
             try (var view = state.backend().view();
                     var snapshot = parts.databases().snapshot(view, Bucket.all())) {
@@ -79,7 +80,7 @@ public record Maintenance(MemberParts parts) implements OfflineMaintenance {
 
     @Override
     public KvHash hashKv(MemberSettings member, long revision) throws IOException {
-        return read(member, state -> state.store().hashKv(revision));
+        return read(member, true, state -> state.store().hashKv(revision));
     }
 
     /** Rejects a file in the place where a member keeps its database, while that member runs. */
@@ -95,7 +96,7 @@ public record Maintenance(MemberParts parts) implements OfflineMaintenance {
 
     @Override
     public void export(MemberSettings member, Path database) throws IOException {
-        read(member, state -> {
+        read(member, true, state -> {
             try (var view = state.backend().view();
                     var snapshot = parts.databases().snapshot(view, Bucket.all());
                     var file = parts.environment().disk().openForWriting(database)) {
@@ -113,9 +114,11 @@ public record Maintenance(MemberParts parts) implements OfflineMaintenance {
     /**
      * Works on the state of a member. An engine that is not durable has only a snapshot, so the log is added to that.
      */
-    private <T> T read(MemberSettings member, Work<T> work) throws IOException {
+    private <T> T read(MemberSettings member, boolean needsLog, Work<T> work) throws IOException {
         try (var stopped = new StoppedMember(parts, member)) {
-            stopped.log();
+            if (needsLog || !stopped.files().engine().durable()) {
+                stopped.log();
+            }
             try (var state = new LogReplay(
                     parts, stopped.openStore(), member.dataDirectory().toString(), () -> {})) {
                 if (!stopped.files().engine().durable()) {
@@ -127,6 +130,22 @@ public record Maintenance(MemberParts parts) implements OfflineMaintenance {
         } catch (StartException | StorageException | WireFormatException e) {
             throw new IOException(e.getMessage(), e);
         }
+    }
+
+    /** The applied state of a member. */
+    public record Stored(long index, long revision, long keys, List<MemberInfo> members) {}
+
+    /** Reads the state of a member without changing it. A durable engine needs no WAL for that. */
+    public Stored stored(MemberSettings member) throws IOException {
+        Work<Stored> work = state -> {
+            state.backend().holdCommits();
+            return new Stored(
+                    state.index(),
+                    state.revision(),
+                    state.store().keys(),
+                    parts.memberships().open(state.backend(), Integer.MAX_VALUE).members());
+        };
+        return read(member, false, work);
     }
 
     private static void applyCommitted(WalRecovery log, LogReplay state) throws IOException {

@@ -21,6 +21,7 @@ import org.kvorum.api.extension.MemberExtension;
 import org.kvorum.api.extension.RecoveringMember;
 import org.kvorum.api.extension.RecoveryOutcome;
 import org.kvorum.api.member.Corruption;
+import org.kvorum.api.member.DataSummary;
 import org.kvorum.api.member.EventLog;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.RepairReport;
@@ -28,6 +29,7 @@ import org.kvorum.api.member.Replacement;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.member.StepProgress;
 import org.kvorum.api.offline.OfflineTools;
+import org.kvorum.api.transport.LogDigest;
 import org.kvorum.api.transport.PeerCall;
 import org.kvorum.api.transport.PeerClient;
 import org.kvorum.api.transport.PeerListener;
@@ -53,9 +55,9 @@ import org.kvorum.server.offline.UnfinishedRestore;
 import org.kvorum.server.runtime.CorruptionClassifier;
 import org.kvorum.server.runtime.EventFile;
 import org.kvorum.server.settings.ServerSettings;
+import org.kvorum.server.start.FindingFile;
 import org.kvorum.server.start.MemberParts;
 import org.kvorum.server.start.Quarantine;
-import org.kvorum.server.start.WalMetadata;
 import org.kvorum.server.state.EngineRecord;
 import org.kvorum.server.state.ReceivedDatabases;
 import org.kvorum.settings.Setting;
@@ -94,7 +96,7 @@ public final class RecoveryHost implements RecoveringMember, RecoveringPeerHandl
     private volatile CompletableFuture<Snapshot> received = new CompletableFuture<>();
     private @Nullable Closeable staged;
     private @Nullable Corruption corruption;
-    private WalMetadata identity = new WalMetadata(0, 0);
+    private volatile StoredData stored = StoredData.NONE;
 
     /** The files when this object has last read or changed them. */
     private List<String> inventory;
@@ -134,8 +136,9 @@ public final class RecoveryHost implements RecoveringMember, RecoveringPeerHandl
         this.files = new Quarantine(parts.environment(), options);
         try {
             this.inventory = files.inventory(true);
-            if (corruption != null && corruption.part() != Corruption.Part.LOG) {
-                readIdentity();
+            if (corruption != null) {
+                boolean readable = corruption.intact() || corruption.part() != Corruption.Part.LOG;
+                this.stored = StoredData.read(parts, options, corruption, readable ? readLog() : LogDigest.NONE);
             }
         } catch (IOException e) {
             throw new StartException("cannot read " + options.dataDirectory() + ": " + FileFailure.text(e), e);
@@ -148,20 +151,21 @@ public final class RecoveryHost implements RecoveringMember, RecoveringPeerHandl
     }
 
     /** Only a member whose WAL is intact may keep its id. */
-    private void readIdentity() throws IOException {
+    private LogDigest readLog() throws IOException {
         try {
-            if (hasLog()) {
-                var log = openLog(newestSnapshot());
-                log.wal().close();
-                identity = WalMetadata.decode(log.metadata());
-            }
+            return hasLog() ? StoredData.digest(parts, options) : LogDigest.NONE;
         } catch (CorruptWalException e) {
             corruption = is(Corruption.Part.STORE) ? CorruptionClassifier.of(e).orElseThrow() : corruption;
+            return LogDigest.NONE;
         }
     }
 
     private boolean is(Corruption.Part part) {
         return corruption != null && corruption.part() == part;
+    }
+
+    private boolean isIntact() {
+        return corruption != null && corruption.intact();
     }
 
     private boolean hasLog() throws IOException {
@@ -184,7 +188,7 @@ public final class RecoveryHost implements RecoveringMember, RecoveringPeerHandl
      * @throws StartException if the port cannot be opened
      */
     public CompletableFuture<RecoveryOutcome> recover() {
-        var log = is(Corruption.Part.STORE) && identity.memberId() != 0 ? logToVoteWith() : null;
+        var log = is(Corruption.Part.STORE) && memberId() != 0 ? logToVoteWith() : null;
         if (log == null) {
             var opened = parts.listen(options);
             listener = opened;
@@ -243,8 +247,8 @@ public final class RecoveryHost implements RecoveringMember, RecoveringPeerHandl
     private void listen(PeerListener opened) {
         listener = opened;
         opened.serveRecovering(this);
-        if (is(Corruption.Part.STORE) && identity.memberId() != 0) {
-            opened.receiveDatabases(options.transport(identity.memberId(), identity.clusterId()), message -> {
+        if (is(Corruption.Part.STORE) && memberId() != 0) {
+            opened.receiveDatabases(options.transport(memberId(), clusterId()), message -> {
                 if (sources.contains(message.from())) {
                     received(message.snapshot());
                 }
@@ -307,7 +311,40 @@ public final class RecoveryHost implements RecoveringMember, RecoveringPeerHandl
 
     @Override
     public long clusterId() {
-        return identity.clusterId();
+        return stored.log().clusterId();
+    }
+
+    @Override
+    public boolean hasWal() {
+        return stored.hasWal();
+    }
+
+    @Override
+    public LogDigest logDigest() {
+        return stored.log();
+    }
+
+    @Override
+    public DataSummary summary() {
+        return stored.summary();
+    }
+
+    @Override
+    public List<MemberInfo> storedMembers() {
+        return stored.members();
+    }
+
+    @Override
+    public void setFinding(@Nullable Corruption finding) throws IOException {
+        var file = new FindingFile(parts.environment().disk(), options);
+        change(() -> {
+            if (finding == null) {
+                file.delete();
+            } else {
+                file.replace(finding);
+            }
+            return file.path();
+        });
     }
 
     @Override
@@ -365,7 +402,7 @@ public final class RecoveryHost implements RecoveringMember, RecoveringPeerHandl
 
     @Override
     public long memberId() {
-        return identity.memberId();
+        return stored.log().memberId();
     }
 
     @Override
@@ -417,7 +454,7 @@ public final class RecoveryHost implements RecoveringMember, RecoveringPeerHandl
         sources.add(source.id());
         var ticker = parts.environment().ticker();
         long begunNanos = ticker.nanos();
-        var request = client.requestDatabase(source.peerUrls(), identity.memberId(), TRANSFER_TIMEOUT);
+        var request = client.requestDatabase(source.peerUrls(), memberId(), TRANSFER_TIMEOUT);
         return CompletableFuture.anyOf(received, request.toCompletableFuture()).handle((done, error) -> {
             // A request that has timed out says nothing about the transfer.
             if (hasReceivedStore() || (error != null && TRANSFER_TIMEOUT.toNanos() / 2 < ticker.nanos() - begunNanos)) {
@@ -465,7 +502,7 @@ public final class RecoveryHost implements RecoveringMember, RecoveringPeerHandl
             if (snapshot.index() < start.index()) {
                 throw new IOException("the received snapshot is older than the last snapshot of this member");
             }
-            var directory = files.moveStore(snapshot.index(), false);
+            var directory = files.moveStore(snapshot.index(), isIntact());
             wal.saveSnapshot(snapshot);
             long vote = state.term() < snapshot.term() ? 0 : state.vote();
             wal.append(
@@ -479,11 +516,11 @@ public final class RecoveryHost implements RecoveringMember, RecoveringPeerHandl
 
     @Override
     public Path quarantine(Corruption.Part part, boolean doubtful) throws IOException {
-        var directory =
-                change(() -> part == Corruption.Part.STORE ? files.moveStore(0, doubtful) : files.moveAll(doubtful));
+        var directory = change(() ->
+                part == Corruption.Part.STORE ? files.moveStore(0, doubtful || isIntact()) : files.moveAll(doubtful));
         if (part != Corruption.Part.STORE) {
             corruption = null;
-            identity = new WalMetadata(0, 0);
+            stored = StoredData.NONE;
         }
         return directory;
     }

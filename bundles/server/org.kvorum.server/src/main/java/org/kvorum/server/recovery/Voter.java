@@ -16,6 +16,7 @@ import org.kvorum.api.member.MemberStatus;
 import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.api.telemetry.Metrics;
+import org.kvorum.api.transport.LogDigest;
 import org.kvorum.api.transport.PeerCall;
 import org.kvorum.api.transport.PeerLeaseResponse;
 import org.kvorum.api.transport.PeerQuery;
@@ -265,6 +266,14 @@ final class Voter implements ConsensusOutput, PeerService, AutoCloseable {
     @Override
     public PeerVersions versions() {
         return PeerRequests.versions(membership);
+    }
+
+    @Override
+    public CompletionStage<LogDigest> logDigest() {
+        return consensus
+                .tail(LogDigest.ENTRIES_MAX)
+                .thenApply(
+                        tail -> LogDigest.of(identity.clusterId(), identity.memberId(), tail.commit(), tail.entries()));
     }
 
     @Override

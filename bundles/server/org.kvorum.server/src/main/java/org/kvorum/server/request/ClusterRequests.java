@@ -8,17 +8,21 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.kvorum.api.auth.Caller;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.api.cluster.Membership;
 import org.kvorum.api.member.MemberChange;
 import org.kvorum.api.member.MemberCluster;
 import org.kvorum.api.member.MemberInfo;
+import org.kvorum.api.member.RepairApproval;
+import org.kvorum.api.member.RequestException;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.RequestText;
 import org.kvorum.concurrent.Cancellable;
 import org.kvorum.server.cluster.MemberQueries;
 import org.kvorum.server.cluster.Promotion;
 import org.kvorum.server.cluster.Reconfiguration;
+import org.kvorum.server.runtime.Extensions;
 
 /** The requests for the membership. */
 public record ClusterRequests(
@@ -26,7 +30,8 @@ public record ClusterRequests(
         Membership membership,
         Reconfiguration reconfiguration,
         Promotion promotion,
-        MemberQueries questions)
+        MemberQueries questions,
+        Extensions extensions)
         implements MemberCluster {
     @Override
     public List<MemberInfo> members() {
@@ -46,6 +51,15 @@ public record ClusterRequests(
     public CompletableFuture<MemberChange> removeMember(long id, Caller caller) {
         return dispatcher.change(
                 ApiMethod.MEMBER_REMOVE, RequestText.member(id), caller, () -> reconfiguration.remove(id));
+    }
+
+    @Override
+    public CompletableFuture<?> approveRepair(RepairApproval approval, Caller caller) {
+        return dispatcher.change(
+                ApiMethod.APPROVE_REPAIR, "token:" + Long.toHexString(approval.token()), caller, () -> extensions
+                        .recovery()
+                        .map(recovery -> recovery.approve(approval).thenApply(done -> true))
+                        .orElseGet(() -> RequestException.failed(ErrorCode.STALE_APPROVAL)));
     }
 
     @Override

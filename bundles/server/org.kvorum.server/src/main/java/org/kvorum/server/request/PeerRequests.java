@@ -15,6 +15,7 @@ import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberStatus;
 import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.member.RequestException;
+import org.kvorum.api.transport.LogDigest;
 import org.kvorum.api.transport.PeerLeaseResponse;
 import org.kvorum.api.transport.PeerQuery;
 import org.kvorum.api.transport.PeerService;
@@ -100,6 +101,15 @@ public record PeerRequests(
     @Override
     public CompletionStage<KvHash> hashKv(long revision) {
         return runtime.offload(() -> state.store().hashKv(revision));
+    }
+
+    @Override
+    public CompletionStage<LogDigest> logDigest() {
+        var status = status();
+        return barrier.consensus()
+                .tail(LogDigest.ENTRIES_MAX)
+                .thenCompose(tail -> runtime.offload(
+                        () -> LogDigest.of(status.clusterId(), status.memberId(), tail.commit(), tail.entries())));
     }
 
     @Override

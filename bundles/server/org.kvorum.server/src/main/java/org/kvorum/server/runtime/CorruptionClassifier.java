@@ -38,7 +38,7 @@ public final class CorruptionClassifier {
         } else if (cause instanceof CorruptStoreException store) {
             return new Corruption(Corruption.Part.STORE, store.finding());
         } else if (cause instanceof LostEntriesError) {
-            return new Corruption(Corruption.Part.LOG, message);
+            return new Corruption(Corruption.Part.ROLLBACK, message);
         } else if (cause instanceof DivergedLogError) {
             return new Corruption(Corruption.Part.HISTORY, message);
         }

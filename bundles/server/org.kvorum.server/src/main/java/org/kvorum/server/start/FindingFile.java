@@ -47,11 +47,16 @@ public record FindingFile(Disk disk, ServerSettings options) {
         }
     }
 
+    /** Makes a finding durable. */
+    public void replace(Corruption corruption) throws IOException {
+        SmallFiles.replace(disk, path(), corruption.part() + " " + corruption.finding() + "\n");
+        disk.syncDirectory(options.ownDirectory());
+    }
+
     /** Makes a finding durable. A failure is logged; this process still acts on the finding. */
     public void write(Corruption corruption) {
         try {
-            SmallFiles.replace(disk, path(), corruption.part() + " " + corruption.finding() + "\n");
-            disk.syncDirectory(options.ownDirectory());
+            replace(corruption);
         } catch (IOException e) {
             LOG.atError()
                     .addKeyValue("path", path())

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
@@ -24,8 +25,8 @@ import org.kvorum.settings.Setting;
 import org.kvorum.support.SmallFiles;
 
 /**
- * Quarantines corrupt files in {@code <data-dir>/quarantine/<number>-<time>}. Old directories are deleted, unless their
- * data is doubtful: it may have writes that the cluster lacks. All methods block, and the member must not run.
+ * Quarantines corrupt files in {@code <data-dir>/quarantine/<number>-<time>}. Only old corrupt stores are deleted. Data
+ * is doubtful if it may have writes that the cluster lacks. All methods block, and the member must not run.
  */
 public record Quarantine(Environment environment, ServerSettings options) {
     private static final int KEPT = 2;
@@ -88,7 +89,8 @@ public record Quarantine(Environment environment, ServerSettings options) {
      */
     public Path moveStore(long keptIndex, boolean doubtful) throws IOException {
         // A store that differs from the others may be intact, and belong to another history.
-        var directory = newDirectory(doubtful || disk().exists(new FindingFile(disk(), options).path()));
+        var directory =
+                newDirectory((doubtful && hasStore()) || disk().exists(new FindingFile(disk(), options).path()));
         for (var name : disk().list(options.snapDirectory())) {
             if (name.equals("db") || (name.endsWith(".db") && !name.equals(ReceivedDatabases.name(keptIndex)))) {
                 move(options.snapDirectory().resolve(name), directory.resolve(name));
@@ -143,6 +145,19 @@ public record Quarantine(Environment environment, ServerSettings options) {
         return found;
     }
 
+    private boolean hasStore() throws IOException {
+        // The other engines have a directory.
+        for (var name : disk().list(options.ownDirectory())) {
+            if (!STAYING.matcher(name).matches()
+                    && disk().sizeBytes(options.ownDirectory().resolve(name)).isEmpty()) {
+                return true;
+            }
+        }
+        return 0
+                < disk().sizeBytes(EngineStores.databaseOfEtcd(options.ownDirectory()))
+                        .orElse(0);
+    }
+
     private Path parent() {
         return options.dataDirectory().resolve("quarantine");
     }
@@ -164,7 +179,8 @@ public record Quarantine(Environment environment, ServerSettings options) {
                 if (disk().list(parent.resolve(name)).stream().allMatch(KEEP::equals)) {
                     // An attempt that has failed must not push out real data.
                     EngineStores.deleteRecursively(disk(), parent.resolve(name));
-                } else if (!disk().exists(parent.resolve(name).resolve(KEEP))) {
+                } else if (Collections.disjoint(disk().list(parent.resolve(name)), Set.of(KEEP, "member"))) {
+                    // A whole member directory always has intact files.
                     used.add(name);
                 }
             }

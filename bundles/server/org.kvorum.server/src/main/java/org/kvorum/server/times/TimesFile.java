@@ -30,7 +30,7 @@ public record TimesFile(Disk disk, Path ownDirectory, long clusterId, boolean fs
     private static final int BYTES_MAX = 1 << 20;
 
     /** Returns the table; an empty one if the file is missing or corrupt. */
-    RevisionTimes read() {
+    public RevisionTimes read() {
         try {
             return disk.exists(path()) ? RevisionTimes.decode(checked(content())) : RevisionTimes.NONE;
         } catch (IOException | WireFormatException e) {

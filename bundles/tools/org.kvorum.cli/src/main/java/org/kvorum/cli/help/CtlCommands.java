@@ -12,6 +12,7 @@ import org.kvorum.cli.subcommand.check.CheckCommand;
 import org.kvorum.cli.subcommand.concurrency.ElectCommand;
 import org.kvorum.cli.subcommand.concurrency.LockCommand;
 import org.kvorum.cli.subcommand.doctor.DoctorCommand;
+import org.kvorum.cli.subcommand.doctor.RepairCommand;
 import org.kvorum.cli.subcommand.endpoint.EndpointCommand;
 import org.kvorum.cli.subcommand.history.DiffCommand;
 import org.kvorum.cli.subcommand.history.HistoryCommand;
@@ -49,7 +50,7 @@ public final class CtlCommands {
                 CommandTree.Section.of("History and undo", "history diff undo"),
                 CommandTree.Section.of("Locks and elections", "lock elect"),
                 CommandTree.Section.of(
-                        "Cluster", "doctor shell member endpoint move-leader snapshot defrag alarm downgrade"),
+                        "Cluster", "doctor repair shell member endpoint move-leader snapshot defrag alarm downgrade"),
                 CommandTree.Section.of("Authentication and RBAC", "user role auth"),
                 CommandTree.Section.of("Tools", "make-mirror check completion options version help"));
         return new CommandTree(
@@ -82,6 +83,7 @@ public final class CtlCommands {
             case "move-leader" -> MoveLeaderCommand.command();
             case "options" -> OptionsCommand.command();
             case "put" -> PutCommand.command();
+            case "repair" -> RepairCommand.command();
             case "role" -> RoleCommand.command();
             case "shell" -> ShellCommand.command();
             case "snapshot" -> SnapshotCommand.command();

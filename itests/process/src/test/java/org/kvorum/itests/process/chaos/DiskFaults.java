@@ -17,7 +17,7 @@ import org.kvorum.itests.process.cluster.KvorumCluster;
  */
 final class DiskFaults {
     /** The flags that members need for these faults. */
-    static final List<String> FLAGS = List.of("--auto-repair", "--scrub-interval", "2s");
+    static final List<String> FLAGS = List.of("--auto-repair", "--replace-if-empty", "--scrub-interval", "2s");
 
     /** A member holds further repairs of one kind back, for a time that doubles. So then another one gets the fault. */
     private static final int REPAIRS_MAX = 3;

@@ -9,9 +9,11 @@ import io.etcd.jetcd.cluster.Member;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.MethodOrderer;
@@ -23,7 +25,7 @@ import org.junit.jupiter.api.TestMethodOrder;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.itests.process.MemberProcess;
 
-/** Three members with {@code --auto-repair}. They always start with the same flags, and no test repairs anything. */
+/** Three members with {@code --auto-repair}. They always start with the same flags, and tests only approve repairs. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @TestMethodOrder(MethodOrderer.OrderAnnotation.class)
 @Tag("full")
@@ -80,6 +82,7 @@ class AutoRepairTest {
 
         try {
             lost.spawn();
+            approve(lost);
             cluster.awaitReplaced(lost, id);
         } finally {
             done.set(true);
@@ -129,12 +132,13 @@ class AutoRepairTest {
     }
 
     @Test
-    void volumeThatReturnsAfterItsMemberWasReplacedIsRepaired(@TempDir Path directory) throws Exception {
+    void volumeThatReturnsAfterItsMemberWasReplacedNeedsAnApproval(@TempDir Path directory) throws Exception {
         var member = cluster.anyBut(cluster.awaitLeader());
         long id = cluster.idOf(member);
         member.kill();
         var volume = Files.move(member.unit().dataDirectory(), directory.resolve("volume"));
         member.spawn();
+        approve(member);
         cluster.awaitReplaced(member, id);
         id = cluster.idOf(member);
 
@@ -142,9 +146,74 @@ class AutoRepairTest {
         member.wipe();
         Files.move(volume, member.unit().dataDirectory());
         member.spawn();
+        assertThat(approve(member)).containsPattern("keys +[1-9]\\d* +[1-9]");
 
         cluster.awaitReplaced(member, id);
         assertWhole();
+    }
+
+    /** Declines once, and then confirms. Returns the output. */
+    private String approve(ClusterMember member) throws Exception {
+        var other = cluster.anyBut(member);
+        await("the request", () -> Optional.of(other.kvorumctl("no", "repair", "approve", member.name()))
+                .filter(output -> output.contains("not confirmed")));
+        assertThat(member.hasLogged("remove-old-id")).isFalse();
+        var output = other.kvorumctl("yes", "repair", "approve", member.name());
+        assertThat(output).contains("Approved");
+        return output;
+    }
+
+    @Test
+    void originalDisksServeAgainAfterARollbackAndAfterStartsWithoutThem(@TempDir Path directory) throws Exception {
+        try (var other = KvorumCluster.start(directory, 3, "--auto-repair")) {
+            var all = other.members();
+            var ids = other.ids();
+            for (var member : all) {
+                member.kill();
+                var data = member.unit().dataDirectory();
+                assertThat(new ProcessBuilder("cp", "-a", data.toString(), data + ".snapshot")
+                                .start()
+                                .waitFor())
+                        .isZero();
+            }
+            other.startAll();
+            IntStream.range(0, 100).forEach(i -> Asked.putSoon(all.get(0), "real/" + i, "v"));
+            attach(all, "original", "snapshot");
+            other.awaitHealthy();
+            IntStream.range(0, 200).forEach(i -> Asked.putSoon(all.get(0), "wrong/" + i, "v"));
+
+            var leader = other.awaitLeader();
+            var first = other.anyBut(leader);
+            attach(List.of(first), "snapshot", "original");
+            first.awaitLine("repair approve", TIMEOUT);
+            assertThat(leader.kvorumctl("", "doctor")).contains("blocked").doesNotContain("empty data");
+            attach(List.of(leader, other.anyBut(leader, first)), "snapshot", "original");
+            other.awaitHealthy();
+
+            for (var member : all.subList(0, 2)) {
+                attach(List.of(member), "original", "none");
+                member.awaitLine(member.equals(all.get(0)) ? "repair approve" : WAITS, TIMEOUT);
+            }
+            attach(all.subList(0, 2), "bare", "original");
+            other.awaitHealthy();
+
+            assertThat(other.ids()).isEqualTo(ids);
+            for (var member : all) {
+                assertThat(Asked.count(member, "real/")).isEqualTo(100);
+                assertThat(member.unit().dataDirectory().resolve("quarantine")).doesNotExist();
+            }
+        }
+    }
+
+    /** Restarts members with other data directories, and keeps the current ones under a name. */
+    private static void attach(List<ClusterMember> members, String current, String next) throws Exception {
+        for (var member : members) {
+            member.kill();
+            var data = member.unit().dataDirectory();
+            Files.move(Files.createDirectories(data), Path.of(data + "." + current));
+            Files.move(Files.createDirectories(Path.of(data + "." + next)), data);
+        }
+        members.forEach(ClusterMember::spawn);
     }
 
     @Test

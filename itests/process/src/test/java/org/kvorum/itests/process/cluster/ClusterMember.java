@@ -9,7 +9,9 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.itests.process.MemberProcess;
 
@@ -153,5 +155,25 @@ public final class ClusterMember implements AutoCloseable {
     public void close() {
         process.close();
         closeClient();
+    }
+
+    /** Runs {@code kvorumctl} against this member, and returns its output and its errors. */
+    String kvorumctl(String input, String... arguments) {
+        var command = new ArrayList<>(List.of(
+                MemberProcess.program()
+                        .resolveSibling("distro/target/kvorum/bin/kvorumctl")
+                        .toString(),
+                "--endpoints=" + clientUrl()));
+        command.addAll(List.of(arguments));
+        try {
+            var file = Files.writeString(unit().dataDirectory().resolveSibling("input"), input);
+            var started = new ProcessBuilder(command)
+                    .redirectInput(file.toFile())
+                    .redirectErrorStream(true)
+                    .start();
+            return new String(started.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 }

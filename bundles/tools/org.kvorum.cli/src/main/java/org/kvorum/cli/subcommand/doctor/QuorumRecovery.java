@@ -69,18 +69,13 @@ record QuorumRecovery(Invocation call, Doctor doctor) {
     }
 
     private void confirm(SurvivingMember survivor, String others) {
-        say("", "");
-        say(
-                "",
+        if (!confirms(
+                call,
                 "The recovery turns " + survivor.member().name() + " into a one-member cluster and permanently removes "
                         + others
                         + ". Writes that it does not have are lost. Continue only if the missing members cannot come"
                         + " back: if they are only separated by a network partition, they may still serve clients,"
-                        + " and there would be two clusters (split brain).");
-        call.output().text("Type yes to continue: ").flush();
-        var response = new Lines(call.input()).last().strip();
-        say("", "");
-        if (!response.equals("yes")) {
+                        + " and there would be two clusters (split brain).")) {
             throw refusal("not confirmed with yes");
         }
     }
@@ -177,7 +172,21 @@ record QuorumRecovery(Invocation call, Doctor doctor) {
         say("  6. ", "Restart the clients that watch or cache keys: they may have seen revisions that are lost.");
     }
 
+    /** Prints a warning, and returns whether the operator types yes. */
+    static boolean confirms(Invocation call, String warning) {
+        say(call, "", "");
+        say(call, "", warning);
+        call.output().text("Type yes to continue: ").flush();
+        var response = new Lines(call.input()).last().strip();
+        say(call, "", "");
+        return response.equals("yes");
+    }
+
     private void say(String lead, String text) {
+        say(call, lead, text);
+    }
+
+    static void say(Invocation call, String lead, String text) {
         Paragraph.of(lead, text).forEach(call.output()::line);
         call.output().flush();
     }

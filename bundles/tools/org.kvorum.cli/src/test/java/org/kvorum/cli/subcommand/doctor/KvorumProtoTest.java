@@ -22,6 +22,7 @@ import org.kvorum.api.backup.RecoveryTarget;
 import org.kvorum.api.kv.PrefixSize;
 import org.kvorum.api.member.BackupRange;
 import org.kvorum.api.member.BackupStatus;
+import org.kvorum.api.member.DataSummary;
 import org.kvorum.api.member.Inspection;
 import org.kvorum.api.member.KvorumBuild;
 import org.kvorum.api.member.MaintenanceStatus;
@@ -29,6 +30,7 @@ import org.kvorum.api.member.MemberEvent;
 import org.kvorum.api.member.MemberFault;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberStatus;
+import org.kvorum.api.member.RepairApproval;
 import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.member.RepairStatus;
 import org.kvorum.api.member.Replacement;
@@ -41,6 +43,7 @@ import org.kvorum.embed.KvorumConfig;
 import org.kvorum.embed.KvorumServer;
 import org.kvorum.proto.etcdserverpb.KVGrpc;
 import org.kvorum.proto.etcdserverpb.PutRequest;
+import org.kvorum.proto.kvorumpb.ApproveRepairRequest;
 import org.kvorum.proto.kvorumpb.InspectRequest;
 import org.kvorum.proto.kvorumpb.InspectResponse;
 import org.kvorum.proto.kvorumpb.MemberGrpc;
@@ -55,6 +58,8 @@ final class KvorumProtoTest {
     private static final String MEMBER_TEXT =
             "{ID: 2 name: 'm' peerURLs: ['p1', 'p2'] clientURLs: 'c' isLearner: true}";
     private static final String REPORT_TEXT = """
+            approved: 40 request {token: 41 name: 'm3' cluster_id: 42 member_id: 43 last_index: 44 applied_index: 45
+                                  keys: 46 revision: 47 last_write_from_us: 48 last_write_to_us: 49}
             member_id: 18446744073709551615 state: BACKOFF detail: 'd' term: 2 applied_index: 3 revision: 4
             db_size_in_use_bytes: 5 cluster_id: 6 forced_out: 10 defragmentation: WAITING write_latency_ms: 11
             snapshot_received_bytes: 13 snapshot_size_bytes: 14 step_error: 'e'
@@ -198,6 +203,10 @@ final class KvorumProtoTest {
                 .isEqualTo(TextFormat.parse(
                         "spans {last_revision: 1 from_us: 20 length_us: 3}", RevisionTimesResponse.class));
 
+        assertThat(ApproveRepairRequest.parseFrom(
+                        new RepairApproval(1, 2, 3).encode().toByteArray()))
+                .isEqualTo(TextFormat.parse("token: 1 term: 2 revision: 3", ApproveRepairRequest.class));
+
         var targets = Map.of(
                 "",
                 new RecoveryTarget.Latest(),
@@ -231,13 +240,16 @@ final class KvorumProtoTest {
                         token,
                         List.of(MEMBER),
                         Map.of(8L, new Replacement(true, 12, Instant.ofEpochSecond(9))),
-                        Set.of(10L)),
+                        Set.of(10L),
+                        Set.of(40L)),
                 new MaintenanceStatus(
                         MaintenanceStatus.Defragmentation.WAITING,
                         flag.equals("has_free_space"),
                         11,
                         flag.equals("declines_leadership")),
-                new StepProgress(13, 14, "e"));
+                new StepProgress(13, 14, "e"),
+                Optional.of(new RepairReport.Request(
+                        41, "m3", new DataSummary(42, 43, 44, 45, 46, new RevisionTimes.Span(47, 48, 49)))));
     }
 
     private static void assertSame(Inspection inspection, String text) throws Exception {

@@ -1,0 +1,107 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.api.transport;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.Castagnoli;
+import org.kvorum.bytes.WireReader;
+import org.kvorum.bytes.WireWriter;
+import org.kvorum.raft.Entry;
+
+/**
+ * Fingerprints of the last entries of a Raft log. They show whether two logs belong to the same history, which terms
+ * and indexes do not: after a rollback of a majority, different entries can have the same term and index. Immutable.
+ *
+ * @param commit the commit index, at most the last index
+ * @param firstIndex the index of the first fingerprint
+ * @param fingerprints for each entry, four bytes of its term and a checksum, which is 0 if only the term is known
+ */
+public record LogDigest(long clusterId, long memberId, long commit, long firstIndex, Bytes fingerprints) {
+    /** The digest of an etcd member, and of one without a readable WAL. */
+    public static final LogDigest NONE = new LogDigest(0, 0, 0, 1, Bytes.EMPTY);
+
+    /** The most entries in a digest. */
+    public static final int ENTRIES_MAX = 20_000;
+
+    /** The checksum covers this much at both ends of an entry. The unique ID of its request is at one of them. */
+    private static final int END_BYTES = 128;
+
+    /**
+     * Computes a digest.
+     *
+     * @param log consecutive entries, at least one; the first may be without its data
+     */
+    public static LogDigest of(long clusterId, long memberId, long commit, List<Entry> log) {
+        var entries = log.subList(Math.max(0, log.size() - ENTRIES_MAX), log.size());
+        var out = ByteBuffer.allocate(entries.size() * Long.BYTES);
+        for (var entry : entries) {
+            // Each initial member encodes the entries of the first term by itself.
+            var data = entry.term() == 1 ? Bytes.EMPTY : entry.data();
+            int end = Math.min(END_BYTES, data.length());
+            int head = Castagnoli.update(0, data.slice(0, end));
+            out.putInt((int) entry.term())
+                    .putInt(Castagnoli.update(head, data.slice(data.length() - end, data.length())));
+        }
+        long first = entries.get(0).index();
+        return new LogDigest(
+                clusterId, memberId, Math.min(commit, first + entries.size() - 1), first, Bytes.wrap(out.array()));
+    }
+
+    /** Returns the last index of the log. */
+    public long lastIndex() {
+        return firstIndex + fingerprints.length() / Long.BYTES - 1;
+    }
+
+    /** Returns whether the other log is more up-to-date, as Raft defines it for elections. */
+    public boolean isBehind(LogDigest other) {
+        return lastTerm() == other.lastTerm() ? lastIndex() < other.lastIndex() : lastTerm() < other.lastTerm();
+    }
+
+    /** Returns the first index at which the entries differ; {@link Long#MAX_VALUE} if all that both have are equal. */
+    public long firstDifference(LogDigest other) {
+        for (long index = Math.max(firstIndex, other.firstIndex);
+                index <= Math.min(lastIndex(), other.lastIndex());
+                index++) {
+            long mine = at(index);
+            long theirs = other.at(index);
+            if ((int) mine == 0 || (int) theirs == 0 ? (mine ^ theirs) >>> Integer.SIZE != 0 : mine != theirs) {
+                return index;
+            }
+        }
+        return Long.MAX_VALUE;
+    }
+
+    private long lastTerm() {
+        return lastIndex() < firstIndex ? 0 : at(lastIndex()) >>> Integer.SIZE;
+    }
+
+    private long at(long index) {
+        return fingerprints.longAt((int) (index - firstIndex) * Long.BYTES);
+    }
+
+    /** Returns the protobuf message that has the components as its fields 1 to 5. */
+    public Bytes encode() {
+        return new WireWriter(fingerprints.length() + 64)
+                .varint(1, clusterId)
+                .varint(2, memberId)
+                .varint(3, commit)
+                .varint(4, firstIndex)
+                .bytes(5, fingerprints)
+                .toBytes();
+    }
+
+    /**
+     * Reads that message.
+     *
+     * @throws org.kvorum.bytes.WireFormatException if it is malformed
+     */
+    public static LogDigest decode(Bytes in) {
+        return new LogDigest(
+                WireReader.findNumber(1, in),
+                WireReader.findNumber(2, in),
+                WireReader.findNumber(3, in),
+                WireReader.findNumber(4, in),
+                WireReader.findBytes(5, in));
+    }
+}
