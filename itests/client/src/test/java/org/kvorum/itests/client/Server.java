@@ -103,7 +103,7 @@ final class Server implements AutoCloseable {
 
     private void start() {
         if (!etcd) {
-            var config = KvorumConfig.in(directory.resolve("data"));
+            var config = KvorumConfig.in(directory.resolve("data")).startTimeout(Duration.ofMinutes(3));
             for (var flag : flags.entrySet()) {
                 config = config.flag(flag.getKey(), flag.getValue());
             }
