@@ -220,6 +220,7 @@ final class MemberAssembly {
                 new RevisionClock.Cluster(
                         state.machine.store()::revision,
                         () -> raft.consensus.view().leader() != 0,
+                        () -> data.membership().member(data.memberId()).stream().anyMatch(self -> self.learner()),
                         raft.barrier::linearizable));
     }
 

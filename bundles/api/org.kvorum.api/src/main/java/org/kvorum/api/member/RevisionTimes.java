@@ -22,16 +22,31 @@ import org.kvorum.bytes.WireWriter;
  *
  * @param spans sorted by revision; each begins directly after the one before. After a jump of the clock, their times
  *     overlap
+ * @param gaps the times about which the spans say nothing
  */
-public record RevisionTimes(List<Span> spans) {
+public record RevisionTimes(List<Span> spans, List<Gap> gaps) {
     /** The table of a server that keeps none. */
-    public static final RevisionTimes NONE = new RevisionTimes(List.of());
+    public static final RevisionTimes NONE = new RevisionTimes(List.of(), List.of());
 
     private static final int USUAL_SPAN_BYTES = 24;
 
-    /** Copies the list. */
+    /** Copies the lists. */
     public RevisionTimes {
         spans = List.copyOf(spans);
+        gaps = List.copyOf(gaps);
+    }
+
+    /**
+     * An interval of which the data directory has no record, such as the time before a start. The cluster may have run
+     * on other disks meanwhile, with writes that were then rolled back. Times are in microseconds since the epoch.
+     */
+    public record Gap(long fromMicros, long toMicros) {}
+
+    /** Returns whether a time is in a gap. {@link #at} then holds only if no write was rolled back. */
+    public boolean isInGap(Instant time) {
+        return gaps.stream()
+                .anyMatch(gap ->
+                        time.isAfter(Span.instant(gap.fromMicros())) && time.isBefore(Span.instant(gap.toMicros())));
     }
 
     /**
@@ -105,6 +120,9 @@ public record RevisionTimes(List<Span> spans) {
                     .varint(2, span.fromMicros())
                     .varint(3, span.toMicros() - span.fromMicros()));
         }
+        for (var gap : gaps) {
+            out.message(2, body -> body.varint(1, gap.fromMicros()).varint(2, gap.toMicros()));
+        }
         return out.toBytes();
     }
 
@@ -115,16 +133,20 @@ public record RevisionTimes(List<Span> spans) {
      */
     public static RevisionTimes decode(Bytes message) {
         var spans = new ArrayList<Span>();
+        var gaps = new ArrayList<Gap>();
         var in = new WireReader(message);
         while (in.next()) {
             if (in.tag() == BYTES + 1) {
                 var span = in.bytes();
                 long from = WireReader.findNumber(2, span);
                 spans.add(new Span(WireReader.findNumber(1, span), from, from + WireReader.findNumber(3, span)));
+            } else if (in.tag() == BYTES + 2) {
+                var gap = in.bytes();
+                gaps.add(new Gap(WireReader.findNumber(1, gap), WireReader.findNumber(2, gap)));
             } else {
                 in.skip();
             }
         }
-        return new RevisionTimes(spans);
+        return new RevisionTimes(spans, gaps);
     }
 }

@@ -14,13 +14,15 @@ import org.kvorum.api.member.RevisionTimes.Span;
 
 final class RevisionTimesTest {
     /** Revisions up to 5 are of unknown age, 6 and 7 are exact, 8 to 20 are thinned, and then the clock goes back. */
-    private static final RevisionTimes TIMES = new RevisionTimes(List.of(
-            new Span(5, 0, 100),
-            new Span(6, 200, 200),
-            new Span(7, 201, 201),
-            new Span(20, 300, 400),
-            new Span(21, 500, 600),
-            new Span(22, 550, 550)));
+    private static final RevisionTimes TIMES = new RevisionTimes(
+            List.of(
+                    new Span(5, 0, 100),
+                    new Span(6, 200, 200),
+                    new Span(7, 201, 201),
+                    new Span(20, 300, 400),
+                    new Span(21, 500, 600),
+                    new Span(22, 550, 550)),
+            List.of(new RevisionTimes.Gap(410, 420)));
 
     @ParameterizedTest
     @CsvSource({

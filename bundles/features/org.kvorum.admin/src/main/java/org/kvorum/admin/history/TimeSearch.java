@@ -25,13 +25,20 @@ record TimeSearch(HistoryReader past, RevisionTimes times, Consumer<String> say)
         }
         var bounds = times.at(time);
         long certain = bounds.certain();
-        if (certain != 0 && (certain == bounds.possible() || areEqual(certain, bounds.possible()))) {
+        boolean unique = certain != 0 && (certain == bounds.possible() || areEqual(certain, bounds.possible()));
+        if (unique && !times.isInGap(time)) {
             return past.at(certain, Source.EITHER);
         }
         past.announceBackup("The member does not know the exact revision at " + time + ".");
         long backedUp = inBackup(time, certain != 0);
         if (backedUp != 0) {
             return certain < backedUp ? past.at(backedUp, Source.BACKUP) : past.at(certain, Source.EITHER);
+        }
+        if (unique) {
+            throw new AdminException("this member has no record of " + time
+                    + ": it was stopped, or crashed later, or its data was rolled back. Try another member."
+                    + " If the cluster has lost no writes since then, use --to-revision " + certain
+                    + "; otherwise recover them with 'kvorumutl restore'");
         }
         throw new AdminException(
                 certain == 0

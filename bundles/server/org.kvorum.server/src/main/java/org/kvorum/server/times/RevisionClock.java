@@ -52,10 +52,14 @@ public final class RevisionClock {
      *
      * @param revision returns the last revision that is applied and visible
      * @param hasLeader returns whether the member knows a leader
+     * @param isLearner returns whether it is a learner, which keeps its leader when it is cut off
      * @param catchUp completes when the member has applied everything that was acknowledged before
      */
     public record Cluster(
-            LongSupplier revision, BooleanSupplier hasLeader, Supplier<CompletableFuture<Void>> catchUp) {}
+            LongSupplier revision,
+            BooleanSupplier hasLeader,
+            BooleanSupplier isLearner,
+            Supplier<CompletableFuture<Void>> catchUp) {}
 
     /**
      * Creates the clock.
@@ -101,6 +105,7 @@ public final class RevisionClock {
                 table.addLate(revision, now);
             } else {
                 table.add(revision, now);
+                table.markCurrent(now);
             }
             unsaved = true;
         }
@@ -118,23 +123,36 @@ public final class RevisionClock {
 
     /** Saves the table. Call it when both loops have stopped. Blocks. */
     public void close() {
+        if (!behind) {
+            markIfCurrent();
+            unsaved = true;
+        }
         if (unsaved) {
-            file.write(table.times());
+            file.write(table.toSave());
+        }
+    }
+
+    private void markIfCurrent() {
+        long now = micros();
+        watchClocks(now);
+        if (!behind && !catchingUp) {
+            table.markCurrent(now);
         }
     }
 
     private void check() {
-        watchClocks(micros());
+        behind |= catchingUp || !cluster.hasLeader().getAsBoolean();
+        markIfCurrent();
         checkedNanos = ticker.nanos();
-        if (!cluster.hasLeader().getAsBoolean()) {
-            behind = true;
-        } else if (behind && !catchingUp) {
+        if (!catchingUp
+                && cluster.hasLeader().getAsBoolean()
+                && (behind || cluster.isLearner().getAsBoolean())) {
             await(cluster.catchUp().get());
         }
         if (unsaved && SAVE_INTERVAL_NANOS <= checkedNanos - savedNanos) {
             savedNanos = checkedNanos;
             unsaved = false;
-            var times = table.times();
+            var times = table.toSave();
             background.execute(() -> file.write(times));
         }
         loop.schedule(CHECK_INTERVAL, this::check);
@@ -145,9 +163,9 @@ public final class RevisionClock {
         catchingUp = true;
         var unused = caughtUp.whenComplete((done, failure) -> loop.execute(() -> {
             catchingUp = false;
-            if (failure == null) {
-                behind = false;
-                table.forgetAfter(cluster.revision().getAsLong());
+            behind = failure != null;
+            if (!behind) {
+                table.forgetAfter(cluster.revision().getAsLong(), micros());
             }
         }));
     }

@@ -5,6 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.kvorum.api.member.RevisionTimes;
+import org.kvorum.api.member.RevisionTimes.Gap;
 import org.kvorum.api.member.RevisionTimes.Span;
 
 /**
@@ -25,12 +26,22 @@ final class TimeTable {
     /** A time further ahead of the clock is plainly wrong. To keep it would make all responses inexact until then. */
     private static final long AHEAD_MICROS_MAX = TimeUnit.HOURS.toMicros(1);
 
+    private static final int GAPS_MAX = 256;
+
     private final List<Span> spans = new ArrayList<>();
+    private final List<Gap> gaps = new ArrayList<>();
+
+    /** When the member was last known to follow its cluster. */
+    private long currentMicros;
 
     /** Replaces the content by that of an earlier run of the member. */
     void load(RevisionTimes saved, long now) {
         spans.clear();
         spans.addAll(saved.spans());
+        gaps.clear();
+        gaps.addAll(saved.gaps());
+        currentMicros = gaps.isEmpty() ? 0 : gaps.remove(gaps.size() - 1).fromMicros();
+        addGap(currentMicros, now);
         if (!spans.isEmpty() && now < last().toMicros()) {
             clockJumped(now - last().toMicros(), now);
         }
@@ -38,7 +49,32 @@ final class TimeTable {
 
     /** Returns a copy of the content. */
     RevisionTimes times() {
-        return new RevisionTimes(spans);
+        return new RevisionTimes(spans, gaps);
+    }
+
+    /** Returns the content for {@link #load}. Its last gap lasts until then. */
+    RevisionTimes toSave() {
+        var all = new ArrayList<>(gaps);
+        all.add(new Gap(currentMicros, Long.MAX_VALUE));
+        return new RevisionTimes(spans, all);
+    }
+
+    /** Records that the member has all revisions that were written until now. */
+    void markCurrent(long now) {
+        currentMicros = now;
+    }
+
+    private void addGap(long from, long to) {
+        gaps.add(new Gap(Math.min(from, to), to));
+        if (GAPS_MAX < gaps.size()) {
+            var oldest = gaps.remove(0);
+            var next = gaps.get(0);
+            gaps.set(
+                    0,
+                    new Gap(
+                            Math.min(oldest.fromMicros(), next.fromMicros()),
+                            Math.max(oldest.toMicros(), next.toMicros())));
+        }
     }
 
     /** Returns the last revision that has a time; 0 for none. */
@@ -84,7 +120,10 @@ final class TimeTable {
     }
 
     /** Forgets the revisions after this one: the cluster has lost them, and will use their numbers again. */
-    void forgetAfter(long revision) {
+    void forgetAfter(long revision, long now) {
+        if (revision < revision()) {
+            addGap(times().of(revision + 1).orElseThrow().fromMicros(), now);
+        }
         while (revision < revision()) {
             var lost = spans.remove(spans.size() - 1);
             if (revision() < revision) {
@@ -100,6 +139,12 @@ final class TimeTable {
      * @param jump negative if the clock has gone back
      */
     void clockJumped(long jump, long now) {
+        gaps.replaceAll(gap -> new Gap(
+                Math.max(0, gap.fromMicros() + Math.min(0, jump)), Math.min(gap.toMicros() + Math.max(0, jump), now)));
+        if (0 < jump) {
+            // A virtual machine may have resumed from a snapshot.
+            addGap(now - jump, now);
+        }
         spans.replaceAll(span -> {
             long to = Math.min(span.toMicros() + Math.max(0, jump), now + AHEAD_MICROS_MAX);
             long from = Math.max(0, span.fromMicros() + Math.min(0, jump));

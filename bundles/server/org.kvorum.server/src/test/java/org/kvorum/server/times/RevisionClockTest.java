@@ -7,6 +7,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
@@ -27,6 +28,7 @@ final class RevisionClockTest {
     private long clusterId = 1;
     private long revision = 1;
     private boolean hasLeader = true;
+    private boolean learner;
     private CompletableFuture<Void> caughtUp = CompletableFuture.completedFuture(null);
     private EventLoop loop = newLoop();
     private RevisionClock clock = newClock();
@@ -44,7 +46,7 @@ final class RevisionClockTest {
                 loop,
                 loop,
                 new TimesFile(environment.disk(), DIRECTORY, clusterId, true),
-                new RevisionClock.Cluster(() -> revision, () -> hasLeader, () -> caughtUp));
+                new RevisionClock.Cluster(() -> revision, () -> hasLeader, () -> learner, () -> caughtUp));
     }
 
     @BeforeEach
@@ -109,6 +111,8 @@ final class RevisionClockTest {
 
         assertThat(at(second)).isEqualTo(new Bounds(2, 2));
         assertThat(at(stopped)).isEqualTo(new Bounds(3, 3));
+        assertThat(isInGap(second)).isFalse();
+        assertThat(isInGap(stopped)).isTrue();
     }
 
     @Test
@@ -141,6 +145,33 @@ final class RevisionClockTest {
         apply(3);
 
         assertThat(at(lost)).isEqualTo(new Bounds(2, 2));
+        assertThat(isInGap(lost)).isTrue();
+    }
+
+    @Test
+    void noGapIsForgottenAndEachBeginsWhenTheMemberWasLastCurrent() {
+        var unobserved = new ArrayList<Instant>();
+        for (int i = 0; i < 400; i++) {
+            hasLeader = false;
+            unobserved.add(pass(Duration.ofSeconds(2)));
+            if (i % 5 != 0) {
+                clock.close();
+            }
+            restart();
+            hasLeader = true;
+            if (i % 7 != 1) {
+                caughtUp.complete(null);
+            }
+            apply(revision + 1);
+        }
+        assertThat(unobserved).allMatch(this::isInGap);
+        assertThat(isInGap(pass(MILLISECOND))).isFalse();
+    }
+
+    private boolean isInGap(Instant time) {
+        var times = clock.times();
+        pass(MILLISECOND);
+        return times.join().isInGap(time);
     }
 
     @Test
@@ -171,13 +202,14 @@ final class RevisionClockTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"snapshot", "no leader", "pause"})
+    @ValueSource(strings = {"snapshot", "no leader", "pause", "learner"})
     void revisionsAreLateUntilTheMemberHasCaughtUp(String reason) {
         apply(2);
         caughtUp = new CompletableFuture<>();
         switch (reason) {
             case "snapshot" -> loop.execute(clock::fellBehind);
             case "no leader" -> hasLeader = false;
+            case "learner" -> learner = true;
             default -> environment.pause(Duration.ofSeconds(10));
         }
         var away = pass(Duration.ofSeconds(9));

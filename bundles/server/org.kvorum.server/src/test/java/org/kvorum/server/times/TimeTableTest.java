@@ -97,7 +97,7 @@ final class TimeTableTest {
 
     @Test
     void aFileFromTheFarFutureSpoilsOnlyAnHour() {
-        table.load(new RevisionTimes(List.of(new Span(1, START + 9000 * HOUR, START + 9000 * HOUR))), START);
+        table.load(new RevisionTimes(List.of(new Span(1, START + 9000 * HOUR, START + 9000 * HOUR)), List.of()), START);
         table.add(2, START + SECOND);
 
         assertThat(at(START + 2 * SECOND)).isEqualTo(new Bounds(0, 2));
@@ -109,7 +109,7 @@ final class TimeTableTest {
     void lostRevisionsAreForgotten(long current, long last, int spans) {
         List.of(3, 6, 9).forEach(revision -> table.add(revision, START + revision));
 
-        table.forgetAfter(current);
+        table.forgetAfter(current, START);
 
         assertThat(table.revision()).isEqualTo(last);
         assertThat(table.times().spans()).hasSize(spans);

@@ -198,10 +198,11 @@ final class KvorumProtoTest {
 
     @Test
     void theOtherMessagesHaveTheirNumbers() throws Exception {
-        var times = new RevisionTimes(List.of(new RevisionTimes.Span(1, 20, 23)));
+        var times = new RevisionTimes(List.of(new RevisionTimes.Span(1, 20, 23)), List.of(new RevisionTimes.Gap(4, 5)));
         assertThat(RevisionTimesResponse.parseFrom(times.encode().toByteArray()))
                 .isEqualTo(TextFormat.parse(
-                        "spans {last_revision: 1 from_us: 20 length_us: 3}", RevisionTimesResponse.class));
+                        "spans {last_revision: 1 from_us: 20 length_us: 3} gaps {from_us: 4 to_us: 5}",
+                        RevisionTimesResponse.class));
 
         assertThat(ApproveRepairRequest.parseFrom(
                         new RepairApproval(1, 2, 3).encode().toByteArray()))

@@ -98,7 +98,8 @@ final class HistoryOfMemberTest extends HistoryContract {
             var ctl = ctl(third, Credentials.NONE);
             assertThat(ctl.fails(1, "undo --all-keys --yes --to " + late))
                     .contains("the time is ambiguous: revisions 4 to 5", "'diff 3 5'");
-            assertThat(ctl.ok("undo --prefix untouched/ --to " + late)).doesNotContain("is ambiguous");
+            assertThat(ctl.fails(1, "undo --prefix untouched/ --to " + late))
+                    .contains("has no record of", "use --to-revision 3");
             assertThat(ctl.ok("history k --rev 5")).startsWith("revision 5 between ");
         }
     }
