@@ -90,6 +90,7 @@ tls:
 # The continuous backup: see docs/operate/backup.md. An empty value uses the flag's default.
 backup:
   # For example s3://bucket/prefix, or file:///backup with a shared volume in extraVolumes. Use one target per cluster.
+  # With restoreIfEmpty, the directory must exist.
   target: ""
   # The age public keys (age1...) that the backup is encrypted to.
   recipients: []

@@ -82,6 +82,9 @@ final class BackupMistakes {
     private void stepClocks() {
         run.trace.count("short steps of the clocks");
         var step = Duration.ofHours(dice.chance(0.5) ? 1 : -1);
+        if (step.isNegative()) {
+            run.target.clocksStepBack(world.machines());
+        }
         world.machines().forEach(machine -> machine.stepClock(step));
         // A step that lasts is another fault.
         world.loop().schedule(STEP.dividedBy(2), () -> world.machines().forEach(Machine::correctClock));

@@ -71,6 +71,9 @@ final class SimTarget {
 
     private long parentGrownNanos;
 
+    /** The incarnations that ran when the clocks first stepped back. A later one finds that step in its WAL. */
+    private final Map<Machine, Integer> beforeStepBack = new HashMap<>();
+
     private boolean overlapped;
     private boolean faulty;
     private int generation;
@@ -141,6 +144,10 @@ final class SimTarget {
         }
     }
 
+    void clocksStepBack(List<Machine> machines) {
+        machines.forEach(machine -> beforeStepBack.putIfAbsent(machine, machine.incarnation()));
+    }
+
     /** Checks that a short step of the clocks is in no name of a chunk or a snapshot. */
     private void checkTime(String name, Machine writer) {
         var scenario = run.scenario;
@@ -149,9 +156,10 @@ final class SimTarget {
             var now = trueClock().instant();
             var time = name.split("_", -1)[1];
             if (TIME.format(now.plusSeconds(600)).compareTo(time) < 0
-                    || time.compareTo(TIME.format(
-                                    now.minusNanos(run.simulation.nanos()).minusSeconds(600)))
-                            < 0) {
+                    || (beforeStepBack.getOrDefault(writer, writer.incarnation()) == writer.incarnation()
+                            && time.compareTo(TIME.format(now.minusNanos(run.simulation.nanos())
+                                            .minusSeconds(600)))
+                                    < 0)) {
                 run.violation("backup", writer.name() + " has put a step of its clock into " + name);
             }
         }
@@ -294,16 +302,19 @@ final class SimTarget {
             guest().ifPresent(guest -> listedByGuest(guest, directory));
             int start = directory.length() + 1;
             return objects.subMap(directory + "/" + after, false, directory + "0", false).entrySet().stream()
+                    .filter(object -> object.getKey().indexOf('/', start) < 0)
                     .limit(countMax)
                     .map(object -> new StoredObject(object.getKey().substring(start), object.getValue().length))
                     .toList();
         }
 
         @Override
-        public List<String> directories() throws IOException {
+        public List<String> directories(String parent) throws IOException {
             reach("kvorum-backup-read");
+            var prefix = parent.isEmpty() ? "" : parent + "/";
             return objects.keySet().stream()
-                    .map(name -> name.substring(0, name.indexOf('/')))
+                    .filter(name -> name.startsWith(prefix) && 0 <= name.indexOf('/', prefix.length()))
+                    .map(name -> name.substring(prefix.length(), name.indexOf('/', prefix.length())))
                     .distinct()
                     .toList();
         }

@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -30,12 +31,14 @@ import org.kvorum.api.backup.BackupRepository.Progress;
 import org.kvorum.api.backup.RecoveryTarget;
 import org.kvorum.api.backup.Timeline;
 import org.kvorum.api.backup.Timeline.Origin;
+import org.kvorum.api.member.BackupRange;
 import org.kvorum.api.storage.Bucket;
 import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.checker.history.Response;
 import org.kvorum.command.AuthCommand;
 import org.kvorum.command.Command;
+import org.kvorum.command.KeyRange;
 import org.kvorum.command.LeaseGrantRequest;
 import org.kvorum.command.PutRequest;
 
@@ -355,6 +358,68 @@ final class BackupSimTest {
         try (var backup = cluster.spare().readBackup()) {
             return backup.verify("", Path.of("/scratch"), Progress.NONE);
         }
+    }
+
+    private void assertAllReadersRefuse(String text) {
+        assertThatThrownBy(this::timelines, "list: %s", text).hasMessageContaining(text);
+        assertThatThrownBy(() -> restore(LATEST), "restore: %s", text).hasMessageContaining(text);
+        assertThatThrownBy(this::verify, "verify: %s", text).hasMessageContaining(text);
+        var range = new BackupRange(KeyRange.prefix(Bytes.utf8("k")), 0, LATEST);
+        var undo = cluster.leader().keys().rangeBackup(range, Caller.process());
+        cluster.await(undo::isDone);
+        assertThatThrownBy(undo::join, "undo: %s", text).hasMessageContaining(text);
+    }
+
+    @Test
+    void everyObjectWithAnUnknownNameIsAnError() throws IOException {
+        long revision = putAndWait("k");
+        var objects = cluster.target().objects();
+        for (var name : List.copyOf(objects.keySet())) {
+            var changed = new TreeSet<>(List.of(name + ".v2", name + "_x"));
+            for (var field : List.of("_x", "_0123abcd", "_x_y")) {
+                changed.add(name.replaceFirst("\\.(log|db|txt)", field + "$0"));
+            }
+            for (var directory : List.of("/", "/deltas/")) {
+                changed.add(name.replaceFirst("/(log|snapshots)/", directory));
+            }
+            changed.remove(name);
+            for (var unknown : changed) {
+                objects.put(unknown, new byte[1]);
+                assertAllReadersRefuse("unknown object");
+                objects.remove(unknown);
+            }
+        }
+        assertThat(revisionOf(LATEST)).isEqualTo(revision);
+    }
+
+    @Test
+    void newerFormatIsRefusedAndNothingChanges() throws IOException {
+        cluster = start(
+                Mixture.backups(),
+                "--backup-snapshot-interval=3s",
+                "--backup-retention-log=5s",
+                "--backup-verify-interval=4s");
+        IntStream.range(0, 5).forEach(i -> putAndWait("k"));
+        var objects = cluster.target().objects();
+        assertThat(objects).containsKey("timelines/format-1");
+        var newer = Set.of("timelines/format-2", "timelines/a-new-kind");
+        newer.forEach(name -> objects.put(name, new byte[1]));
+        var before = Set.copyOf(objects.keySet());
+        pass(6);
+
+        assertAllReadersRefuse("has format version 2");
+        putAndWait("k");
+        restartWith("--backup-retention-age=1s");
+        long revision = putAndWait("k");
+        pass(30);
+
+        assertThat(objects.keySet()).isEqualTo(before);
+        assertThat(cluster.members())
+                .allMatch(member ->
+                        member.diagnostics().backup().problems().toString().contains("has format version 2"));
+        objects.keySet().removeAll(newer);
+        pass(15);
+        assertThat(revisionOf(LATEST)).isEqualTo(revision);
     }
 
     @Test

@@ -262,6 +262,76 @@ final class BackupWriterSimTest {
     }
 
     @Test
+    void forcedMemberContinuesTheTimelineThatANewMemberHasBegun() throws IOException {
+        start(Mixture.backups().and(Scenario.SMALL_HEAP, true));
+        work(2, cluster.leader());
+        var survivor = follower();
+        pass(10);
+        cluster.machines().forEach(cluster::kill);
+        cluster.target().goAway(survivor.name(), Duration.ofSeconds(60));
+        var forced = run(cluster.forced(survivor));
+        var peerUrl = forced.cluster().members().get(0).peerUrls().get(0);
+        assertThat(cluster.succeeds(forced.cluster().addMember(List.of(World.peerUrl(4)), true, Caller.process())))
+                .isTrue();
+        overflowBacklogs(forced);
+        cluster.target().goAway("m4", Duration.ofSeconds(10));
+        var joiner = cluster.alone(4);
+        joiner.setOwnFlags(
+                "--initial-cluster=" + survivor.name() + "=" + peerUrl + ",m4=" + World.peerUrl(4),
+                "--initial-cluster-state=existing");
+        run(joiner);
+
+        long revision = work(90, forced);
+
+        assertThat(timelines()).extracting(Timeline::origin).containsExactly(Origin.NEW, Origin.FORKED);
+        assertThat(latest()).isEqualTo(revision);
+    }
+
+    private void overflowBacklogs(KvorumMember leader) {
+        for (int i = 0; i < 30; i++) {
+            assertThat(cluster.succeeds(ScriptedCluster.put(leader, "big", 60_000)))
+                    .isTrue();
+        }
+    }
+
+    /** The other members no longer have the entries to compare with its timeline. */
+    @ParameterizedTest
+    @ValueSource(strings = {"after its snapshot", "before its snapshot", "before its chunks arrive"})
+    void restoredClusterHasOneHistoryAlthoughItsFirstWriterStops(String when) throws IOException {
+        start(Mixture.backups().and(Scenario.SMALL_HEAP, true));
+        work(2, cluster.leader());
+        cluster.machines().forEach(cluster::kill);
+        var old = objects();
+        for (var machine : cluster.machines()) {
+            machine.setFiles(Map.of());
+            try (var backup = machine.readBackup()) {
+                machine.restore(backup, backup.plan(new RecoveryTarget.Latest(), ""));
+            }
+            cluster.target().goAway(machine.name(), Duration.ofHours(1));
+            assertThat(machine.start()).isEmpty();
+        }
+        var first = cluster.machineOf(cluster.leader());
+        cluster.target().goAway(first.name(), Duration.ZERO);
+        work(15, cluster.leader());
+        cluster.kill(first);
+        var objects = cluster.target().objects();
+        objects.keySet()
+                .removeIf(name -> when.startsWith("before") && name.contains("/snapshots/") && !old.contains(name));
+        var late = new HashMap<>(objects);
+        objects.keySet().removeIf(name -> when.contains("chunks") && name.contains("/log/") && !old.contains(name));
+        overflowBacklogs(cluster.leader());
+
+        cluster.target().setFaulty(false);
+        work(20, cluster.leader());
+        objects.putAll(late);
+        long revision = work(70, cluster.leader());
+
+        assertThat(latest()).isEqualTo(revision);
+        assertThat(cluster.members()).allMatch(member -> problems(member).isEmpty());
+        assertThat(objects).containsAllEntriesOf(late);
+    }
+
+    @Test
     void memberWithoutItsFileProvesItsDescentByTheRemovalOfTheWriter() throws IOException {
         start();
         work(2, cluster.leader());

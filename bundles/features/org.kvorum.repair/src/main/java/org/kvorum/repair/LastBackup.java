@@ -45,7 +45,7 @@ final class LastBackup {
         var unused = member.cancelled().thenRun(this::cancel);
     }
 
-    /** Returns whether the target of {@code --backup-to} has a timeline. */
+    /** Returns whether the target of {@code --backup-to} has a timeline. Fails if the target does not exist. */
     boolean exists() throws IOException {
         try (var repository = read(tools)) {
             return !repository.timelines().isEmpty();

@@ -59,7 +59,9 @@ class BackupBundlesTest {
             try (var client = EtcdClient.of(framework)) {
                 awaitChunk(client.put("k", "3"));
             }
-            assertThat(directory.resolve("backup/timelines").toFile().list()).hasSize(1);
+            assertThat(directory.resolve("backup/timelines").toFile().list())
+                    .filteredOn(name -> name.endsWith(".txt"))
+                    .hasSize(1);
             assertThat(framework.exit()).isNotDone();
         }
     }

@@ -23,7 +23,11 @@ public interface BackupRepository extends AutoCloseable {
      */
     long REVISION_MARGIN = 1_000_000_000;
 
-    /** Returns all timelines, oldest first; empty if the target has no backup. Reads only names, so it needs no key. */
+    /**
+     * Returns all timelines, oldest first; empty if the target has no backup. Reads only names, so it needs no key.
+     *
+     * @throws BackupException if the target does not exist, or has a newer format or an unknown object
+     */
     List<Timeline> timelines() throws IOException;
 
     /**

@@ -12,7 +12,8 @@ import java.util.Optional;
  * @param target the URL of {@code --backup-to}; empty if this member has no backup
  * @param timeline the id of its timeline; empty until it has found or begun one
  * @param writing whether this member writes the backup now; otherwise it stands by
- * @param lag the age of the oldest applied entry that the target lacked at the last poll; zero if it has all
+ * @param lag the age of the oldest applied entry that the target lacked at the last poll; zero if it has all. If the
+ *     member is cut off from its cluster, at least the time since then
  * @param lastSnapshot when the newest snapshot was made
  * @param lastVerification when a member has last verified the backup by a test restore
  * @param problems one sentence for each thing that is wrong now; empty if all is well

@@ -55,8 +55,8 @@ final class LazyStore implements ObjectStore {
     }
 
     @Override
-    public List<String> directories() throws IOException {
-        return store().directories();
+    public List<String> directories(String parent) throws IOException {
+        return store().directories(parent);
     }
 
     @Override

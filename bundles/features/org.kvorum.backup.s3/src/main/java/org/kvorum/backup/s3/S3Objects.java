@@ -151,8 +151,8 @@ final class S3Objects implements ObjectStore {
     }
 
     @Override
-    public List<String> directories() throws IOException {
-        var root = location.prefix();
+    public List<String> directories(String parent) throws IOException {
+        var root = location.prefix() + (parent.isEmpty() ? "" : parent + "/");
         var request = ListObjectsV2Request.builder()
                 .bucket(location.bucket())
                 .prefix(root)
@@ -164,7 +164,7 @@ final class S3Objects implements ObjectStore {
                             .substring(root.length(), directory.prefix().length() - 1))
                     .toList();
         } catch (SdkException | UncheckedIOException e) {
-            throw failure("list", "", e);
+            throw failure("list", parent, e);
         }
     }
 

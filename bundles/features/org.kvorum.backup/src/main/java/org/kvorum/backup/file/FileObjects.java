@@ -27,7 +27,7 @@ import org.kvorum.text.FileFailure;
 
 /**
  * Objects as files below a directory. An object is written as one of the {@link TemporaryFiles}, synced, and renamed.
- * Only a put creates directories; a missing one is empty. Thread-safe.
+ * Only a put creates directories; a missing one below the root is empty. Thread-safe.
  */
 final class FileObjects implements ObjectStore {
     /** No part begins with a dot, so no name leads out of the root, or to the temporary files. */
@@ -111,6 +111,7 @@ final class FileObjects implements ObjectStore {
         try {
             return new BufferedInputStream(new Input(disk.openForReading(file)), BUFFER_BYTES);
         } catch (NoSuchFileException e) {
+            requireRoot();
             throw new NoSuchFileException(file.toString(), null, "no such object");
         } catch (FileSystemException e) {
             throw new IOException("cannot read " + FileFailure.text(e), e);
@@ -129,11 +130,19 @@ final class FileObjects implements ObjectStore {
     }
 
     @Override
-    public List<String> directories() throws IOException {
+    public List<String> directories(String parent) throws IOException {
         requireOpen();
+        var directory = parent.isEmpty() ? root : path(parent);
+        // Before the listing, so that a mount in between does not look empty.
+        boolean exists = disk.exists(root);
+        var names = disk.list(directory);
+        requireRoot();
+        if (!exists) {
+            throw new NoSuchFileException(root.toString());
+        }
         var directories = new ArrayList<String>();
-        for (var name : disk.list(root)) {
-            if (!name.startsWith(".") && disk.sizeBytes(root.resolve(name)).isEmpty()) {
+        for (var name : names) {
+            if (!name.startsWith(".") && disk.sizeBytes(directory.resolve(name)).isEmpty()) {
                 directories.add(name);
             }
         }

@@ -35,12 +35,16 @@ public record Ancestry(Timeline.Origin origin, String parent, String target, Str
         this(origin, parent, target, object, false);
     }
 
-    /** Reads the file; {@link #NONE} if it is missing or has another form. */
+    /**
+     * Reads the file; {@link #NONE} if it is missing or corrupt. That proves nothing, so the member must then show by
+     * its log that a timeline is its own.
+     */
     public static Ancestry read(Disk disk, MemberSettings member) throws IOException {
         var file = member.ownDirectory().resolve(OfflineTools.TIMELINE_FILE);
-        var lines = ((disk.exists(file) ? SmallFiles.read(disk, file) : "") + "\n\n\n\n")
-                .lines()
-                .toList();
+        if (disk.sizeBytes(file).isEmpty()) {
+            return NONE;
+        }
+        var lines = (SmallFiles.read(disk, file) + "\n\n\n\n").lines().toList();
         return Stream.of(Timeline.Origin.RESTORED, Timeline.Origin.FORKED, Timeline.Origin.CONTINUED)
                 .filter(origin -> lines.get(0).startsWith(origin + " "))
                 .map(origin -> new Ancestry(

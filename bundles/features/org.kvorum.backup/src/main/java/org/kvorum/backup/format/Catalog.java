@@ -14,6 +14,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.assembly.PartSource;
 import org.kvorum.api.backup.BackupException;
@@ -22,10 +23,20 @@ import org.kvorum.api.backup.store.ObjectStore;
 import org.kvorum.api.backup.store.StoredObject;
 import org.kvorum.api.env.Environment;
 
-/** The objects of one target, by their meaning. Thread-safe; all methods but {@link #close} block. */
+/**
+ * The objects of one target, by their meaning. All work begins with {@link #timelines}, which checks the format
+ * version. A listing fails with a {@link BackupException} if it has an unknown object. Thread-safe; all methods but
+ * {@link #close} block.
+ */
 public final class Catalog implements AutoCloseable {
     private static final int PAGE = 1000;
     private static final String MERGED = ".merged";
+    private static final Pattern MERGED_NAME = Pattern.compile("([^_]+)_(\\d{1,18})\\" + MERGED);
+
+    /** The name of the object with the format version. A later version must add its own before any other change. */
+    private static final String FORMAT = "format-1";
+
+    private static final Pattern ANY_FORMAT = Pattern.compile("format-(\\d+).*");
 
     private final String url;
     private final PartSource parts;
@@ -84,21 +95,100 @@ public final class Catalog implements AutoCloseable {
         }
     }
 
-    /** Returns all timelines, oldest first. */
+    /** Returns whether the target is a directory, which a mount may replace at any time. */
+    public boolean isDirectory() {
+        return url.startsWith("file:");
+    }
+
+    /**
+     * Returns all timelines, oldest first.
+     *
+     * @throws BackupException if the backup has a newer format
+     */
     public List<TimelineName> timelines() throws IOException {
-        return list(TimelineName.DIRECTORY, "").stream()
-                .flatMap(object -> TimelineName.parse(object.name()).stream())
+        var timelines = new ArrayList<TimelineName>();
+        for (var name : index()) {
+            if (!name.equals(FORMAT) && !MERGED_NAME.matcher(name).matches()) {
+                var object = TimelineName.DIRECTORY + "/" + name;
+                timelines.add(TimelineName.parse(name)
+                        .filter(parsed -> parsed.object().equals(object))
+                        .orElseThrow(() -> unknown(object)));
+            }
+        }
+        return timelines;
+    }
+
+    /** Lists the directory of the timelines, and checks the format version. A backup without one has the first. */
+    private List<String> index() throws IOException {
+        var names = list(TimelineName.DIRECTORY, "").stream()
+                .map(StoredObject::name)
                 .toList();
+        for (var name : names) {
+            var format = ANY_FORMAT.matcher(name);
+            if (format.matches() && !FORMAT.equals("format-" + format.group(1))) {
+                throw new BackupException("the backup at " + url + " has format version " + format.group(1)
+                        + ", but this version of Kvorum supports only format version 1; use a newer version of Kvorum");
+            }
+        }
+        return names;
+    }
+
+    private BackupException unknown(String object) {
+        return new BackupException("the backup at " + url + " has the unknown object " + object
+                + ". If a newer version of Kvorum wrote it, use that version; otherwise move it out of the backup");
+    }
+
+    /** Writes the name of a new timeline, after the format version. */
+    public void begin(TimelineName timeline) throws IOException {
+        if (!index().contains(FORMAT)) {
+            note(
+                    TimelineName.DIRECTORY + "/" + FORMAT,
+                    "The name of this object has the format version of the backup.");
+        }
+        note(timeline.object(), "This is a Kvorum backup. To inspect it, run: kvorumutl backup list");
+    }
+
+    /** Checks that the target still has the known format, and the timeline with whose id a name begins. */
+    public void requireTimeline(String name) throws IOException {
+        if (timelines().stream().noneMatch(timeline -> name.startsWith(timeline.id()))) {
+            throw new BackupException(
+                    "the timeline of this member is missing in " + url + "; check that the target is mounted");
+        }
+    }
+
+    /** Checks that the directory of a timeline has nothing beside its snapshots and its log. */
+    public void requireKnownLayout(TimelineName timeline) throws IOException {
+        var names = new ArrayList<>(store().directories(timeline.id()));
+        names.removeAll(List.of("log", "snapshots"));
+        names.removeIf(name -> name.startsWith("."));
+        list(timeline.id(), "").forEach(object -> names.add(object.name()));
+        if (!names.isEmpty()) {
+            throw unknown(timeline.id() + "/" + names.get(0));
+        }
     }
 
     /**
      * Like {@link #timelines}, with those of which only the directory is left. A lifecycle rule of the object store
      * deletes the oldest first.
+     *
+     * @param mustExist whether a missing target is an error; otherwise it has no timelines
      */
-    public List<TimelineName> timelinesAndDirectories() throws IOException {
+    public List<TimelineName> timelinesAndDirectories(boolean mustExist) throws IOException {
+        List<String> directories = List.of();
+        try {
+            directories = store().directories("");
+        } catch (NoSuchFileException e) {
+            if (mustExist) {
+                throw new BackupException(
+                        "the backup target " + url
+                                + " does not exist. Check the URL, and that the directory is mounted;"
+                                + " for a new backup, create it",
+                        e);
+            }
+        }
         var all = new TreeMap<String, TimelineName>();
         timelines().forEach(timeline -> all.put(timeline.id(), timeline));
-        for (var directory : store().directories()) {
+        for (var directory : directories) {
             var timeline = TimelineName.ofDirectory(directory).filter(any -> !all.containsKey(directory));
             if (timeline.isPresent()
                     && (!snapshots(timeline.get()).isEmpty()
@@ -109,14 +199,14 @@ public final class Catalog implements AutoCloseable {
         return List.copyOf(all.values());
     }
 
-    /**
-     * Returns the ids of the timelines whose log is a part of another one, with the log index up to which that holds.
-     */
+    /** Returns the ids of the timelines that another one replaces, with the log index up to which that holds. */
     public Map<String, Long> merged() throws IOException {
         var merged = new HashMap<String, Long>();
-        for (var object : list(TimelineName.DIRECTORY, "")) {
-            ObjectNames.parse(object.name(), MERGED, 2, field -> Map.entry(field.get(0), Long.parseLong(field.get(1))))
-                    .ifPresent(mark -> merged.merge(mark.getKey(), mark.getValue(), Math::max));
+        for (var name : index()) {
+            var mark = MERGED_NAME.matcher(name);
+            if (mark.matches()) {
+                merged.merge(mark.group(1), Long.parseLong(mark.group(2)), Math::max);
+            }
         }
         return merged;
     }
@@ -134,13 +224,17 @@ public final class Catalog implements AutoCloseable {
         var snapshots = new ArrayList<StoredSnapshot>();
         for (int i = 0; i < objects.size(); i++) {
             var object = objects.get(i);
-            var name = SnapshotName.parse(object.name());
-            if (name.isPresent()) {
+            var directory = timeline.snapshotDirectory() + "/";
+            var unmarked = StoredSnapshot.MARK.matcher(object.name()).replaceFirst("");
+            var name = SnapshotName.parse(unmarked)
+                    .filter(parsed -> parsed.in(timeline).equals(directory + unmarked))
+                    .orElseThrow(() -> unknown(directory + object.name()));
+            if (unmarked.equals(object.name())) {
                 var marks = objects.subList(i + 1, objects.size()).stream()
                         .map(StoredObject::name)
                         .takeWhile(mark -> mark.startsWith(object.name()))
                         .map(mark -> mark.substring(object.name().length()));
-                snapshots.add(new StoredSnapshot(timeline, name.get(), object.sizeBytes(), marks.toList()));
+                snapshots.add(new StoredSnapshot(timeline, name, object.sizeBytes(), marks.toList()));
             }
         }
         return snapshots;
@@ -151,10 +245,17 @@ public final class Catalog implements AutoCloseable {
         var chunks = new ArrayList<ChunkName>();
         var truncated = new ArrayList<ChunkName>();
         for (var object : list(timeline.logDirectory(), ObjectNames.index(fromIndex))) {
-            ChunkName.parse(object.name())
-                    .ifPresent(name -> (name.sizeBytes() == object.sizeBytes() ? chunks : truncated).add(name));
+            var name = chunk(timeline, object);
+            (name.sizeBytes() == object.sizeBytes() ? chunks : truncated).add(name);
         }
         return new Contents(timeline, snapshots, chunks, truncated);
+    }
+
+    private ChunkName chunk(TimelineName timeline, StoredObject stored) throws BackupException {
+        var object = timeline.logDirectory() + "/" + stored.name();
+        return ChunkName.parse(stored.name())
+                .filter(parsed -> parsed.in(timeline).equals(object))
+                .orElseThrow(() -> unknown(object));
     }
 
     /** Returns all objects of a timeline. */
@@ -182,9 +283,8 @@ public final class Catalog implements AutoCloseable {
                 !page.isEmpty();
                 page = store().list(directory, page.get(page.size() - 1).name(), PAGE)) {
             for (var object : page) {
-                var name = ChunkName.parse(object.name());
-                if (name.isPresent()) {
-                    if (beforeIndex <= name.get().last().index()) {
+                if (!isHidden(object)) {
+                    if (beforeIndex <= chunk(timeline, object).last().index()) {
                         return count;
                     }
                     delete(directory + "/" + object.name());
@@ -203,7 +303,13 @@ public final class Catalog implements AutoCloseable {
             page = store().list(directory, page.get(PAGE - 1).name(), PAGE);
             all.addAll(page);
         }
+        all.removeIf(Catalog::isHidden);
         return all;
+    }
+
+    /** No version writes such names, but file systems and tools do. */
+    private static boolean isHidden(StoredObject object) {
+        return object.name().startsWith(".");
     }
 
     /** Writes an object, and returns its size. */

@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import org.kvorum.api.backup.BackupException;
 import org.kvorum.text.Digests;
 
 /**
@@ -88,7 +89,11 @@ public record Chunk(Anchor previous, List<BackupEntry> records) {
             }
             return chunk;
         } catch (RuntimeException e) {
-            throw new CorruptObjectException(object, "is not a chunk that this version can read (" + e + ")", e);
+            // Its checksum is correct, so it is not corrupt.
+            throw new BackupException(
+                    "the object " + object + " is not a chunk that this version can read (" + e
+                            + "); use the version of Kvorum that wrote it",
+                    e);
         }
     }
 

@@ -40,7 +40,7 @@ public record ChunkName(
                     Long.parseLong(field.get(8)),
                     field.get(9),
                     ObjectNames.isEncrypted(name),
-                    ObjectNames.optional(field, 10));
+                    ObjectNames.recipients(name, field, 10));
         });
     }
 

@@ -156,12 +156,30 @@ public record Contents(
                 allBroken);
     }
 
-    /** Returns the timeline as the API describes it. */
-    public Timeline describe() {
+    /** Returns one sentence for each corrupt or missing object that a restore may need. */
+    public List<String> problems() {
         var problems = new ArrayList<>(gaps());
         problems.addAll(truncatedSnapshots());
         if (usable().isEmpty()) {
             problems.add("the timeline has no usable snapshot");
+        }
+        return problems;
+    }
+
+    public long sizeBytes() {
+        return snapshots.stream().mapToLong(StoredSnapshot::sizeBytes).sum()
+                + chunks.stream().mapToLong(ChunkName::sizeBytes).sum();
+    }
+
+    /** Returns the timeline as the API describes it, among all timelines of the target. */
+    public Timeline describe(List<TimelineName> all) {
+        // If its cluster has a later timeline, this one may have expired, or have been left before its first snapshot.
+        boolean last = all.stream()
+                .noneMatch(other ->
+                        other.clusterId() == name.clusterId() && name.id().compareTo(other.id()) < 0);
+        var problems = new ArrayList<>(last || !snapshots.isEmpty() ? problems() : gaps());
+        if (last && chunks.isEmpty() && corrupt.isEmpty()) {
+            problems.add("all log chunks are missing in " + name.logDirectory());
         }
         return new Timeline(
                 name.id(),
@@ -171,7 +189,6 @@ public record Contents(
                 snapshots.stream().map(StoredSnapshot::describe).toList(),
                 spans(),
                 problems,
-                snapshots.stream().mapToLong(StoredSnapshot::sizeBytes).sum()
-                        + chunks.stream().mapToLong(ChunkName::sizeBytes).sum());
+                sizeBytes());
     }
 }

@@ -1,16 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.backup.format;
 
-import java.io.IOException;
 import java.io.Serial;
+import java.nio.file.NoSuchFileException;
 import org.jspecify.annotations.Nullable;
 
 /** An object is missing, or is not what its name says. Reading it again does not help. */
-public final class CorruptObjectException extends IOException {
+public final class CorruptObjectException extends UnreadableObjectException {
     @Serial
     private static final long serialVersionUID = 1;
-
-    private final String object;
 
     /**
      * Creates the exception.
@@ -18,16 +16,13 @@ public final class CorruptObjectException extends IOException {
      * @param finding continues the sentence "the object X …"
      */
     public CorruptObjectException(String object, String finding, @Nullable Throwable cause) {
-        super("the object " + object + " " + finding, cause);
-        this.object = object;
+        super(object, "the object " + object + " " + finding, cause);
     }
 
-    public boolean isSnapshot() {
-        return object.contains(SnapshotName.ENDING);
-    }
-
-    /** Returns the whole name of the object. */
-    public String object() {
-        return object;
+    /**
+     * Returns whether a snapshot was read and is corrupt. A missing one may be on a file system that is not mounted.
+     */
+    public boolean isCorruptSnapshot() {
+        return object().contains(SnapshotName.ENDING) && !(getCause() instanceof NoSuchFileException);
     }
 }

@@ -66,7 +66,7 @@ public record EncryptionKeys(List<String> recipients, String identityFile, Disk 
             }
             try {
                 decrypt(new ByteArrayInputStream(sample.toByteArray()), "").close();
-            } catch (BackupException e) {
+            } catch (UnreadableObjectException e) {
                 throw new BackupException("no key in " + identityFile + " matches any of the --backup-recipients", e);
             }
         }
@@ -84,7 +84,7 @@ public record EncryptionKeys(List<String> recipients, String identityFile, Disk 
     /**
      * Begins to decrypt an object.
      *
-     * @throws BackupException if no key matches
+     * @throws UnreadableObjectException if no key matches
      */
     InputStream decrypt(InputStream in, String object) throws IOException {
         if (identityFile.isEmpty()) {
@@ -96,7 +96,8 @@ public record EncryptionKeys(List<String> recipients, String identityFile, Disk 
             return Channels.newInputStream(
                     new StandardDecryptingChannelFactory().newDecryptingChannel(Channels.newChannel(in), readers()));
         } catch (UnsupportedRecipientStanzaException e) {
-            throw new BackupException(
+            throw new UnreadableObjectException(
+                    object,
                     "no key in " + identityFile + " can decrypt the object " + object
                             + ": use the private key of one of the --backup-recipients that were set when it was"
                             + " written. If the key is correct, the object is corrupt",

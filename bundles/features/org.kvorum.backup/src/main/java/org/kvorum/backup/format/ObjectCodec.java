@@ -72,7 +72,7 @@ final class ObjectCodec {
                             ObjectNames.isEncrypted(object) ? keys.decrypt(source, object) : source);
                 }
                 return plain.readNBytes(target, 0, length);
-            } catch (BackupException e) {
+            } catch (BackupException | UnreadableObjectException e) {
                 throw e;
             } catch (IOException | RuntimeException e) {
                 if (source.failed) {

@@ -56,11 +56,16 @@ final class ObjectNames {
         return field.isEmpty() ? "" : "_" + field;
     }
 
-    static String optional(List<String> fields, int index) {
-        return index < fields.size() ? fields.get(index) : "";
+    /** Returns the last field of a snapshot or chunk, which only an encrypted one has. */
+    static String recipients(String name, List<String> fields, int index) {
+        var field = index < fields.size() ? fields.get(index) : "";
+        if (field.length() != (isEncrypted(name) ? 2 * Integer.BYTES : 0)) {
+            throw new IllegalArgumentException(name);
+        }
+        return field;
     }
 
-    /** Reads the fields of a name, and an optional one after them; empty for an object that is not ours. */
+    /** Reads the fields of a name, and an optional one after them; empty if it has another form. */
     static <T> Optional<T> parse(String name, String plainEnding, int fields, Function<List<String>, T> reader) {
         var ending = ending(plainEnding, isEncrypted(name));
         if (!name.endsWith(ending)) {

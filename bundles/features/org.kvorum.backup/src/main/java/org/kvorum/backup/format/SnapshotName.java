@@ -44,7 +44,7 @@ public record SnapshotName(
                         Long.parseLong(field.get(5)),
                         ObjectNames.hex(field.get(6)),
                         ObjectNames.isEncrypted(name),
-                        ObjectNames.optional(field, 7)));
+                        ObjectNames.recipients(name, field, 7)));
     }
 
     /** Returns the whole name of the object. */

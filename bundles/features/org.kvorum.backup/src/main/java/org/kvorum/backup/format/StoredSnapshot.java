@@ -5,6 +5,7 @@ import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.kvorum.api.backup.Position;
 import org.kvorum.api.backup.Timeline;
 
@@ -19,6 +20,9 @@ public record StoredSnapshot(TimelineName timeline, SnapshotName name, long size
 
     private static final String SIZE = ".size_";
     private static final String VERIFIED = ".verified_";
+
+    /** Finds the mark at the end of a name. */
+    static final Pattern MARK = Pattern.compile("\\.(do-not-use|size_\\d+|verified_\\d{8}T\\d{6}\\.\\d{3}Z)$");
 
     public StoredSnapshot {
         marks = List.copyOf(marks);

@@ -63,7 +63,7 @@ record BackupVerifier(Repository.Means means, Contents contents, TemporaryDataba
 
     /** Reads all objects of the timeline, and checks their digests. */
     void readAll() throws IOException {
-        long total = contents.describe().sizeBytes();
+        long total = contents.sizeBytes();
         var done = new AtomicLong();
         for (var snapshot : contents.usable()) {
             SnapshotCodec.read(

@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.backup.BackupException;
+import org.kvorum.api.backup.BackupRepository;
 import org.kvorum.api.backup.BackupRepository.Progress;
 import org.kvorum.api.backup.BackupRepository.Verification;
 import org.kvorum.api.backup.RecoveryTarget;
@@ -83,6 +84,8 @@ public final class MemberReader {
         return run(kept -> false, () -> {
             forget();
             var means = repository.means();
+            means.catalog().requireTimeline(timeline.id());
+            means.catalog().requireKnownLayout(timeline);
             var snapshots = means.catalog().snapshots(timeline);
             var usable = snapshots.stream().filter(StoredSnapshot::isUsable).toList();
             long from =
@@ -138,7 +141,8 @@ public final class MemberReader {
         if (restored != null && restored.is(recoveryTarget)) {
             return restored;
         }
-        var lineage = timeline.lineage(repository.means().catalog().timelines(), any -> true);
+        var all = repository.means().catalog().timelines();
+        var lineage = withUniqueRevisions(timeline, all);
         forget();
         var scratch = new TemporaryDatabase(repository.means().environment().disk(), directory);
         try {
@@ -147,9 +151,38 @@ public final class MemberReader {
             return restored;
         } catch (IOException | RuntimeException e) {
             try (scratch) {
+                if (e instanceof BackupException && lineage.size() < all.size()) {
+                    throw new BackupException(
+                            e.getMessage()
+                                    + ". The backup also has timelines whose revisions differ from this cluster's,"
+                                    + " as after a rollback; only 'kvorumutl restore' reads those",
+                            e);
+                }
                 throw e;
             }
         }
+    }
+
+    /**
+     * Returns a timeline and its ancestors, as far as a revision names only one state in them. A fork uses the
+     * revisions of its parent again, and so does a restore without the default bump.
+     */
+    private List<TimelineName> withUniqueRevisions(TimelineName timeline, List<TimelineName> all) throws IOException {
+        var catalog = repository.means().catalog();
+        var lineage = timeline.lineage(all, each -> each.origin() != Timeline.Origin.FORKED);
+        long lowest = 0;
+        for (int i = lineage.size() - 1; 0 <= i; i--) {
+            var revisions = catalog.snapshots(lineage.get(i)).stream()
+                    .mapToLong(each -> each.at().revision())
+                    .summaryStatistics();
+            if (i + 1 < lineage.size()
+                    && lineage.get(i + 1).origin() == Timeline.Origin.RESTORED
+                    && (revisions.getCount() == 0 || lowest - revisions.getMax() < BackupRepository.REVISION_MARGIN)) {
+                return lineage.subList(i + 1, lineage.size());
+            }
+            lowest = revisions.getCount() == 0 ? lowest : revisions.getMin();
+        }
+        return lineage;
     }
 
     /** Deletes the copy, also one that a crash has left. */

@@ -174,10 +174,8 @@ record Planner(List<Contents> timelines, boolean offersTimeline) {
                         text.append(": it ends earlier, because the cluster was idle or the backup had stopped"));
 
         var concerned = recoveryTarget instanceof RecoveryTarget.Latest ? latest().stream() : timelines.stream();
-        var problems = concerned
-                .flatMap(each -> each.describe().problems().stream())
-                .limit(3)
-                .toList();
+        var problems =
+                concerned.flatMap(each -> each.problems().stream()).limit(3).toList();
         if (!problems.isEmpty()) {
             text.append(": ").append(String.join("; ", problems));
         }

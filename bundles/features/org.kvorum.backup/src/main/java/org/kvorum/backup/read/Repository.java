@@ -25,6 +25,7 @@ import org.kvorum.backup.format.EncryptionKeys;
 import org.kvorum.backup.format.Histories;
 import org.kvorum.backup.format.StoredSnapshot;
 import org.kvorum.backup.format.TimelineName;
+import org.kvorum.backup.format.UnreadableObjectException;
 import org.kvorum.raft.tracker.Progress;
 import org.kvorum.settings.MemberSettings;
 
@@ -50,15 +51,15 @@ public record Repository(Means means) implements BackupRepository {
 
     @Override
     public List<Timeline> timelines() throws IOException {
-        return whole(means.catalog.timelinesAndDirectories()).timelines().stream()
-                .map(Contents::describe)
-                .toList();
+        var all = means.catalog.timelinesAndDirectories(true);
+        return whole(all).timelines().stream().map(each -> each.describe(all)).toList();
     }
 
     /** Lists all objects of the timelines. A day of writes has a hundred thousand. */
     private Planner whole(List<TimelineName> names) throws IOException {
         var all = new ArrayList<Contents>();
         for (var name : names) {
+            means.catalog.requireKnownLayout(name);
             all.add(means.catalog.contents(name));
         }
         return means.planner(all);
@@ -68,6 +69,7 @@ public record Repository(Means means) implements BackupRepository {
     private Planner near(List<TimelineName> names, RecoveryTarget recoveryTarget) throws IOException {
         var all = new ArrayList<Contents>();
         for (var name : names) {
+            means.catalog.requireKnownLayout(name);
             var snapshots = means.catalog.snapshots(name);
             all.add(means.catalog.contents(name, snapshots, Planner.firstIndex(snapshots, recoveryTarget)));
         }
@@ -119,7 +121,7 @@ public record Repository(Means means) implements BackupRepository {
 
     @Override
     public Plan plan(RecoveryTarget recoveryTarget, String timeline) throws IOException {
-        var all = means.catalog.timelinesAndDirectories();
+        var all = means.catalog.timelinesAndDirectories(true);
         var names = names(all, timeline);
         long lastRevision = near(all, new RecoveryTarget.Latest()).timelines().stream()
                 .mapToLong(Planner::lastRevision)
@@ -150,7 +152,7 @@ public record Repository(Means means) implements BackupRepository {
     public Prepared prepare(Plan plan, Path dataDirectory, Progress progress) throws IOException {
         var scratch = new TemporaryDatabase(means.environment.disk(), dataDirectory);
         try (var replay = replay(
-                names(means.catalog.timelinesAndDirectories(), plan.timeline()),
+                names(means.catalog.timelinesAndDirectories(true), plan.timeline()),
                 plan.recoveryTarget(),
                 scratch,
                 progress)) {
@@ -175,7 +177,7 @@ public record Repository(Means means) implements BackupRepository {
                     member,
                     bumpRevision,
                     salt,
-                    new Ancestry(Timeline.Origin.RESTORED, timeline).text());
+                    new Ancestry(Timeline.Origin.RESTORED, timeline, means.catalog.url(), "").text());
         }
 
         @Override
@@ -219,20 +221,30 @@ public record Repository(Means means) implements BackupRepository {
         T on(RestorePlan route) throws IOException;
     }
 
-    /** Runs an action on the plan for a recovery target. If an object is corrupt, it retries with another plan. */
+    /** Runs an action on the plan for a recovery target. If an object is unreadable, it retries with another plan. */
     private <T> T onAnyRoute(List<TimelineName> names, RecoveryTarget recoveryTarget, Progress progress, Work<T> work)
             throws IOException {
         Planner planner = null;
+        UnreadableObjectException first = null;
         var route = route(names, recoveryTarget);
         while (true) {
             try {
                 return work.on(route);
-            } catch (CorruptObjectException corruption) {
+            } catch (UnreadableObjectException corruption) {
+                first = first == null ? corruption : first;
                 planner = (planner == null ? whole(names) : planner).without(corruption.object());
                 var other = planner.find(recoveryTarget);
                 if (other.isEmpty()) {
-                    throw new BackupException(
-                            corruption.getMessage() + ". " + planner.nearest(recoveryTarget), corruption);
+                    // A wrong key says nothing about the recovery window.
+                    throw first instanceof CorruptObjectException || corruption instanceof CorruptObjectException
+                            ? new BackupException(
+                                    first.getMessage()
+                                            + (first.object().equals(corruption.object())
+                                                    ? ""
+                                                    : "; " + corruption.getMessage())
+                                            + ". " + planner.nearest(recoveryTarget),
+                                    corruption)
+                            : new BackupException(String.valueOf(first.getMessage()), first);
                 }
                 route = other.get();
                 progress.skipped(String.valueOf(corruption.getMessage()));
@@ -242,14 +254,14 @@ public record Repository(Means means) implements BackupRepository {
 
     @Override
     public Verification verify(String timeline, Path directory, Progress progress) throws IOException {
-        var planner = whole(names(means.catalog.timelinesAndDirectories(), timeline));
+        var planner = whole(names(means.catalog.timelinesAndDirectories(true), timeline));
         var contents = planner.latest().orElse(planner.timelines().get(0));
         var latest = new RecoveryTarget.Latest();
         try (var scratch = new TemporaryDatabase(means.environment.disk(), directory)) {
             var verification = new BackupVerifier(means, contents, scratch, progress);
             var verifier = verification.run();
             verification.readAll();
-            var problems = contents.describe().problems();
+            var problems = contents.problems();
             if (!problems.isEmpty()) {
                 throw new BackupException(String.join("; ", problems) + ". " + planner.nearest(latest));
             }
@@ -259,12 +271,14 @@ public record Repository(Means means) implements BackupRepository {
                     corruption.getMessage() + ". "
                             + planner.without(corruption.object()).nearest(latest),
                     corruption);
+        } catch (UnreadableObjectException e) {
+            throw new BackupException(String.valueOf(e.getMessage()), e);
         }
     }
 
     @Override
     public void exclude(String snapshot) throws IOException {
-        for (var timeline : means.catalog.timelinesAndDirectories()) {
+        for (var timeline : means.catalog.timelinesAndDirectories(true)) {
             for (var stored : means.catalog.snapshots(timeline)) {
                 if (stored.object().equals(snapshot)) {
                     if (stored.isUsable()) {

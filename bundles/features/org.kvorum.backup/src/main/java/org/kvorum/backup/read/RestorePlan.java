@@ -2,6 +2,7 @@
 package org.kvorum.backup.read;
 
 import java.io.IOException;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -10,12 +11,12 @@ import java.util.function.Predicate;
 import org.kvorum.api.backup.BackupException;
 import org.kvorum.api.backup.Position;
 import org.kvorum.api.backup.RecoveryTarget;
+import org.kvorum.backup.format.BackupEntry;
 import org.kvorum.backup.format.Chunk;
 import org.kvorum.backup.format.ChunkName;
 import org.kvorum.backup.format.Contents;
 import org.kvorum.backup.format.SnapshotCodec;
 import org.kvorum.backup.format.StoredSnapshot;
-import org.kvorum.command.Envelope;
 import org.kvorum.raft.EntryType;
 
 /**
@@ -47,7 +48,8 @@ record RestorePlan(Contents contents, StoredSnapshot snapshot, List<ChunkName> c
      * Finds the position of the recovery target, which may need the last chunk. For a revision, it may be too late if
      * the writer did not know the revisions of some entries.
      *
-     * @throws BackupException if the clock has shown the time twice within that chunk, or if the next write has no time
+     * @throws BackupException if the clock has shown the time twice within that chunk, or if the writes around it are
+     *     not certain
      */
     Position target(Repository.Means means) throws IOException {
         if (chunks.isEmpty() || recoveryTarget instanceof RecoveryTarget.Latest) {
@@ -58,10 +60,12 @@ record RestorePlan(Contents contents, StoredSnapshot snapshot, List<ChunkName> c
                 : chunks.get(chunks.size() - 2).end();
         var candidates = new ArrayList<Position>();
         boolean passed = false;
-        for (var record : Chunk.read(means.catalog(), contents.name(), chunks.get(chunks.size() - 1), means.keys())
-                .records()) {
+        var chunk = Chunk.read(means.catalog(), contents.name(), chunks.get(chunks.size() - 1), means.keys());
+        long term = chunk.previous().term();
+        for (var record : chunk.records()) {
             var at = record.position();
             if (at.index() <= reached.index()) {
+                term = record.entry().term();
                 continue;
             }
             if (recoveryTarget instanceof RecoveryTarget.Index wanted && wanted.index() == at.index()) {
@@ -76,22 +80,25 @@ record RestorePlan(Contents contents, StoredSnapshot snapshot, List<ChunkName> c
                     && !record.entry().data().isEmpty()) {
                 boolean later = at.time().isAfter(time.time());
                 if (later && !passed) {
-                    // The writer has found such an entry in its WAL at startup, and has given it the time of that
-                    // start.
-                    if (record.revision() == 0
-                            && Envelope.proposedMillis(record.entry().data()) == 0) {
-                        throw new BackupException("the backup has no timestamps for the writes around " + time.time()
-                                + ", which were made without --backup-to. Use a revision as the recovery target; the last"
-                                + " position with a timestamp is "
-                                + means.planner(List.of(contents)).advice(contents, reached));
-                    }
+                    requireCertain(means, time.time(), reached, term, record);
                     candidates.add(reached);
                 }
                 passed = later;
+                term = record.entry().term();
             }
             reached = record.entry().data().isEmpty() ? reached : at;
         }
         if (!passed) {
+            if (recoveryTarget instanceof RecoveryTarget.Time time
+                    && reached.time().isAfter(time.time())) {
+                // The chunk ends with a membership change, which was applied late.
+                requireCertain(
+                        means,
+                        time.time(),
+                        reached,
+                        term,
+                        chunk.records().get(chunk.records().size() - 1));
+            }
             candidates.add(reached);
         }
         if (1 < candidates.size()) {
@@ -100,6 +107,22 @@ record RestorePlan(Contents contents, StoredSnapshot snapshot, List<ChunkName> c
                     Planner.ambiguity(recoveryTarget, candidates.stream().map(at -> planner.advice(contents, at))));
         }
         return candidates.get(0);
+    }
+
+    /** Checks that nothing was written between a position of a term and a time, which is before the next write. */
+    private void requireCertain(Repository.Means means, Instant time, Position before, long term, BackupEntry next)
+            throws BackupException {
+        var advice = means.planner(List.of(contents)).advice(contents, before);
+        if (next.earliestMillis() <= time.toEpochMilli()) {
+            throw new BackupException("the backup has no timestamps for the writes around " + time
+                    + ": they were made without --backup-to, while the backup writer was stopped or cut off."
+                    + " Use a revision as the recovery target; the last position before them is " + advice);
+        }
+        // A rollback leaves only a new term if the backup lacked the lost writes. An undo would delete live keys.
+        if (means.besideMember() && next.entry().term() != term) {
+            throw new BackupException("the cluster restarted or changed its leader around " + time
+                    + ", so the backup cannot show that no write was rolled back. The last write before is " + advice);
+        }
     }
 
     /** Reads a little of one object for each list of recipients, which fails if no key matches. */

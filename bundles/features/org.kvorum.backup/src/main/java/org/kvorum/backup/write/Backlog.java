@@ -2,6 +2,7 @@
 package org.kvorum.backup.write;
 
 import java.nio.ByteBuffer;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -23,6 +24,9 @@ final class Backlog {
     private static final long ARRIVAL_NANOS = 5_000_000;
     private static final int ARRIVALS_MAX = 10_000;
 
+    /** The time at which an entry is applied counts as that of its write, if it is known to be at most this late. */
+    private static final long TIMELY_NANOS = Duration.ofSeconds(1).toNanos();
+
     private record Block(long firstIndex, ByteBuffer buffer) {}
 
     /** The entries from this index to the next arrival have come at about that time. */
@@ -36,7 +40,13 @@ final class Backlog {
     private long bytes;
     private long nextIndex;
     private long lastMillis;
+    private long lastEarliestMillis;
     private long savedIndex;
+
+    /** All entries that were committed before this time have been added; until that is known, the start. */
+    private long currentNanos;
+
+    private boolean wasCurrent;
 
     /** The last entry that is not empty. */
     private @Nullable BackupEntry tip;
@@ -45,6 +55,7 @@ final class Backlog {
         this.clock = clock;
         this.ticker = ticker;
         this.bytesMax = bytesMax;
+        this.currentNanos = ticker.nanos();
     }
 
     synchronized void add(Entry entry, long revision) {
@@ -54,7 +65,7 @@ final class Backlog {
             tip = null;
         }
         nextIndex = entry.index() + 1;
-        var record = new BackupEntry(entry, revision, millisOf(entry));
+        var record = timed(entry, revision);
         record.writeTo(room(entry.index(), record.sizeBytes()));
         if (!entry.data().isEmpty()) {
             tip = record;
@@ -65,24 +76,43 @@ final class Backlog {
             }
         } else if (tip != null && tip.revision() == 0) {
             // An empty entry changes nothing, so its revision is also that of the entry before it.
-            tip = new BackupEntry(tip.entry(), revision, tip.millis());
+            tip = new BackupEntry(tip.entry(), revision, tip.millis(), tip.earliestMillis());
         }
     }
 
     /**
-     * Returns the latest time at which this entry or an earlier one was proposed. That is before its response, and not
+     * Gives an entry the latest time at which it or an earlier one was proposed. That is before its response, and not
      * before its request. An entry from a member without a backup, such as an etcd, has no time: it gets the present
-     * one.
+     * one, or the interval since this member was last known to be current.
      */
-    private long millisOf(Entry entry) {
+    private BackupEntry timed(Entry entry, long revision) {
         long now = clock.millis();
         if (entry.type() == EntryType.NORMAL && !entry.data().isEmpty()) {
             long proposed = Envelope.proposedMillis(entry.data());
-            // A clock that is ahead, here or elsewhere, must not spoil later times.
             // During a step of the wall clock, the entries that this member proposes have a wrong time too.
-            lastMillis = proposed <= 0 || clock.isHolding() ? now : Math.min(now, Math.max(lastMillis, proposed));
+            if (proposed <= 0 || clock.isHolding()) {
+                lastMillis = now;
+                long late = unconfirmedNanos();
+                long earliest = late <= TIMELY_NANOS ? now : now - late / 1_000_000;
+                lastEarliestMillis = wasCurrent ? earliest : 0;
+            } else {
+                // A clock that is ahead, here or elsewhere, must not spoil later times.
+                lastMillis = Math.min(now, Math.max(lastMillis, proposed));
+                lastEarliestMillis = Math.min(now, Math.max(lastEarliestMillis, proposed));
+            }
         }
-        return lastMillis == 0 ? now : lastMillis;
+        return new BackupEntry(entry, revision, lastMillis == 0 ? now : lastMillis, lastEarliestMillis);
+    }
+
+    /** Records that all entries that the cluster had committed at a time have been added. */
+    synchronized void confirm(long nanos) {
+        currentNanos = nanos;
+        wasCurrent = true;
+    }
+
+    /** Returns for how long the cluster may have committed entries that were not added. */
+    synchronized long unconfirmedNanos() {
+        return ticker.nanos() - currentNanos;
     }
 
     private ByteBuffer room(long index, int size) {

@@ -2,11 +2,14 @@
 package org.kvorum.backup.write;
 
 import java.time.Instant;
+import java.util.concurrent.CompletableFuture;
+import org.kvorum.api.auth.Caller;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.extension.SupervisedMember;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.backup.format.EncryptionKeys;
+import org.kvorum.command.AlarmRequest;
 import org.kvorum.settings.MemberSettings;
 
 /**
@@ -26,6 +29,11 @@ record BackupContext(
         SupervisedMember source) {
     KvorumMember member() {
         return source.member();
+    }
+
+    /** Proposes an entry that changes nothing: it lists the alarms. */
+    CompletableFuture<?> proposeNoOp() {
+        return member().propose(new AlarmRequest(0, 0, 0), Caller.process());
     }
 
     Instant now() {

@@ -64,12 +64,15 @@ record Lineage(
                 .filter(name -> name.id().equals(ancestry.parent())
                         || (name.origin() == Origin.CONTINUED && name.parent().equals(ancestry.parent())))
                 // The file may have outlived the data of its cluster. A directory alone has no cluster ID.
-                .filter(name ->
-                        ancestry.origin() != Origin.CONTINUED || name.clusterId() == clusterId || name.clusterId() == 0)
+                // Beside other timelines, it may be a chunk that was written just as their target was mounted.
+                .filter(name -> ancestry.origin() != Origin.CONTINUED
+                        || name.clusterId() == clusterId
+                        || (name.clusterId() == 0 && all.isEmpty()))
                 .findFirst();
         if (url.startsWith("file:")
                 && url.equals(ancestry.target())
-                && named.filter(all::contains).isEmpty()
+                && named.filter(name -> ancestry.origin() == Origin.RESTORED || all.contains(name))
+                        .isEmpty()
                 && others.stream().noneMatch(other -> all.contains(other.name))) {
             return new Blocked(
                     ShipperState.MISSING,
@@ -103,6 +106,15 @@ record Lineage(
         if (claimed == Origin.CONTINUED && history.stream().noneMatch(other -> other.match == Match.DIFFERENT)) {
             var last = history.isEmpty() ? parent : history.get(history.size() - 1).name;
             return obstacle(first, !history.isEmpty()).orElseGet(() -> new Admitted(claimed, last.id(), end));
+        }
+        // Another member has begun the successor, and this one no longer has the entries to compare.
+        var successor = others.stream()
+                .filter(other -> other.match == Match.GONE && other.name.clusterId() == clusterId)
+                .filter(other -> !history.contains(other)
+                        && other.name.lineage(all, any -> true).contains(first))
+                .reduce((older, newer) -> newer);
+        if (successor.isPresent()) {
+            return descend(successor.get().name, Origin.FORKED);
         }
         var origin = claimed == Origin.RESTORED ? claimed : Origin.FORKED;
         return others.stream()

@@ -154,7 +154,7 @@ final class MaintenanceScheduler {
         context.problems().failed(Step.VERIFY, "verify the backup", failure);
         if (failure instanceof CorruptObjectException corruption) {
             verificationFailed = true;
-            if (corruption.isSnapshot()) {
+            if (corruption.isCorruptSnapshot()) {
                 var unused = snapshotWriter
                         .mark(corruption.object() + StoredSnapshot.EXCLUDED, FailureMessages.text(corruption))
                         .exceptionally(refusal -> {

@@ -49,6 +49,9 @@ public final class MemberBackup implements MemberExtension {
 
     private static final long LATE_NANOS = Duration.ofSeconds(30).toNanos();
 
+    /** Longer than a usual election. */
+    private static final long CUT_OFF_NANOS = Duration.ofSeconds(5).toNanos();
+
     private final MemberSettings settings;
     private final BackupOptions options;
     private final Environment environment;
@@ -116,6 +119,7 @@ public final class MemberBackup implements MemberExtension {
         running.set(new Running(shipper, snapshotWriter, reader, logLoop, guard));
         measure();
         shipper.start();
+        guard.execute(new ClusterProbe(context, guard)::run);
     }
 
     private EventLoop newLoop(String name) {
@@ -171,7 +175,13 @@ public final class MemberBackup implements MemberExtension {
     /** A member that stands by learns only at its next poll that the target has an entry. */
     private long lagNanos() {
         boolean writing = shipper().filter(Shipper::isWriting).isPresent();
-        return Math.max(0, backlog.lagNanos() - (writing ? 0 : options.pollNanos()));
+        return Math.max(cutOffNanos(), backlog.lagNanos() - (writing ? 0 : options.pollNanos()));
+    }
+
+    /** Returns for how long this member may have missed writes; 0 if it follows its cluster. */
+    private long cutOffNanos() {
+        long nanos = backlog.unconfirmedNanos();
+        return nanos < CUT_OFF_NANOS ? 0 : nanos;
     }
 
     @Override
@@ -188,6 +198,10 @@ public final class MemberBackup implements MemberExtension {
         var recent = shipper().flatMap(Shipper::recent);
         var found = new ArrayList<>(problems.all());
         long lag = lagNanos();
+        if (0 < cutOffNanos()) {
+            found.add(
+                    "this member cannot reach a leader, or is far behind it, so the backup may lack the latest writes");
+        }
         if (found.isEmpty()
                 && (options.logInterval().toNanos() + LATE_NANOS < lag
                         || shipper().filter(Shipper::isStale).isPresent())) {

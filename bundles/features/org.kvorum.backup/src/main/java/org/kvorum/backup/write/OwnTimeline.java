@@ -160,8 +160,12 @@ final class OwnTimeline {
      */
     private boolean pollOthers(boolean everyOne, Set<Long> writers) throws IOException {
         var own = recent().map(Contents::name);
-        var candidates = own.isPresent() ? outside(own.get()) : catalog.timelinesAndDirectories();
+        // A directory that this member creates would later tell --restore-if-empty that there is no other backup.
+        var candidates = own.isPresent()
+                ? outside(own.get())
+                : catalog.timelinesAndDirectories(context.settings().get(Setting.RESTORE_IF_EMPTY));
         tracker.retain(candidates);
+        boolean forced = ancestry().origin() == Origin.FORKED;
         var ahead = tracker.others().stream()
                 .filter(other -> other.match() == Match.AHEAD)
                 .map(Lineage.Other::name)
@@ -176,18 +180,23 @@ final class OwnTimeline {
                 continue;
             }
             var last = tracker.poll(candidate, writers)
-                    .filter(seen -> seen.match() == Match.SAME)
+                    .filter(seen -> seen.match() == Match.SAME && (!forced || hasJoinedSinceTheFork(seen.writer())))
                     .flatMap(TimelineTracker.Seen::head)
                     .filter(entry -> entry.requestId() != 0);
-            if (last.isPresent()
-                    && newer
-                    && all.contains(candidate)
-                    && ancestry().origin() != Origin.FORKED) {
+            if (last.isPresent() && newer && all.contains(candidate)) {
                 enter(candidate, last.get(), "resuming the backup");
                 return true;
             }
         }
         return false;
+    }
+
+    /** {@code --force-new-cluster} has removed all other members, so each one that is listed now was added later. */
+    private boolean hasJoinedSinceTheFork(long memberId) {
+        var member = context.member();
+        return member.joined().isDone()
+                && memberId != member.memberId()
+                && member.cluster().members().stream().anyMatch(each -> each.id() == memberId);
     }
 
     /** Returns the timelines except one and those that it continues. */
@@ -285,7 +294,16 @@ final class OwnTimeline {
                         as.parent(),
                         context.member().clusterId(),
                         parentEnd));
-        catalog.note(timeline.object(), "This is a Kvorum backup. To inspect it, run: kvorumutl backup list");
+        catalog.begin(timeline);
+        if (as.origin() == Origin.FORKED
+                && tracker.others().stream()
+                        .anyMatch(other -> other.name().id().equals(as.parent()) && other.match() == Match.DIFFERENT)) {
+            LOG.atWarn()
+                    .addKeyValue("target", catalog.url())
+                    .addKeyValue("timeline", as.parent())
+                    .log("the backup has log entries that this cluster lacks, as after a rollback of its disks;"
+                            + " to recover them, use 'kvorumutl restore --timeline'");
+        }
         if (as.origin() == Origin.CONTINUED) {
             context.problems()
                     .gap("this member no longer has the Raft log entries that follow timeline " + as.parent());
@@ -331,6 +349,9 @@ final class OwnTimeline {
     /** Writes entries that follow the head. */
     void append(List<BackupEntry> records) throws IOException {
         var known = recent().orElseThrow();
+        if (catalog.isDirectory()) {
+            catalog.requireTimeline(known.name().id());
+        }
         var chunk = new Chunk(head, records)
                 .write(catalog, known.name(), context.keys(), context.member().memberId());
         recent = known.with(chunk);

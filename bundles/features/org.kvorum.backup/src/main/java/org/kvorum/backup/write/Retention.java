@@ -25,10 +25,12 @@ record Retention(BackupContext context, Catalog catalog) {
                         grace, Collections.max(List.of(grace, context.options().logRetention())))) {
             return;
         }
+        catalog.requireTimeline(timeline.id());
         var all = catalog.timelines();
         var lineage = history(timeline, all);
         var snapshots = new ArrayList<StoredSnapshot>();
         for (var each : lineage) {
+            catalog.requireKnownLayout(each);
             snapshots.addAll(catalog.snapshots(each));
         }
         var policy = new RetentionPolicy(snapshots, context.now(), context.options());

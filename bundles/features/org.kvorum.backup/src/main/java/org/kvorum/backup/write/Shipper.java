@@ -8,7 +8,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.auth.Caller;
 import org.kvorum.api.backup.Timeline.Origin;
 import org.kvorum.backup.format.Catalog;
 import org.kvorum.backup.format.Contents;
@@ -16,7 +15,6 @@ import org.kvorum.backup.read.MemberReader;
 import org.kvorum.backup.write.LogMatcher.Match;
 import org.kvorum.backup.write.OwnTimeline.Poll;
 import org.kvorum.backup.write.ProblemReporter.Step;
-import org.kvorum.command.AlarmRequest;
 import org.kvorum.concurrent.EventLoop;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,7 +27,6 @@ final class Shipper {
     private static final Logger LOG = LoggerFactory.getLogger(Shipper.class);
     private static final long LATE_NANOS = Duration.ofMinutes(1).toNanos();
     private static final long CHUNK_BYTES = 4 << 20;
-    private static final AlarmRequest LIST_ALARMS = new AlarmRequest(0, 0, 0);
     private static final String NOT_FOUND = "the backup does not contain the data of this member yet";
 
     /**
@@ -221,7 +218,7 @@ final class Shipper {
         enter(phase.state.next(facts), writer, poll);
         if (phase.state == ShipperState.WRITING && poll.seemsReplaced() && !backlog.hasUnsaved()) {
             // An entry that changes nothing shows a restore, and the copy, that this idle cluster still runs.
-            var unused = member.propose(LIST_ALARMS, Caller.process());
+            var unused = context.proposeNoOp();
         }
         if (phase.state == ShipperState.WRITING) {
             noteMerged(poll.rivals());
@@ -235,7 +232,10 @@ final class Shipper {
     private void noteMerged(List<Lineage.Other> rivals) throws IOException {
         var own = timeline.recent().orElseThrow().name();
         for (var rival : rivals) {
-            if (rival.match() == Match.SAME && rival.name().id().compareTo(own.id()) < 0) {
+            // A timeline that its writer has left before the first snapshot cannot be restored.
+            boolean abandoned = rival.match() == Match.GONE
+                    && catalog.snapshots(rival.name()).isEmpty();
+            if ((rival.match() == Match.SAME || abandoned) && rival.name().id().compareTo(own.id()) < 0) {
                 catalog.noteMerged(rival.name(), rival.endIndex());
             }
         }

@@ -90,7 +90,7 @@ final class SnapshotWriter {
                 })
                 .thenCompose(ready -> onLoop(() -> {
                     try {
-                        catalog.requireOpen();
+                        catalog.requireTimeline(timeline.id());
                         write(timeline, capture, reason);
                     } finally {
                         release(open);
@@ -125,7 +125,10 @@ final class SnapshotWriter {
     }
 
     CompletableFuture<Void> mark(String object, String sentence) {
-        return onLoop(() -> catalog.note(object, sentence));
+        return onLoop(() -> {
+            catalog.requireTimeline(object);
+            catalog.note(object, sentence);
+        });
     }
 
     private void retain(TimelineName timeline) {

@@ -53,7 +53,10 @@ final class ChunkTest {
         new Random(index).nextBytes(value);
         var put = new PutRequest(Bytes.utf8("secret"), Bytes.wrap(value), 0, false, false, false);
         return new BackupEntry(
-                new Entry(1, index, EntryType.NORMAL, new Envelope(requestId, "", 0, put).encode()), index, 9);
+                new Entry(1, index, EntryType.NORMAL, new Envelope(requestId, "", 0, put).encode()),
+                index,
+                9,
+                3 + index);
     }
 
     private EncryptionKeys identity(String text) {
@@ -115,12 +118,12 @@ final class ChunkTest {
     }
 
     @Test
-    void objectsOfOthersAreIgnored() throws IOException {
-        for (var name : List.of("README", "1.log.zst", "a_b_c_d_e_f_g_h_i_j.log.zst")) {
-            catalog.note(TIMELINE.logDirectory() + "/" + name, "");
-        }
-        catalog.note("timelines/a_b_c_d.txt", "");
+    void onlyHiddenFilesAreIgnored() throws IOException {
+        var log = Path.of("/backup", TIMELINE.logDirectory());
+        environment.disk().setContent(log.resolve(".nfs0001"), new byte[1]);
         assertThat(catalog.contents(TIMELINE).end()).isEmpty();
-        assertThat(catalog.timelines()).isEmpty();
+
+        environment.disk().setContent(log.resolve("README"), new byte[1]);
+        assertThatThrownBy(() -> catalog.contents(TIMELINE)).hasMessageContaining("unknown object");
     }
 }

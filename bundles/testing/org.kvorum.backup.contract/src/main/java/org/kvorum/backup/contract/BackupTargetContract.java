@@ -182,7 +182,10 @@ public abstract class BackupTargetContract {
                 put(store, name, name);
             }
             assertThat(names(store, "f", "", PAGE)).containsExactly("c", "e");
-            assertThat(store.directories()).containsExactlyInAnyOrder("f", "f-x", "ff");
+            assertThat(store.directories("")).containsExactlyInAnyOrder("f", "f-x", "ff");
+            put(store, "ff/sub/o", "o");
+            assertThat(store.directories("ff")).containsExactly("sub");
+            assertThat(store.directories("none")).isEmpty();
             // Directories do not count for the length.
             assertThat(names(store, "f", "", 1)).containsExactly("c");
             assertThat(names(store, "f", "", 2)).containsExactly("c", "e");

@@ -6,6 +6,7 @@ import static org.kvorum.itests.process.cluster.KvorumCluster.TIMEOUT;
 import static org.kvorum.itests.process.cluster.KvorumCluster.await;
 
 import java.io.File;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -18,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class RestoreAtStartTest {
     @Test
     void clusterComesBackAfterTheLossOfAllDisks(@TempDir Path directory) throws Exception {
-        var backup = directory.resolve("backup");
+        var backup = Files.createDirectory(directory.resolve("backup"));
         try (var cluster = KvorumCluster.start(
                 directory, 2, "--auto-repair", "--restore-if-empty", "--backup-to=file://" + backup)) {
             long revision = Asked.putSoon(cluster.member(0), "account", "100");
@@ -31,7 +32,11 @@ final class RestoreAtStartTest {
                 member.wipe();
             }
 
+            var unmounted = Files.move(backup, directory.resolve("unmounted"));
             cluster.members().forEach(ClusterMember::spawn);
+            cluster.member(0).awaitLine("that the directory is mounted", TIMEOUT);
+            assertThat(backup).doesNotExist();
+            Files.move(unmounted, backup);
 
             cluster.member(0).awaitLine("restore-backup", TIMEOUT);
             cluster.awaitHealthy();

@@ -43,10 +43,14 @@ public interface ObjectStore extends AutoCloseable {
     List<StoredObject> list(String directory, String after, int countMax) throws IOException;
 
     /**
-     * Returns the first parts of all names that have several, in any order. A directory without objects may be among
-     * them.
+     * Returns the last parts of the directories directly in a directory, in any order. A directory without objects may
+     * be among them.
+     *
+     * @param parent as for {@link #list}; empty for the location itself
+     * @throws java.nio.file.NoSuchFileException if the location itself does not exist, although a put would create it.
+     *     It may be a file system that is not mounted yet, so it must not look empty
      */
-    List<String> directories() throws IOException;
+    List<String> directories(String parent) throws IOException;
 
     /**
      * Deletes an object; nothing happens if it is missing.

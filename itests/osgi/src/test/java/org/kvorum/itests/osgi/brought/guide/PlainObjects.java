@@ -68,12 +68,15 @@ final class PlainObjects implements ObjectStore {
     }
 
     @Override
-    public List<String> directories() throws IOException {
-        try (var files = Files.list(path(""))) {
+    public List<String> directories(String parent) throws IOException {
+        try (var files = Files.list(path(parent))) {
             return files.filter(Files::isDirectory)
                     .map(directory -> directory.getFileName().toString())
                     .toList();
         } catch (NoSuchFileException e) {
+            if (parent.isEmpty()) {
+                throw e;
+            }
             return List.of();
         }
     }
