@@ -4,6 +4,7 @@ package org.kvorum.utl;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.UUID;
+import org.kvorum.api.backup.BackupException;
 import org.kvorum.api.backup.BackupRepository.Verification;
 import org.kvorum.cli.command.Invocation;
 import org.kvorum.cli.command.Manual;
@@ -22,7 +23,10 @@ final class BackupCommand {
                 Manual.of("backup", "", "Inspect and verify a continuous backup"),
                 Subcommand.of(
                         Manual.of("list", "[URL]", "Show the timelines, snapshots and recovery windows")
-                                .details("Reads only object names, so no decryption key is required.")
+                                .details("""
+                                        Reads only object names, so no decryption key is required. The exit code is 1 if
+                                        there is no backup, or if a timeline has a problem, such as a gap.
+                                        """)
                                 .examples("kvorumutl backup list --from s3://bucket/prefix"),
                         Tools.subcommand(BackupCommand::list),
                         BackupFlags.FROM),
@@ -52,8 +56,19 @@ final class BackupCommand {
     }
 
     private static int list(Invocation call, Tools tools) throws IOException {
-        try (var backup = tools.backup(BackupFlags.targetAnd(call).get(0))) {
-            tools.show(new TimelinesReply(backup.timelines()));
+        var url = BackupFlags.targetAnd(call).get(0);
+        try (var backup = tools.backup(url)) {
+            var timelines = backup.timelines();
+            tools.show(new TimelinesReply(timelines));
+            if (timelines.isEmpty()) {
+                throw new BackupException("there is no backup at " + url + ": it has no timelines");
+            }
+            for (var timeline : timelines) {
+                if (!timeline.problems().isEmpty()) {
+                    throw new BackupException("timeline " + timeline.id() + " is incomplete: "
+                            + timeline.problems().get(0));
+                }
+            }
         }
         return 0;
     }

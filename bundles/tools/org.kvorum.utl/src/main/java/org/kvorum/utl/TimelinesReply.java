@@ -16,9 +16,6 @@ import org.kvorum.text.Json;
 record TimelinesReply(List<Timeline> timelines) implements Reply {
     @Override
     public void simple(SimplePrinter simple) {
-        if (timelines.isEmpty()) {
-            simple.line("There is no backup at this URL.");
-        }
         for (var timeline : timelines) {
             simple.line("Timeline " + timeline.id() + " (" + origin(timeline)
                     + (timeline.parent().isEmpty() ? "" : " from " + timeline.parent()) + "), cluster "

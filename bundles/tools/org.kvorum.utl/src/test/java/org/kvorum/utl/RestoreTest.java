@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.kvorum.utl.Outcome.fails;
 import static org.kvorum.utl.Outcome.succeeds;
 
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -104,6 +106,75 @@ class RestoreTest {
     }
 
     @Test
+    void restoreGoesAroundASnapshotWithAnyCorruptByteInItsEncryptionHeader() throws Exception {
+        // The example key of the age specification.
+        var key = Files.writeString(directory.resolve("key"), "AGE-SECRET-KEY-1" + "GFPYYSJZ".repeat(6) + "GFPQ4EGAEX");
+        var config = Members.in(directory.resolve("old"))
+                .flag("backup-to", target())
+                .flag("backup-log-interval", "50ms")
+                .flag("backup-snapshot-interval", "100ms")
+                .flag("backup-recipients", "age1zvkyg2lqzraa2lnjvqej32nkuu0ues2s82hzrye869xeexvn73equnujwj");
+        try (var server = KvorumServer.start(config)) {
+            awaitListed("snapshot: revision 1 ");
+            Members.put(server, "key", "1");
+            awaitListed("snapshot: revision 2 ");
+        }
+        var snapshots = objects(".db.zst.age");
+        var newest = snapshots.get(snapshots.size() - 1);
+        var intact = Files.readAllBytes(newest);
+
+        for (int at = 0; at < 200; at++) {
+            var corrupt = intact.clone();
+            corrupt[at] ^= (byte) (1 << (at % 8));
+            Files.write(newest, corrupt);
+
+            assertThat(succeeds(
+                            "restore",
+                            target(),
+                            "--latest",
+                            "--identity-file",
+                            key,
+                            "--data-dir",
+                            directory.resolve("new" + at),
+                            "--dry-run=" + (at % 50 != 0)))
+                    .contains("Recovery target: revision 2 ");
+        }
+    }
+
+    private List<Path> objects(String ending) throws IOException {
+        try (var files = Files.walk(directory.resolve("backup"))) {
+            return files.filter(file -> file.toString().endsWith(ending))
+                    .sorted()
+                    .toList();
+        }
+    }
+
+    @Test
+    void listFailsUnlessTheBackupIsComplete() throws Exception {
+        assertThat(fails(1, "backup", "list", target())).contains("does not exist", "mounted");
+        Files.createDirectory(directory.resolve("backup"));
+        assertThat(fails(1, "backup", "list", target())).contains("there is no backup");
+        backUp();
+        var config =
+                Members.in(directory.resolve("old")).flag("backup-to", target()).flag("backup-log-interval", "100ms");
+        try (var server = KvorumServer.start(config)) {
+            awaitListed("to revision " + Members.put(server, "key", "3") + " ");
+        }
+        var chunk = objects(".log.zst").get(1);
+
+        for (var lost : List.of(
+                chunk,
+                objects("/log").get(0),
+                objects("/snapshots").get(0),
+                chunk.resolve("../..").normalize())) {
+            var away = Files.move(lost, directory.resolve("away"));
+            assertThat(fails(1, "backup", "list", target())).contains("is incomplete");
+            Files.move(away, lost);
+            succeeds("backup", "list", target());
+        }
+    }
+
+    @Test
     void restoresARevisionExactly() throws InterruptedException {
         backUp();
         var data = directory.resolve("new");
@@ -150,7 +221,8 @@ class RestoreTest {
         assertThat(snapshot.find()).isTrue();
         succeeds("backup", "exclude", target(), snapshot.group(1));
 
-        assertThat(succeeds("backup", "list", target())).contains("excluded from restores", "recovery window: none");
+        assertThat(Outcome.of("backup", "list", target()).output())
+                .contains("excluded from restores", "recovery window: none");
         fails(1, "restore", target(), "--latest", "--data-dir", directory.resolve("new"));
     }
 
