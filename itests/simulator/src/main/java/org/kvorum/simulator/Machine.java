@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.backup.BackupRepository;
 import org.kvorum.api.backup.Position;
+import org.kvorum.api.backup.store.BackupTarget;
 import org.kvorum.api.discovery.DiscoveredCluster;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.member.KvorumMember;
@@ -173,14 +174,21 @@ final class Machine {
 
     /** Opens the continuous backup, at a target without faults. */
     BackupRepository readBackup() throws IOException {
-        var source = new PartList(List.of(environment, run.target.seenBy(null)));
-        return new Backups().read(SimTarget.URL, "", source, new Offline(parts()));
+        return readBackup(SimTarget.URL, run.target.seenBy(null));
+    }
+
+    BackupRepository readBackup(String url, BackupTarget target) throws IOException {
+        return new Backups().read(url, "", new PartList(List.of(environment, target)), new Offline(parts()));
     }
 
     /** Makes the data directory from a point in time of the continuous backup, with its revision. */
     Position restore(BackupRepository backup, BackupRepository.Plan plan) throws IOException {
+        return restore(backup, plan, 0);
+    }
+
+    Position restore(BackupRepository backup, BackupRepository.Plan plan, long bumpRevision) throws IOException {
         try (var database = backup.prepare(plan, settings().dataDirectory(), BackupRepository.Progress.NONE)) {
-            database.install(settings(), 0);
+            database.install(settings(), bumpRevision);
             return database.position();
         }
     }

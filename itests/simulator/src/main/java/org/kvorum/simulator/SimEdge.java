@@ -13,6 +13,7 @@ import org.kvorum.http.grpc.Mounts;
 import org.kvorum.rpc.LocalChannel;
 import org.kvorum.rpc.call.MemberGate;
 import org.kvorum.rpc.call.SlowCalls;
+import org.kvorum.rpc.service.InspectionService;
 import org.kvorum.rpc.service.KvService;
 import org.kvorum.rpc.service.LeaseService;
 import org.kvorum.rpc.service.WatchRpcService;
@@ -43,6 +44,7 @@ final class SimEdge {
         mounts.mount(
                 new WatchRpcService(member, new WatchTimes(metrics, environment.ticker()), environment.failPoints()));
         mounts.mount(new LeaseService(member, environment.random()));
+        mounts.mount(new InspectionService(member, environment.clock(), 1));
         var slowCalls = new SlowCalls(Duration.ofHours(1), environment.clock(), environment.ticker());
         var gate = new MemberGate(member, metrics, slowCalls, loop, Duration.ofSeconds(1));
         this.channel = new LocalChannel(

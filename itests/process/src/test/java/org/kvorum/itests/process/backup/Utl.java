@@ -21,9 +21,15 @@ public record Utl(int status, String output) {
     /** Runs the program of the distribution with these variables and no others, until it ends. */
     public static Utl run(Map<String, String> variables, List<String> arguments)
             throws IOException, InterruptedException {
+        return run("kvorumutl", variables, arguments);
+    }
+
+    /** Runs another program of the distribution in the same way. */
+    public static Utl run(String name, Map<String, String> variables, List<String> arguments)
+            throws IOException, InterruptedException {
         var member = MemberProcess.program();
-        var installed = member.resolveSibling("kvorumutl");
-        var program = Files.exists(installed) ? installed : member.resolveSibling("distro/target/kvorum/bin/kvorumutl");
+        var installed = member.resolveSibling(name);
+        var program = Files.exists(installed) ? installed : member.resolveSibling("distro/target/kvorum/bin/" + name);
         var builder = new ProcessBuilder(
                 Stream.concat(Stream.of(program.toString()), arguments.stream()).toList());
         builder.environment().keySet().retainAll(Set.of("PATH"));
