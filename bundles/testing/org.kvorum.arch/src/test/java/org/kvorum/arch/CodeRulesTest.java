@@ -52,6 +52,29 @@ final class CodeRulesTest {
         assertThat(classesWith(UNWRAPPING)).containsExactlyInAnyOrderElementsOf(UNWRAPPERS);
     }
 
+    /** These methods also return {@code false} after an error. Use {@code Disk}, or {@code Files.notExists}. */
+    @Test
+    void noDecisionAboutDataTakesAnErrorForAMissingFile() {
+        var lossy = Pattern.compile("\\bFiles(\\.|::)(exists|isDirectory|isRegularFile)\\b");
+
+        assertThat(Stream.of(
+                                "api",
+                                "env.system",
+                                "wal",
+                                "storage",
+                                "storage.bbolt",
+                                "storage.xodus",
+                                "storage.rocksdb",
+                                "server",
+                                "repair",
+                                "backup")
+                        .flatMap(name -> Bundle.named("org.kvorum." + name).sources().stream())
+                        .filter(source -> lossy.matcher(source.code()).find())
+                        .map(source -> source.path().getFileName().toString()))
+                .as("only the check for /proc")
+                .containsExactly("Descriptors.java");
+    }
+
     /** The components runtime tries constructors in any order, and logs an error for each one that does not fit. */
     @Test
     void aComponentHasAtMostOneConstructorWithParameters() {

@@ -26,18 +26,19 @@ final class NewDirectory implements Closeable {
      */
     NewDirectory(MemberSettings member) throws IOException {
         directory = member.dataDirectory();
-        if (Files.exists(directory) && !isEmpty(directory)) {
+        boolean isNew = Files.notExists(directory);
+        if (!isNew && !isEmpty(directory)) {
             throw new IOException(
                     "data-dir " + GoQuote.quote(directory.toString()) + " not empty or could not be read");
         }
         var log = member.get(Setting.WAL_DIR);
         if (!log.isEmpty()) {
-            if (Files.exists(Path.of(log))) {
+            if (!Files.notExists(Path.of(log))) {
                 throw new IOException("wal-dir " + GoQuote.quote(log) + " exists");
             }
             made.add(Path.of(log));
         }
-        made.addAll(Files.exists(directory) ? List.of(memberDirectory(), database()) : List.of(directory));
+        made.addAll(isNew ? List.of(directory) : List.of(memberDirectory(), database()));
         Files.createDirectories(
                 memberDirectory(), PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------")));
     }
@@ -67,7 +68,7 @@ final class NewDirectory implements Closeable {
     @Override
     public void close() throws IOException {
         for (var dir : made) {
-            if (Files.exists(dir)) {
+            if (!Files.notExists(dir)) {
                 try (var files = Files.walk(dir)) {
                     for (var file : files.sorted(Comparator.reverseOrder()).toList()) {
                         Files.delete(file);

@@ -51,7 +51,7 @@ final class OfflineDefragCommand {
             this.log = new ConsoleLog(call, OfflineDefragCommand.class);
             // only bbolt keeps its store in etcd's file
             var database = member.dataDirectory().resolve("member/snap/db");
-            this.path = (Files.exists(database) ? database : member.ownDirectory())
+            this.path = (Files.notExists(database) ? member.ownDirectory() : database)
                     .normalize()
                     .toString();
         }

@@ -13,7 +13,11 @@ import org.osgi.annotation.versioning.ProviderType;
  */
 @ProviderType
 public interface Disk {
-    /** Returns whether the path names a file or directory. */
+    /**
+     * Returns whether the path names a file or directory.
+     *
+     * @throws IOException if that is unknown, for example without access to a parent
+     */
     boolean exists(Path path) throws IOException;
 
     /** Returns the length of a file; empty if it is missing, or is not a regular file. */

@@ -30,7 +30,7 @@ public final class StoreDirectory {
         try {
             Files.createDirectories(directory);
             var marker = directory.resolve(MARKER);
-            if (!Files.exists(marker)) {
+            if (Files.notExists(marker)) {
                 checkEmpty(directory);
                 write(directory, marker, mark);
             }

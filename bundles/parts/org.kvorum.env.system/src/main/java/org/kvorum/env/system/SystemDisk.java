@@ -4,6 +4,8 @@ package org.kvorum.env.system;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.DirectoryIteratorException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -20,6 +22,7 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import org.kvorum.api.env.Disk;
@@ -42,8 +45,29 @@ final class SystemDisk implements Disk {
     private final Map<Object, List<FileChannel>> locks = new HashMap<>();
 
     @Override
-    public boolean exists(Path path) {
-        return Files.exists(path);
+    public boolean exists(Path path) throws IOException {
+        return find(path).isPresent();
+    }
+
+    /** Returns the attributes; empty only if the system confirms that there is no such file. */
+    private static Optional<BasicFileAttributes> find(Path path) throws IOException {
+        try {
+            return Optional.of(Files.readAttributes(path, BasicFileAttributes.class));
+        } catch (NoSuchFileException e) {
+            return Optional.empty();
+        } catch (AccessDeniedException e) {
+            throw e;
+        } catch (FileSystemException e) {
+            // JDK 17 has no type of exception for a path below a regular file.
+            if (path.getParent() == null || isDirectory(path.getParent())) {
+                throw e;
+            }
+            return Optional.empty();
+        }
+    }
+
+    private static boolean isDirectory(Path path) throws IOException {
+        return find(path).filter(BasicFileAttributes::isDirectory).isPresent();
     }
 
     @Override
@@ -58,7 +82,7 @@ final class SystemDisk implements Disk {
 
     @Override
     public List<String> list(Path directory) throws IOException {
-        if (Files.exists(directory) && !Files.isDirectory(directory)) {
+        if (find(directory).filter(found -> !found.isDirectory()).isPresent()) {
             // The JDK would open the file first. That fails differently for a socket, and blocks for a named pipe.
             throw new NotDirectoryException(directory.toString());
         }
@@ -69,13 +93,15 @@ final class SystemDisk implements Disk {
             return names;
         } catch (NoSuchFileException e) {
             return List.of();
+        } catch (DirectoryIteratorException e) {
+            throw e.getCause();
         }
     }
 
     @Override
     public void createDirectories(Path directory) throws IOException {
         // The JDK's own check would reject a symbolic link to a directory.
-        if (!Files.isDirectory(directory)) {
+        if (!isDirectory(directory)) {
             Files.createDirectories(directory, mode(directory, "rwx------"));
         }
     }
@@ -144,7 +170,7 @@ final class SystemDisk implements Disk {
     @Override
     public AutoCloseable lock(Path file) throws IOException {
         synchronized (locks) {
-            if (Files.exists(file) && locks.containsKey(identity(file))) {
+            if (exists(file) && locks.containsKey(identity(file))) {
                 throw new DiskLockedException(file);
             }
             var channel = openOrCreate(file, Set.of(StandardOpenOption.WRITE));
@@ -214,11 +240,10 @@ final class SystemDisk implements Disk {
             return Files.readAttributes(file, BasicFileAttributes.class);
         } catch (NoSuchFileException e) {
             var parent = file.getParent();
-            while (parent != null && !Files.exists(parent)) {
+            while (parent != null && find(parent).isEmpty()) {
                 parent = parent.getParent();
             }
-            if (parent != null
-                    && !Files.readAttributes(parent, BasicFileAttributes.class).isDirectory()) {
+            if (parent != null && !isDirectory(parent)) {
                 throw new FileSystemException(file.toString(), null, "Not a directory");
             }
             throw e;

@@ -44,6 +44,16 @@ final class SystemDiskTest {
     }
 
     @Test
+    void aPathThatCannotBeLookedUpIsNotMissing() throws IOException {
+        var loop = Files.createSymbolicLink(dir.resolve("loop"), dir.resolve("loop"));
+
+        assertThatThrownBy(() -> disk.exists(loop.resolve("db"))).isInstanceOf(IOException.class);
+        assertThat(disk.exists(dir.resolve("missing/db"))).isFalse();
+        assertThat(disk.exists(Files.createFile(dir.resolve("file")).resolve("a/b")))
+                .isFalse();
+    }
+
+    @Test
     void aPathBelowAFileIsAnErrorAndNotMissing() throws IOException {
         var file = Files.createFile(dir.resolve("file"));
         for (var path : List.of(file.resolve("a"), file.resolve("a/b"))) {

@@ -42,13 +42,13 @@ final class BatchCount implements AutoCloseable {
      */
     static long expected(Path directory) throws IOException {
         var path = directory.resolve(FILE);
-        if (!Files.exists(directory.resolve("CURRENT")) && (!Files.exists(path) || Files.size(path) == 0)) {
+        if (Files.notExists(directory.resolve("CURRENT")) && (Files.notExists(path) || Files.size(path) == 0)) {
             // RocksDB syncs the directory when it creates the database.
             try (var created = new RandomAccessFile(path.toFile(), "rwd")) {
                 created.write(encode(0));
             }
         }
-        var content = ByteBuffer.wrap(Files.exists(path) ? Files.readAllBytes(path) : new byte[0]);
+        var content = ByteBuffer.wrap(Files.notExists(path) ? new byte[0] : Files.readAllBytes(path));
         if (content.limit() != FILE_BYTES || content.getLong(0) != ~content.getLong(Long.BYTES)) {
             throw new CorruptStoreException(path + " is missing or invalid");
         }

@@ -3,6 +3,7 @@ package org.kvorum.storage.rocksdb;
 
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import org.kvorum.api.storage.CorruptStoreException;
 import org.kvorum.api.storage.StorageException;
 import org.rocksdb.RocksDBException;
@@ -11,6 +12,10 @@ import org.rocksdb.Status;
 /** Turns the errors of RocksDB into the exceptions of the storage SPI. */
 final class RocksErrors {
     private static final String DENIED = "Permission denied";
+
+    /** RocksDB can report these errors of the system as corruption, or as an invalid argument. */
+    private static final List<String> UNREADABLE =
+            List.of(DENIED, "Input/output error", "Too many open files", "Cannot allocate memory", "Stale file handle");
 
     private RocksErrors() {}
 
@@ -25,8 +30,7 @@ final class RocksErrors {
             return new StorageException(
                     finding + ": it is locked by another process, or by this one; stop that process first", cause);
         }
-        // RocksDB can report this as an invalid argument.
-        if (message.contains(DENIED)) {
+        if (UNREADABLE.stream().anyMatch(message::contains)) {
             return ofDisk(finding, cause);
         }
         // Our arguments are always the same, so an invalid one is a database or a column family that is missing.

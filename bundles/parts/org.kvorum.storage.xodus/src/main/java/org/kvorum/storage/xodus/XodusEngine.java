@@ -60,7 +60,13 @@ public final class XodusEngine implements StorageEngine {
         var directory = options.directory();
         StoreDirectory.claim(directory, ENGINE, FORMAT);
         try {
-            return new XodusStore((EnvironmentImpl) Environments.newInstance(directory.toFile(), config(options)));
+            var environment = (EnvironmentImpl) Environments.newInstance(directory.toFile(), config(options));
+            try {
+                return new XodusStore(environment);
+            } catch (RuntimeException e) {
+                environment.close();
+                throw e;
+            }
         } catch (RuntimeException e) {
             throw refusal(directory, e);
         }
@@ -71,7 +77,7 @@ public final class XodusEngine implements StorageEngine {
         if (String.valueOf(cause.getMessage()).contains(LOCKED)) {
             return new StorageException(finding + ": stop the process that uses it", cause);
         }
-        return XodusStore.isCorruption(cause)
+        return XodusStore.isCorruption(cause, directory)
                 ? new CorruptStoreException(finding, cause)
                 : new StorageException(finding + ": check that its disk works and has free space", cause);
     }

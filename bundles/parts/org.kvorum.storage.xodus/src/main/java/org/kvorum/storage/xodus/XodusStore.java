@@ -2,6 +2,9 @@
 package org.kvorum.storage.xodus;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -220,7 +223,7 @@ final class XodusStore implements Store {
      * Returns whether Xodus has read something invalid. It follows the addresses, types and lengths in its files
      * without checking them, so that can cause nearly any exception. Not so a failure of the disk, or a closed view.
      */
-    static boolean isCorruption(RuntimeException failure) {
+    static boolean isCorruption(RuntimeException failure, Path directory) {
         for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
             if (cause instanceof IOException
                     || cause instanceof OutOfDiskSpaceException
@@ -229,14 +232,24 @@ final class XodusStore implements Store {
                 return false;
             }
         }
-        return true;
+        return isAccessible(directory);
+    }
+
+    /** Xodus takes a file that it cannot access for a missing or empty one. */
+    private static boolean isAccessible(Path directory) {
+        try (var files = Files.list(directory)) {
+            return Files.isWritable(directory)
+                    && files.allMatch(file -> Files.isReadable(file) || Files.notExists(file));
+        } catch (IOException | UncheckedIOException e) {
+            return Files.notExists(directory);
+        }
     }
 
     StorageException failure(String what, RuntimeException cause) {
         if (cause instanceof CorruptStoreException corruption) {
             return corruption;
         }
-        if (environment.isOpen() && isCorruption(cause)) {
+        if (environment.isOpen() && isCorruption(cause, Path.of(environment.getLocation()))) {
             return new CorruptStoreException(
                     "cannot " + what + " the store in " + environment.getLocation() + " (" + cause + ")", cause);
         }

@@ -53,8 +53,14 @@ public final class EventFile implements EventLog {
     @Override
     public synchronized void sync() {
         if (!loaded) {
+            List<MemberEvent> earlier;
+            try {
+                earlier = read();
+            } catch (IOException e) {
+                warn("failed to read the event log; new events are saved when it can be read", e);
+                return;
+            }
             loaded = true;
-            var earlier = read();
             saved = earlier;
             events.updateAndGet(added -> append(
                     earlier,
@@ -87,12 +93,12 @@ public final class EventFile implements EventLog {
         return List.copyOf(all);
     }
 
-    private List<MemberEvent> read() {
+    private List<MemberEvent> read() throws IOException {
         try {
             return disk.exists(file)
                     ? SmallFiles.read(disk, file).lines().map(EventFile::parse).toList()
                     : List.of();
-        } catch (IOException | DateTimeException | ArithmeticException e) {
+        } catch (DateTimeException | ArithmeticException e) {
             warn("failed to read the event log; starting a new one", e);
             return List.of();
         }
