@@ -22,6 +22,9 @@ final class Reshaping {
     private final Set<String> unwanted = new HashSet<>();
     private int lastNumber;
 
+    /** The applied index of the member list for which the last machine was added. */
+    private long equippedIndex;
+
     Reshaping(World world) {
         this.world = world;
         this.dice = world.dice("membership");
@@ -90,11 +93,20 @@ final class Reshaping {
         world.trace().count(wasAlone ? "growths from one voter" : "new voters");
     }
 
+    /** Any request may still succeed much later. So one voter with data is never named in one. */
     private void remove(KvorumMember leader, MemberInfo gone) {
+        if (world.machines().stream().noneMatch(machine -> !machine.name().equals(nameOf(gone)) && isKept(machine))) {
+            return;
+        }
         world.trace().add(() -> "remove " + nameOf(gone));
         unwanted.add(nameOf(gone));
         var unused = leader.cluster().removeMember(gone.id(), Caller.process()).thenRun(() -> world.trace()
                 .count(voters(leader) == 1 ? "removals down to one voter" : "removals"));
+    }
+
+    private boolean isKept(Machine machine) {
+        return !mayBeRemoved(machine)
+                && machine.lastMembers().stream().anyMatch(each -> each.id() == machine.lastId() && !each.learner());
     }
 
     void add(KvorumMember leader, boolean asLearner) {
@@ -116,7 +128,12 @@ final class Reshaping {
                 .filter(each -> nameOf(each).equals(machine.name()))
                 .findFirst();
         member.ifPresent(gone -> remove(leader, gone));
-        return member.isEmpty();
+        return member.isEmpty() && knowsAllMachines(leader);
+    }
+
+    /** A leader that is behind does not list a new member, although that was never removed. */
+    private boolean knowsAllMachines(KvorumMember leader) {
+        return equippedIndex <= leader.status().appliedIndex();
     }
 
     /** Stops the members that were removed; called after all faults have ended. */
@@ -126,7 +143,7 @@ final class Reshaping {
         }
         world.leader().flatMap(Machine::member).ifPresent(member -> {
             var status = member.status();
-            if (status.appliedIndex() == status.committedIndex()) {
+            if (status.appliedIndex() == status.committedIndex() && knowsAllMachines(member)) {
                 List.copyOf(world.machines()).stream()
                         .filter(machine -> member.cluster().members().stream()
                                 .noneMatch(each -> nameOf(each).equals(machine.name())))
@@ -187,6 +204,7 @@ final class Reshaping {
         for (var each : statusSource.cluster().members()) {
             var name = nameOf(each);
             if (world.machines().stream().noneMatch(machine -> machine.name().equals(name)) && !world.isRetired(name)) {
+                equippedIndex = Math.max(equippedIndex, statusSource.status().appliedIndex());
                 world.add(Integer.parseInt(name.substring(1)), () -> arguments(each));
             }
         }

@@ -108,6 +108,7 @@ final class World {
         world.heal();
         if (run.isClean() && world.reshaping.isStranded()) {
             run.trace.count("clusters that lost the quorum by a removal");
+            world.restartAfterDiskFaults();
             world = world.forceNewCluster();
             world.heal();
         }
@@ -375,6 +376,17 @@ final class World {
         heir.machines.add(survivor.forced(heir.network));
         heir.inherit(this, least);
         return heir;
+    }
+
+    /** A process that has seen a disk fault is not fit for {@link #forceNewCluster}, but the next one is. */
+    private void restartAfterDiskFaults() {
+        for (var machine : List.copyOf(machines)) {
+            if (machine.mayFail()) {
+                kill(machine);
+                start(machine);
+            }
+        }
+        goUntil(this::isBootstrapped, HEALING_MAX);
     }
 
     private void perish(boolean keepsClusterId) {
