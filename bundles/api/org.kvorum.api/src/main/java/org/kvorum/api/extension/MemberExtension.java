@@ -32,6 +32,14 @@ public interface MemberExtension {
         return CompletableFuture.failedFuture(new UnsupportedOperationException("this extension recovers no member"));
     }
 
+    /**
+     * Checks the files of this extension before a start changes the data directory. Called only if the factory
+     * {@linkplain MemberExtensionFactory#recovers recovers}. Blocks.
+     *
+     * @throws org.kvorum.api.member.StartException if they cannot be read, or have an unknown format
+     */
+    default void checkFiles() {}
+
     /** Called when the member has opened its data, before it takes part in Raft. May read small files. */
     void start(SupervisedMember member);
 

@@ -105,4 +105,13 @@ public record Inspection(
     public static Inspection decode(Bytes response) {
         return InspectionCodec.decode(response);
     }
+
+    /**
+     * Reads the response of a peer, on which automatic actions depend. If it is malformed, or has an unknown feature
+     * level or state, the result has only a {@code STALLED} report with the reason. So that peer never counts as empty,
+     * as healthy, or as an etcd member.
+     */
+    public static Inspection decodeFromPeer(Bytes response) {
+        return InspectionCodec.decodeFromPeer(response);
+    }
 }

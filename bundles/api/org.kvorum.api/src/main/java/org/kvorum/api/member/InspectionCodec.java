@@ -9,6 +9,7 @@ import static org.kvorum.bytes.WireReader.findMessageOrEmpty;
 import static org.kvorum.bytes.WireReader.findNumber;
 import static org.kvorum.bytes.WireReader.findText;
 
+import java.time.DateTimeException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;
@@ -24,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.kv.PrefixSize;
 import org.kvorum.api.member.MaintenanceStatus.Defragmentation;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.WireFormatException;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
 
@@ -33,6 +35,7 @@ import org.kvorum.bytes.WireWriter;
  */
 final class InspectionCodec {
     private static final int USUAL_BYTES = 1024;
+    private static final long FEATURE_LEVEL = 1;
 
     private InspectionCodec() {}
 
@@ -66,7 +69,7 @@ final class InspectionCodec {
                 .build()
                 .ifPresent(build ->
                         out.message(13, body -> body.string(1, build.version()).string(2, build.commit())));
-        return out.toBytes();
+        return out.varint(14, FEATURE_LEVEL).toBytes();
     }
 
     private static void write(WireWriter out, MemberInfo member) {
@@ -177,6 +180,28 @@ final class InspectionCodec {
                 .varint(5, backup.lastSnapshot().map(Instant::toEpochMilli).orElse(0L))
                 .varint(6, backup.lastVerification().map(Instant::toEpochMilli).orElse(0L));
         backup.problems().forEach(problem -> out.bytesPresent(7, Bytes.utf8(problem)));
+    }
+
+    static Inspection decodeFromPeer(Bytes in) {
+        try {
+            long level = findNumber(14, in);
+            if (level != FEATURE_LEVEL) {
+                return unknown("it has feature level " + level + ", but this member supports " + FEATURE_LEVEL);
+            }
+            var report = findMessage(11, in);
+            return report != null && state(report).isEmpty()
+                    ? unknown("it has a state of a newer version")
+                    : decode(in);
+        } catch (WireFormatException | DateTimeException e) {
+            return unknown(String.valueOf(e.getMessage()));
+        }
+    }
+
+    /** Without a state and a step of the defragmentation, a report is read as stalled and as defragmenting. */
+    private static Inspection unknown(String reason) {
+        return decode(new WireWriter(USUAL_BYTES)
+                .message(11, report -> report.string(3, "its status is unknown: " + reason))
+                .toBytes());
     }
 
     static Inspection decode(Bytes in) {

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -71,5 +72,30 @@ final class InspectionTest {
         var report = Inspection.decode(response).report().orElseThrow();
         assertThat(report.state()).isEqualTo(RepairReport.State.STALLED);
         assertThat(report.maintenance().defragmentation()).isEqualTo(MaintenanceStatus.Defragmentation.ACTIVE);
+    }
+
+    @Test
+    void aNewerOrIncompleteStatusOfAPeerIsUnknown() {
+        for (var state : RepairReport.State.values()) {
+            var status = Inspection.forPeers(Optional.empty(), Optional.of(RepairReport.withoutData(state, "", true)));
+            var valid = status.encode();
+            var invalid = new ArrayList<>(List.of(
+                    Bytes.utf8("<html>"),
+                    valid.concat(new WireWriter(8).varint(14, 2).toBytes()),
+                    valid.concat(new WireWriter(8)
+                            .message(11, report -> report.varint(2, 99))
+                            .toBytes())));
+            for (int length = 0; length < valid.length(); length++) {
+                invalid.add(valid.slice(0, length));
+            }
+
+            assertThat(Inspection.decodeFromPeer(valid)).isEqualTo(status);
+            for (var response : invalid) {
+                var report = Inspection.decodeFromPeer(response).report().orElseThrow();
+                assertThat(report.state()).isEqualTo(RepairReport.State.STALLED);
+                assertThat(report.blank()).isFalse();
+                assertThat(report.detail()).startsWith("its status is unknown: ");
+            }
+        }
     }
 }

@@ -185,7 +185,7 @@ public final class HttpPeerClient implements PeerClient {
                 return Inspection.ETCD;
             }
             expectOk(reply);
-            return Inspection.decode(reply.body());
+            return Inspection.decodeFromPeer(reply.body());
         });
     }
 
@@ -307,10 +307,19 @@ public final class HttpPeerClient implements PeerClient {
                     if (next + 1 < urls.size()) {
                         askNext(urls, next + 1, timeout, request, read, response);
                     } else {
-                        response.completeExceptionally(
-                                new PeerUnavailableException("no response from " + url.text() + ": " + reason));
+                        response.completeExceptionally(new PeerUnavailableException(
+                                "no response from " + url.text() + ": " + reason,
+                                failure == null ? kindOf(reply) : PeerErrors.kind(failure)));
                     }
                 }));
+    }
+
+    /** A proxy responds with 502 or 503 if it cannot connect to the member. A member's own 503 asks for a retry. */
+    private static PeerUnavailableException.Kind kindOf(HttpReply invalid) {
+        return invalid.status() == 502
+                        || (invalid.status() == 503 && !invalid.text().contains("; try again"))
+                ? PeerUnavailableException.Kind.UNREACHABLE
+                : PeerUnavailableException.Kind.UNKNOWN;
     }
 
     private static FullHttpRequest get(String path) {

@@ -1,13 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.transport.net;
 
+import io.netty.channel.ChannelException;
 import io.netty.channel.ConnectTimeoutException;
+import io.netty.handler.ssl.SslHandshakeTimeoutException;
 import io.netty.handler.timeout.ReadTimeoutException;
+import java.io.IOException;
 import java.net.ConnectException;
 import java.net.NoRouteToHostException;
 import java.net.UnknownHostException;
 import java.util.Locale;
 import javax.net.ssl.SSLException;
+import org.kvorum.api.transport.PeerUnavailableException;
 import org.kvorum.concurrent.Futures;
 import org.kvorum.text.MemberUrl;
 import org.kvorum.tls.SocketTls;
@@ -31,13 +35,29 @@ public final class PeerErrors {
                 return dial + ": connect: no route to host";
             } else if (cause instanceof UnknownHostException) {
                 return "dial tcp: lookup " + url.host() + ": no such host";
-            } else if (cause instanceof ConnectException
-                    && String.valueOf(cause.getMessage())
-                            .toLowerCase(Locale.ROOT)
-                            .contains("connection refused")) {
+            } else if (isRefusal(cause)) {
                 return dial + ": connect: connection refused";
             }
         }
         return first.getMessage() == null ? first.toString() : first.getMessage();
+    }
+
+    /** Returns what a request without a response shows about the peer. A failure of this process shows nothing. */
+    static PeerUnavailableException.Kind kind(Throwable failure) {
+        for (var cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof ChannelException || cause instanceof SslHandshakeTimeoutException) {
+                break;
+            } else if (isRefusal(cause)) {
+                return PeerUnavailableException.Kind.REFUSED;
+            } else if (cause instanceof IOException) {
+                return PeerUnavailableException.Kind.UNREACHABLE;
+            }
+        }
+        return PeerUnavailableException.Kind.UNKNOWN;
+    }
+
+    private static boolean isRefusal(Throwable cause) {
+        return cause instanceof ConnectException
+                && String.valueOf(cause.getMessage()).toLowerCase(Locale.ROOT).contains("connection refused");
     }
 }
