@@ -20,6 +20,7 @@ import org.kvorum.api.backup.BackupRepository;
 import org.kvorum.api.backup.Position;
 import org.kvorum.api.backup.store.BackupTarget;
 import org.kvorum.api.discovery.DiscoveredCluster;
+import org.kvorum.api.env.UnsupportedFormatException;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MemberFault;
@@ -100,6 +101,9 @@ final class Machine {
     private @Nullable Throwable broken;
     private @Nullable Throwable refusal;
     private List<String> ownFlags = List.of();
+    /** The files at the last start, if one of them was corrupt. */
+    private Map<Path, Bytes> filesAtStart = Map.of();
+
     private boolean foreign;
     private int incarnation;
     private int attended;
@@ -282,7 +286,7 @@ final class Machine {
         defragmentations.clear();
         disk.forgetFailures();
         trace.add(() -> name + " starts");
-        var before = corrupt ? files() : Map.<Path, Bytes>of();
+        filesAtStart = corrupt ? files() : Map.of();
         var settings = settings();
         var initialMembers = new DiscoveredCluster(
                 settings.get(Setting.INITIAL_CLUSTER), settings.get(Setting.INITIAL_CLUSTER_TOKEN));
@@ -291,13 +295,13 @@ final class Machine {
                     parts(), settings, request -> CompletableFuture.completedFuture(initialMembers), this::failed);
 
         } catch (PowerFailure e) {
-            return refused(e, before);
+            return refused(e);
         }
         refusal = null;
         follow(started);
         findMember();
         var reason = refusal;
-        return reason == null ? Optional.empty() : refused(reason, before);
+        return reason == null ? Optional.empty() : refused(reason);
     }
 
     private void follow(MemberStart start) {
@@ -330,21 +334,23 @@ final class Machine {
     }
 
     /** Ends a process whose start has failed; returns the reason if there is no injected fault. */
-    private Optional<String> refused(Throwable reason, Map<Path, Bytes> before) {
+    private Optional<String> refused(Throwable reason) {
         boolean halted = environment.disk().isHalted();
         end();
         trace.add(() -> name + " does not start: " + reason.getMessage());
         if (halted || disk.hasFailed()) {
             return Optional.empty();
         }
-        if (!(reason instanceof StartException || reason instanceof StorageException)
-                || scenario.get(Scenario.AUTO_REPAIR)) {
+        boolean repairs = scenario.get(Scenario.AUTO_REPAIR);
+        // Corruption that no checksum covers looks like a newer format. An operator must put the file back.
+        boolean unknown = corrupt && reason.getCause() instanceof UnsupportedFormatException;
+        if (!(reason instanceof StartException || reason instanceof StorageException) || (repairs && !unknown)) {
             return Optional.of(name + " does not start: " + World.stack(reason));
         }
         if (corrupt) {
-            complained = true;
+            complained = !repairs;
             trace.count("starts refused for corruption");
-            return changeOf(before)
+            return changeOf(filesAtStart)
                     .map(path -> name + " has changed " + path + " in a start that it refused: " + reason.getMessage());
         }
         // A joining member may start too early, or find a different member list.
@@ -377,7 +383,7 @@ final class Machine {
         }
         var reason = refusal;
         if (reason != null) {
-            return refused(reason, Map.of());
+            return refused(reason);
         }
         var cause = broken;
         var old = started;
@@ -402,6 +408,8 @@ final class Machine {
         started = null;
         running = null;
         defragmentations.clear();
+        old.abort();
+        filesAtStart = files();
         started = old.restart();
         broken = null;
         follow(started);

@@ -4,8 +4,10 @@ package org.kvorum.support;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import org.kvorum.api.env.Disk;
+import org.kvorum.api.env.DiskFile;
 
 /** Reads and writes short strings. All methods block. */
 public final class SmallFiles {
@@ -18,17 +20,28 @@ public final class SmallFiles {
         return read(disk, path, BYTES_MAX);
     }
 
-    /** Returns at most this many bytes from the beginning of a file, as UTF-8. */
+    /**
+     * Returns at most this many bytes from the beginning of a file, as UTF-8. Such files have no checksum, so it reads
+     * twice, and fails if the results differ.
+     */
     public static String read(Disk disk, Path path, int bytesMax) throws IOException {
         try (var file = disk.openForReading(path)) {
-            var content = ByteBuffer.allocate((int) Math.min(file.size(), bytesMax));
-            while (content.hasRemaining()) {
-                if (file.read(content, content.position()) < 0) {
-                    break;
-                }
+            var content = read(file, bytesMax);
+            if (!content.equals(read(file, bytesMax))) {
+                throw new FileSystemException(path.toString(), null, "two reads have returned different content");
             }
-            return StandardCharsets.UTF_8.decode(content.flip()).toString();
+            return StandardCharsets.UTF_8.decode(content).toString();
         }
+    }
+
+    private static ByteBuffer read(DiskFile file, int bytesMax) throws IOException {
+        var content = ByteBuffer.allocate((int) Math.min(file.size(), bytesMax));
+        while (content.hasRemaining()) {
+            if (file.read(content, content.position()) < 0) {
+                break;
+            }
+        }
+        return content.flip();
     }
 
     /** Replaces the content atomically. After a power failure, the file may have its old content. */

@@ -12,6 +12,7 @@ import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.DiskFile;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.FailPoints;
+import org.kvorum.api.env.UnsupportedFormatException;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.wal.CorruptWalException;
 import org.kvorum.api.wal.Wal;
@@ -100,7 +101,8 @@ public final class FileWalFactory implements WalFactory {
         for (int first = names.size() - 1; first >= 0; first--) {
             // Each round reads to the end of the log, because only its last records show what is committed. Snapshot
             // records are in ascending order, so the newest one in the last segments is the newest of all.
-            var newest = committedSnapshots(disk, directory, names.subList(first, names.size())).stream()
+            var last = names.subList(first, names.size());
+            var newest = confirmed(() -> committedSnapshots(disk, directory, last)).stream()
                     .filter(snapshot -> snapshot.index() <= upTo)
                     .max(Comparator.comparingLong(WalSnapshot::index));
             if (newest.isPresent()) {
@@ -123,6 +125,27 @@ public final class FileWalFactory implements WalFactory {
 
     @Override
     public WalRecovery open(Disk disk, WalOptions options, WalSnapshot start) throws IOException {
+        return confirmed(() -> openOnce(disk, options, start));
+    }
+
+    interface Read<T> {
+        T run() throws IOException;
+    }
+
+    /** Reports invalid content only if a second read finds it too. */
+    static <T> T confirmed(Read<T> read) throws IOException {
+        try {
+            return read.run();
+        } catch (CorruptWalException | UnsupportedFormatException e) {
+            T result = read.run();
+            LOG.atWarn()
+                    .addKeyValue("error", e instanceof CorruptWalException wal ? wal.finding() : e.getMessage())
+                    .log("a read has returned wrong data, but a second read is valid; check the disk and the memory");
+            return result;
+        }
+    }
+
+    private WalRecovery openOnce(Disk disk, WalOptions options, WalSnapshot start) throws IOException {
         var directory = options.walDirectory();
         var names = SegmentName.listFrom(disk, directory, start.index());
         var locks = new SegmentLocks(disk, directory);
@@ -163,7 +186,7 @@ public final class FileWalFactory implements WalFactory {
 
     @Override
     public Optional<Snapshot> readSnapshot(Disk disk, WalOptions options, WalSnapshot record) throws IOException {
-        return new SnapshotFiles(disk, options.snapDirectory(), false, series).read(record);
+        return confirmed(() -> new SnapshotFiles(disk, options.snapDirectory(), false, series).read(record));
     }
 
     private static void checkStart(LogContent content, WalSnapshot start, Path directory) throws WalException {

@@ -81,7 +81,7 @@ final class LogContent {
                 default -> {}
             }
         } catch (WireFormatException e) {
-            var failure = reader.corrupt(e.getMessage() + " in a record of type " + reader.type());
+            var failure = reader.unsupported("is not a known " + reader.type() + " record: " + e.getMessage());
             failure.initCause(e);
             throw failure;
         }
@@ -116,7 +116,7 @@ final class LogContent {
         var in = new WireReader(data);
         while (in.next()) {
             if (in.field() > HARD_STATE_FIELDS) {
-                throw reader.corrupt("field " + in.field() + " is not one of a hard state");
+                throw reader.unsupported("field " + in.field() + " is not one of a hard state");
             }
             in.skip();
         }

@@ -14,6 +14,7 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.DiskFile;
+import org.kvorum.api.env.UnsupportedFormatException;
 import org.kvorum.api.wal.CorruptWalException;
 import org.kvorum.api.wal.WalException;
 import org.kvorum.bytes.Bytes;
@@ -202,6 +203,12 @@ final class LogReader implements Closeable {
         return new CorruptWalException("WAL file " + path() + " is corrupt at offset " + recordStart + ": " + what);
     }
 
+    /** Returns the exception for a record that has a valid checksum, but cannot be decoded. */
+    UnsupportedFormatException unsupported(String what) {
+        return new UnsupportedFormatException(
+                path(), "the record at offset " + recordStart + " has a valid checksum, but " + what);
+    }
+
     @Override
     public void close() throws IOException {
         if (file != null) {
@@ -232,7 +239,17 @@ final class LogReader implements Closeable {
         }
     }
 
+    /** Accepts the end of the content only after a second read, because the segment is truncated there. */
     private boolean readRecord(DiskFile in) throws IOException {
+        if (readRecordOnce(in)) {
+            return true;
+        }
+        torn = false;
+        windowLength = 0;
+        return readRecordOnce(in);
+    }
+
+    private boolean readRecordOnce(DiskFile in) throws IOException {
         recordStart = offset;
         long rest = fileBytes - offset;
         if (rest == 0) {
@@ -266,6 +283,9 @@ final class LogReader implements Closeable {
             return headerMayBeLost(in)
                     ? endTorn("the header of the record was not written")
                     : fail("the length of the record does not match its content");
+        }
+        if (header.type == RecordType.NONE && (header.dataLength == 0 || checkCrc())) {
+            throw unsupported("its type is unknown");
         }
         if (!checkCrc()) {
             return lostSectorWithin(in, frameBytes)

@@ -12,6 +12,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Disk;
+import org.kvorum.api.env.UnsupportedFormatException;
 import org.kvorum.api.storage.ScrubPass;
 import org.kvorum.api.wal.CorruptWalException;
 import org.kvorum.api.wal.WalOptions;
@@ -73,8 +74,15 @@ final class LogScrub implements ScrubPass {
     @Override
     public long step(long bytesMax) throws IOException {
         var name = segments.element();
-        try (var reader = new LogReader(disk, options.walDirectory(), List.of(name))) {
-            return read(name, reader, bytesMax);
+        try {
+            return FileWalFactory.confirmed(() -> {
+                try (var reader = new LogReader(disk, options.walDirectory(), List.of(name))) {
+                    return read(name, reader, bytesMax);
+                }
+            });
+        } catch (UnsupportedFormatException e) {
+            // This process has read or written each record that a start needs.
+            found(name, new CorruptWalException("WAL file " + e.finding()));
         } catch (NoSuchFileException e) {
             found(name, new CorruptWalException("WAL file " + path(name) + " is missing"));
         } catch (CorruptWalException e) {
@@ -90,7 +98,6 @@ final class LogScrub implements ScrubPass {
         long start = offset;
         reader.resume(start, crc, name.equals(last) ? lastBytes : Long.MAX_VALUE);
         var before = previous;
-        previous = null;
         if (before != null && before.sequence() + 1 == name.sequence() && reader.crc() != crc) {
             var finding = "WAL file " + path(before) + " does not end with the checksum with which " + name + " begins";
             found(before, new CorruptWalException(finding));
@@ -108,9 +115,7 @@ final class LogScrub implements ScrubPass {
         }
         crc = reader.crc();
         offset = more ? reader.offset() : 0;
-        if (!more) {
-            previous = segments.remove();
-        }
+        previous = more ? null : segments.remove();
         return reader.offset() - start;
     }
 

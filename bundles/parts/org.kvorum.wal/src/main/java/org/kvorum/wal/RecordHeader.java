@@ -45,13 +45,13 @@ final class RecordHeader {
         if (position > end) {
             return Verdict.TRUNCATED;
         }
-        if (typeNumber <= 0 || TYPES.length <= typeNumber || crcNumber >>> Integer.SIZE != 0) {
+        if (typeNumber <= 0 || crcNumber >>> Integer.SIZE != 0) {
             return Verdict.WRONG;
         }
         if (dataBytes < 0 || position - from + dataBytes != recordBytes) {
             return Verdict.WRONG;
         }
-        type = TYPES[(int) typeNumber];
+        type = typeNumber < TYPES.length ? TYPES[(int) typeNumber] : RecordType.NONE;
         crc = (int) crcNumber;
         dataOffset = position;
         dataLength = (int) dataBytes;

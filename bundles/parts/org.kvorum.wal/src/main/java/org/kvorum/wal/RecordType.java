@@ -3,7 +3,7 @@ package org.kvorum.wal;
 
 /** The type of a {@code walpb.Record}. The ordinal is the number on disk. */
 enum RecordType {
-    /** Unused; no record has the number 0. */
+    /** No record has the number 0. Stands for a type that this version does not know. */
     NONE,
     /** The ids of the member and its cluster ({@code etcdserverpb.Metadata}); the same in every segment. */
     METADATA,

@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.kvorum.api.env.UnsupportedFormatException;
 import org.kvorum.api.wal.Wal;
 import org.kvorum.api.wal.WalException;
 import org.kvorum.api.wal.WalSnapshot;
@@ -112,7 +113,7 @@ final class CorruptionTest {
             recovery.wal().close();
             assertThat(recovery.entries()).as(where).isEqualTo(entries);
             assertThat(recovery.hardState()).as(where).isEqualTo(STATE);
-        } catch (WalException e) {
+        } catch (WalException | UnsupportedFormatException e) {
             assertThat(e)
                     .hasMessageContaining(SEGMENT.toString())
                     .hasMessageContaining("at offset")

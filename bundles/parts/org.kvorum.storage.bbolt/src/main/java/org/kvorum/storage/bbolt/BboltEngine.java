@@ -11,6 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.DiskFile;
 import org.kvorum.api.env.DiskLockedException;
+import org.kvorum.api.env.UnsupportedFormatException;
 import org.kvorum.api.snapshot.SnapshotException;
 import org.kvorum.api.storage.CorruptStoreException;
 import org.kvorum.api.storage.StorageEngine;
@@ -93,6 +94,8 @@ public final class BboltEngine implements StorageEngine {
                     "cannot open the database " + file
                             + ": permission denied; the data directory and all files in it must belong to the user of this process",
                     e);
+        } catch (UnsupportedFormatException e) {
+            throw new StorageException("cannot open the database " + e.getMessage(), e);
         } catch (SnapshotException e) {
             var opened = file.equals(place) ? "the database " : file + " as the database ";
             throw new CorruptStoreException("cannot open " + opened + e.getMessage(), e);

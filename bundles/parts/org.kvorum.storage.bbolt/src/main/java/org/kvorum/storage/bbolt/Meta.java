@@ -3,6 +3,8 @@ package org.kvorum.storage.bbolt;
 
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
+import java.nio.file.Path;
+import org.kvorum.api.env.UnsupportedFormatException;
 
 /**
  * The content of a meta page.
@@ -13,7 +15,8 @@ import java.nio.ByteOrder;
  * @param end the number of pages; all used pages have lower ids
  * @param transaction the number of the transaction that wrote it; the valid meta page with the higher one is used
  * @param seal the total of the checksums of all used pages ({@link PageSums}), or {@link #NO_SEAL}. It follows bbolt's
- *     fields, with a checksum over both. bbolt ignores it, and fills its place with zeros when it writes the meta page
+ *     fields, with a checksum over both. bbolt ignores it, and fills its place with zeros when it writes the meta page.
+ *     Other negative values are reserved for later formats
  */
 record Meta(int pageSize, long root, long freelist, long end, long transaction, long seal) {
     /** The size from the start of the page to the end of the seal and its checksum. */
@@ -55,25 +58,26 @@ record Meta(int pageSize, long root, long freelist, long end, long transaction, 
      * Decodes a meta page.
      *
      * @throws CorruptPageException if it is not valid
+     * @throws UnsupportedFormatException if it is valid, but has another version
      */
-    static Meta decode(ByteBuffer page) throws CorruptPageException {
+    static Meta decode(ByteBuffer page, Path file) throws CorruptPageException, UnsupportedFormatException {
         int magic = page.getInt(16);
-        int version = page.getInt(20);
         long found = page.getLong(Layout.PAGE_HEADER_BYTES + CHECKED_BYTES);
         if (magic != MAGIC) {
             throw new CorruptPageException(16, "magic number is " + Integer.toHexString(magic));
         }
-        if (version != VERSION) {
-            throw new CorruptPageException(20, "version is " + Integer.toUnsignedString(version) + ", not " + VERSION);
-        }
         if (found != checksum(page, CHECKED_BYTES)) {
             throw new CorruptPageException(Layout.PAGE_HEADER_BYTES + CHECKED_BYTES, "checksum does not match");
         }
+        requireKnownVersion(page, file);
         boolean sealed = page.getLong(SEAL_AT + Long.BYTES) == checksum(page, SEALED_BYTES);
         if (!sealed && (page.getLong(SEAL_AT) != 0 || page.getLong(SEAL_AT + Long.BYTES) != 0)) {
             // Otherwise corruption here would turn off the check of all other pages.
             throw new CorruptPageException(
                     SEAL_AT, "the checksum of Kvorum's extension of the meta page does not match");
+        }
+        if (sealed && page.getLong(SEAL_AT) < NO_SEAL) {
+            throw new UnsupportedFormatException(file, "the format of its page checksums is unknown");
         }
         return new Meta(
                 page.getInt(24),
@@ -82,6 +86,15 @@ record Meta(int pageSize, long root, long freelist, long end, long transaction, 
                 page.getLong(56),
                 page.getLong(64),
                 sealed ? page.getLong(SEAL_AT) : NO_SEAL);
+    }
+
+    /** Rejects a page that has the magic number of bbolt, and another version. */
+    static void requireKnownVersion(ByteBuffer page, Path file) throws UnsupportedFormatException {
+        int version = page.getInt(20);
+        if (page.getInt(16) == MAGIC && version != VERSION) {
+            throw new UnsupportedFormatException(
+                    file, "the bbolt version is " + Integer.toUnsignedString(version) + ", not " + VERSION);
+        }
     }
 
     /** Computes the FNV-1a checksum. */

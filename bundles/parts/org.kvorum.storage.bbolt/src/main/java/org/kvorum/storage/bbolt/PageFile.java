@@ -12,9 +12,12 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.DiskFile;
 import org.kvorum.api.snapshot.SnapshotException;
 import org.kvorum.bytes.Bytes;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The pages of one state of a database file. Thread-safe. */
 final class PageFile {
+    private static final Logger LOG = LoggerFactory.getLogger(PageFile.class);
     private static final int PAGE_BYTES_MIN = 1024;
     private static final int PAGE_BYTES_MAX = PAGE_BYTES_MIN << 14;
 
@@ -188,7 +191,7 @@ final class PageFile {
             TreePage.end(table, header, room);
             return verified(TreePage.of(table, header, buffer));
         } catch (CorruptPageException e) {
-            throw failure(id, e);
+            return readAgain(id);
         }
     }
 
@@ -196,6 +199,20 @@ final class PageFile {
     private TreePage pageIn(long id, Bytes bytes, @Nullable PageBuffer buffer) throws IOException {
         try {
             return checked(id, bytes, buffer);
+        } catch (CorruptPageException e) {
+            return readAgain(id);
+        }
+    }
+
+    /** A page is corrupt only if it is also invalid when it is read again. */
+    private TreePage readAgain(long id) throws IOException {
+        try {
+            var page = checked(id, extended(Bytes.EMPTY, id * meta.pageSize(), meta.pageSize()), null);
+            LOG.atWarn()
+                    .addKeyValue("path", file)
+                    .addKeyValue("page", id)
+                    .log("a read has returned wrong data, but a second read is valid; check the disk and the memory");
+            return page;
         } catch (CorruptPageException e) {
             throw failure(id, e);
         }
@@ -322,6 +339,10 @@ final class PageFile {
                 return second.get();
             }
         }
+        if (Meta.BYTES <= source.size()) {
+            // A later version may also have another checksum.
+            Meta.requireKnownVersion(metaBytes(source, file, 0), file);
+        }
         var reason = corruption.getMessage() + "; and no second meta page was found: this is not a bbolt database";
         throw new SnapshotException("invalid database: "
                 + failure(file, 0, 0, new CorruptPageException(corruption.offset, reason))
@@ -337,18 +358,28 @@ final class PageFile {
         }
     }
 
+    /** Reads an invalid meta page again, because the other one has an older state. */
     private static Meta metaAt(DiskFile source, Path file, long start) throws IOException, CorruptPageException {
         if (source.size() < start + Meta.BYTES) {
             throw new CorruptPageException(0, "the file has only " + source.size() + " bytes");
         }
-        var bytes = new byte[Meta.BYTES];
-        fill(source, file, ByteBuffer.wrap(bytes), start);
-        var meta = Meta.decode(TreePage.numbers(Bytes.wrap(bytes)));
+        Meta meta;
+        try {
+            meta = Meta.decode(metaBytes(source, file, start), file);
+        } catch (CorruptPageException e) {
+            meta = Meta.decode(metaBytes(source, file, start), file);
+        }
         int size = meta.pageSize();
         if (size < PAGE_BYTES_MIN || size > PAGE_BYTES_MAX || Integer.bitCount(size) != 1) {
             throw new CorruptPageException(24, "the page size is " + Integer.toUnsignedString(size));
         }
         return meta;
+    }
+
+    private static ByteBuffer metaBytes(DiskFile source, Path file, long start) throws IOException {
+        var bytes = new byte[Meta.BYTES];
+        fill(source, file, ByteBuffer.wrap(bytes), start);
+        return TreePage.numbers(Bytes.wrap(bytes));
     }
 
     private static void fill(DiskFile source, Path file, ByteBuffer target, long start) throws IOException {

@@ -16,6 +16,7 @@ import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.kvorum.api.env.UnsupportedFormatException;
 import org.kvorum.api.snapshot.SnapshotException;
 import org.kvorum.bytes.Bytes;
 
@@ -153,9 +154,10 @@ final class CorruptPageExceptionTest {
             var corrupt = file.clone();
             corrupt[at] ^= 0x40;
             corrupt[PAGE + at] ^= 0x40;
+            boolean version = 20 <= at && at < 24;
             assertThatThrownBy(() -> SnapshotFiles.read(corrupt))
-                    .isInstanceOf(SnapshotException.class)
-                    .hasMessageContaining("no second meta page");
+                    .isInstanceOf(version ? UnsupportedFormatException.class : SnapshotException.class)
+                    .hasMessageContaining(version ? "the bbolt version is" : "no second meta page");
         }
     }
 

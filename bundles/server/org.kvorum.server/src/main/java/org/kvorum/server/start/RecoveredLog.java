@@ -5,7 +5,7 @@ import java.io.IOException;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.member.Corruption;
 import org.kvorum.api.member.StartException;
-import org.kvorum.api.wal.WalException;
+import org.kvorum.api.wal.CorruptWalException;
 import org.kvorum.api.wal.WalFactory;
 import org.kvorum.api.wal.WalOptions;
 import org.kvorum.api.wal.WalRecovery;
@@ -86,7 +86,7 @@ final class RecoveredLog {
         try {
             start = wals.newestSnapshot(disk, options, applied).orElse(WalSnapshot.START);
             content = wals.open(disk, options, start);
-        } catch (WalException e) {
+        } catch (CorruptWalException e) {
             var refused = new StartException(Corruption.Part.STORE, refusal, PUT_BACK);
             refused.initCause(e);
             throw refused;

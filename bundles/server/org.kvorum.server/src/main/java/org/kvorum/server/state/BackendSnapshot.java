@@ -63,14 +63,20 @@ public record BackendSnapshot(Disk disk, Path directory) {
         disk.syncDirectory(directory);
     }
 
-    /** Fills an empty store from the snapshot for the log index. Returns whether there is a complete snapshot. */
+    /**
+     * Fills an empty store from the snapshot for the log index. Returns whether there is a complete snapshot; if not,
+     * discard the store.
+     */
     boolean load(long index, Store store) throws IOException {
         var path = path(index);
         if (!disk.exists(path)) {
             return false;
         }
-        if (readBlocks(index, batch -> {}) && readBlocks(index, store::write)) {
-            return true;
+        // It is corrupt only if a second read fails too.
+        for (int read = 0; read < 2; read++) {
+            if (readBlocks(index, store::write)) {
+                return true;
+            }
         }
         LOG.atWarn().addKeyValue("path", path.toString()).log("the snapshot is corrupt, and is not used");
         return false;
