@@ -39,7 +39,7 @@ final class SimPeerClient implements PeerClient {
      * Creates a client.
      *
      * @param owner its loop delivers the responses after their delay. Without it, the client has a loop of its own
-     *     while the member is recovering; otherwise responses come at once, or never
+     *     while the member is recovering; otherwise responses come at once if they can
      */
     SimPeerClient(SimNetwork network, String machine, @Nullable SimTransport owner, Environment environment) {
         this.network = network;
@@ -52,26 +52,39 @@ final class SimPeerClient implements PeerClient {
         if (owner != null) {
             return Optional.of(owner.loop());
         }
-        if (own == null && network.isListening(machine)) {
+        return network.isListening(machine) ? Optional.of(ownLoop()) : Optional.ofNullable(own);
+    }
+
+    private EventLoop ownLoop() {
+        if (own == null) {
             own = SimListener.newLoop(environment);
         }
-        return Optional.ofNullable(own);
+        return own;
     }
 
     private <T> CompletionStage<T> ask(
             List<String> urls, Duration timeout, Function<SimTransport, CompletionStage<T>> query) {
-        return loop().map(here -> ask(urls, timeout, query, here)).orElseGet(() -> askNow(urls, query));
+        return loop().map(here -> ask(urls, timeout, query, here)).orElseGet(() -> askNow(urls, timeout, query));
     }
 
-    private <T> CompletionStage<T> askNow(List<String> urls, Function<SimTransport, CompletionStage<T>> query) {
+    private <T> CompletionStage<T> askNow(
+            List<String> urls, Duration timeout, Function<SimTransport, CompletionStage<T>> query) {
         var target = network.at(urls);
         if (target != null && network.passes(machine, target.machine()) && network.passes(target.machine(), machine)) {
             var response = query.apply(target).toCompletableFuture();
-            if (response.isDone()) {
-                return response;
-            }
+            return response.isDone() ? response : ask(urls, timeout, query, ownLoop());
         }
-        return CompletableFuture.failedFuture(new PeerUnavailableException("no response from " + urls));
+        return CompletableFuture.failedFuture(
+                target == null
+                        ? noMember(urls)
+                        : new PeerUnavailableException(
+                                "no route to " + urls, PeerUnavailableException.Kind.UNREACHABLE));
+    }
+
+    private PeerUnavailableException noMember(List<String> urls) {
+        return network.idleAt(urls).isPresent()
+                ? new PeerUnavailableException("the member at " + urls + " is starting")
+                : new PeerUnavailableException("no member listens at " + urls, PeerUnavailableException.Kind.REFUSED);
     }
 
     private <T> CompletionStage<T> ask(
@@ -81,9 +94,7 @@ final class SimPeerClient implements PeerClient {
             return exchange(target.machine(), target.loop(), timeout, () -> query.apply(target), here);
         }
         var response = new CompletableFuture<T>();
-        here.schedule(
-                network.delay(),
-                () -> response.completeExceptionally(new PeerUnavailableException("no member listens at " + urls)));
+        here.schedule(network.delay(), () -> response.completeExceptionally(noMember(urls)));
         return response;
     }
 
@@ -159,7 +170,8 @@ final class SimPeerClient implements PeerClient {
     @Override
     public CompletionStage<Inspection> inspect(List<String> urls, Duration timeout) {
         var report = network.idleAt(urls)
-                .map(idle -> exchange(idle.machine(), idle.loop(), timeout, () -> report(idle), loop().orElseThrow()))
+                .map(idle -> exchange(
+                        idle.machine(), idle.loop(), timeout, () -> report(idle), loop().orElseGet(this::ownLoop)))
                 .orElseGet(() -> ask(urls, timeout, target -> inspection(target.service())));
         return report.whenComplete((response, failure) -> {
             if (owner != null) {

@@ -55,6 +55,11 @@ final class AutoRepair implements MemberExtension {
         return recovery.start();
     }
 
+    @Override
+    public void checkFiles() {
+        context.state().reload();
+    }
+
     private void reload(EventLog eventLog) {
         context.journal().open(eventLog);
         context.state().reload();

@@ -5,11 +5,15 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.DateTimeException;
+import java.util.List;
 import java.util.function.UnaryOperator;
 import java.util.zip.CRC32C;
 import org.kvorum.api.env.Disk;
+import org.kvorum.api.env.UnsupportedFormatException;
+import org.kvorum.api.member.StartException;
 import org.kvorum.settings.MemberSettings;
 import org.kvorum.support.SmallFiles;
+import org.kvorum.text.FileFailure;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -35,23 +39,31 @@ final class RepairStateFile {
         return state;
     }
 
-    /** Reads the file again, because the data directory may be another one now. Blocks. */
+    /**
+     * Reads the file again, because the data directory may be another one now. Blocks.
+     *
+     * @throws StartException if its content is unknown: it may show that the directory belongs to a cluster
+     */
     synchronized void reload() {
         try {
-            if (!disk.exists(path())) {
-                state = RepairState.NONE;
-                return;
-            }
-            var content = SmallFiles.read(disk, path());
-            var text = content.lines().findFirst().orElse("");
-            if (!content.equals(withChecksum(text))) {
-                throw new IOException("checksum mismatch");
-            }
-            state = RepairState.parse(text);
-        } catch (IOException | IllegalArgumentException | DateTimeException e) {
-            state = RepairState.NONE;
-            warn("failed to read the repair state; ignoring it", e);
+            state = disk.exists(path()) ? decode(SmallFiles.read(disk, path())) : RepairState.NONE;
+        } catch (IOException e) {
+            throw new StartException("cannot read the repair state: " + FileFailure.text(e), e);
         }
+    }
+
+    private RepairState decode(String content) throws UnsupportedFormatException {
+        try {
+            var text = content.lines().findFirst().orElse("");
+            var found = RepairState.parse(text);
+            var knownFields = List.of(found.text().split(" ", -1));
+            if (content.equals(withChecksum(text)) && knownFields.containsAll(List.of(text.split(" ", -1)))) {
+                return found;
+            }
+        } catch (IllegalArgumentException | DateTimeException e) {
+            // reported below
+        }
+        throw new UnsupportedFormatException(path(), "it has unknown fields, or another checksum");
     }
 
     /** Makes a change durable. Blocks. */

@@ -29,20 +29,27 @@ import org.kvorum.server.recovery.RecoveryHost;
 import org.kvorum.server.runtime.CorruptionClassifier;
 import org.kvorum.server.runtime.Extensions;
 import org.kvorum.server.settings.ServerSettings;
+import org.kvorum.server.start.BootstrapCheck;
 import org.kvorum.server.start.FindingFile;
 import org.kvorum.server.start.InitialMembers;
 import org.kvorum.server.start.MemberParts;
 import org.kvorum.server.start.NoDataException;
 import org.kvorum.server.start.Recovered;
+import org.kvorum.server.state.EngineStores;
+import org.kvorum.server.state.StorageVersion;
 import org.kvorum.settings.MemberSettings;
 import org.kvorum.settings.Setting;
 import org.kvorum.text.FileFailure;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Starts a member, with OSGi and without: immediately if it has a log, otherwise after the discovery of the initial
  * members of its cluster. If an extension recovers it, a member that is empty or corrupt waits for that.
  */
 public final class MemberStart implements StartedMember {
+    private static final Logger LOG = LoggerFactory.getLogger(MemberStart.class);
+
     private final MemberParts parts;
     private final Discovery discovery;
     private final Extensions.@Nullable Opened recovery;
@@ -58,6 +65,7 @@ public final class MemberStart implements StartedMember {
 
     private @Nullable EventLoop searchLoop;
     private @Nullable CompletableFuture<DiscoveredCluster> search;
+    private @Nullable BootstrapCheck bootstrapCheck;
     private @Nullable RecoveryHost recovering;
     private @Nullable RunningMember running;
     private boolean ended;
@@ -96,6 +104,7 @@ public final class MemberStart implements StartedMember {
         try {
             // An invalid value must not be found only after a discovery or a repair.
             var unused = new ServerSettings(config).maxClusterVersion();
+            requireKnownFormat();
             // A WAL that was missing may be back.
             if (recovery != null && known != null && !(known.part() == Corruption.Part.LOG && known.intact())) {
                 recover(recovery, known);
@@ -103,11 +112,11 @@ public final class MemberStart implements StartedMember {
 
                 runOrRecover(new Recovered(recovery, new RecoveryOutcome.Restart()));
             } else if (hasLog()) {
-                rejectIfFindingExists();
-                run(config, null);
+                runWithoutRecovery(config);
             } else {
                 new UnfinishedRestore(parts, new ServerSettings(config)).requireNone();
-                failStartWith(discover().thenAccept(bootstrapped -> run(bootstrapped, null)));
+                failStartWith(discover()
+                        .thenCompose(settings -> checkBootstrap(settings).thenRun(() -> runWithoutRecovery(settings))));
             }
         } catch (RuntimeException | Error e) {
             ready.completeExceptionally(e);
@@ -135,9 +144,7 @@ public final class MemberStart implements StartedMember {
 
     /** Returns what an earlier process has recorded, unless the operator has chosen this data anyway. */
     private Optional<Corruption> finding() {
-        return config.get(Setting.FORCE_NEW_CLUSTER)
-                ? Optional.empty()
-                : findingFile().read();
+        return findingFile().read().filter(any -> !config.get(Setting.FORCE_NEW_CLUSTER));
     }
 
     private void rejectIfFindingExists() {
@@ -191,6 +198,46 @@ public final class MemberStart implements StartedMember {
         });
     }
 
+    private void requireKnownFormat() {
+        try {
+            new ServerSettings(config)
+                    .format()
+                    .requireSupported(parts.environment().disk());
+        } catch (IOException e) {
+            throw cannotOpen(e);
+        }
+        if (recovery != null) {
+            recovery.extension().checkFiles();
+        }
+    }
+
+    private StartException cannotOpen(IOException cause) {
+        return new StartException(
+                "cannot open --data-dir " + config.dataDirectory() + ": " + FileFailure.text(cause), cause);
+    }
+
+    private CompletableFuture<Void> checkBootstrap(MemberSettings settings) {
+        BootstrapCheck check;
+        synchronized (lock) {
+            if (ended) {
+                return new CompletableFuture<>();
+            }
+            check = new BootstrapCheck(parts, new ServerSettings(settings), loop(), this::hasLog);
+            bootstrapCheck = check;
+        }
+        return check.run();
+    }
+
+    private void runWithoutRecovery(MemberSettings settings) {
+        if (hasLog()) {
+            rejectIfFindingExists();
+        } else {
+            // A restore may have begun while this member has waited.
+            new UnfinishedRestore(parts, new ServerSettings(settings)).requireNone();
+        }
+        run(settings, null);
+    }
+
     private void runOrRecover(Recovered how) {
         new UnfinishedRestore(parts, new ServerSettings(config)).requireNone();
         try {
@@ -237,6 +284,7 @@ public final class MemberStart implements StartedMember {
                     if (how instanceof RecoveryOutcome.Removed) {
                         failure.accept(new RemovedException());
                     } else {
+                        requireKnownFormat();
                         runOrRecover(new Recovered(by, how));
                     }
                 },
@@ -269,10 +317,34 @@ public final class MemberStart implements StartedMember {
             if (ended) {
                 return;
             }
-            member = RunningMember.start(parts, settings, recovered, this::failed);
+            member = open(settings, recovered);
             running = member;
         }
         var unused = member.ready().thenRun(() -> ready.complete(member));
+    }
+
+    /** Reports corruption only if a second attempt, which reads all data again, finds it too. */
+    private RunningMember open(MemberSettings settings, @Nullable Recovered recovered) {
+        try {
+            return RunningMember.start(parts, settings, recovered, this::failed);
+        } catch (RuntimeException e) {
+            var found = CorruptionClassifier.of(e).orElseThrow(() -> e);
+            LOG.atWarn().addKeyValue("error", found.finding()).log("a check of the data has failed; reading it again");
+            if (found.part() == Corruption.Part.LOG) {
+                requireKnownDatabase();
+            }
+            return RunningMember.start(parts, settings, recovered, this::failed);
+        }
+    }
+
+    /** The WAL of a newer etcd may look corrupt. Only its database has a version. */
+    private void requireKnownDatabase() {
+        try {
+            StorageVersion.requireSupported(
+                    parts.databases(), parts.environment().disk(), EngineStores.databaseOfEtcd(config.ownDirectory()));
+        } catch (IOException e) {
+            throw cannotOpen(e);
+        }
     }
 
     /** Returns the member while it runs, even before it is ready. Blocks while it reads its disk. */
@@ -326,9 +398,14 @@ public final class MemberStart implements StartedMember {
             loop.close();
         }
         RecoveryHost waiting;
+        BootstrapCheck check;
         synchronized (lock) {
+            check = bootstrapCheck;
             waiting = recovering;
             recovering = null;
+        }
+        if (check != null) {
+            check.close();
         }
         if (waiting != null) {
             waiting.close();

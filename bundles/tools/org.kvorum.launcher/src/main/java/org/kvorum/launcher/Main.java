@@ -12,6 +12,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.kvorum.api.env.UnsupportedFormatException;
 import org.kvorum.config.CommandLineAction;
 import org.kvorum.config.HelpText;
 import org.kvorum.config.Notice;
@@ -28,6 +29,7 @@ import org.kvorum.launcher.warmup.TrainingRun;
 import org.kvorum.settings.Setting;
 import org.kvorum.sockets.NetworkDefaults;
 import org.kvorum.sockets.ServiceManager;
+import org.kvorum.support.DataFormat;
 import org.osgi.framework.BundleException;
 import org.slf4j.LoggerFactory;
 
@@ -174,6 +176,7 @@ public final class Main {
         run.notices().forEach(Main::log);
         log(new Notice(Notice.Level.INFO, "starting an etcd server", VersionText.fields(reader.dump(config))));
         ClientPorts.unavailable(config).ifPresent(error -> refuse("failed to listen for clients", error));
+        refuseNewerFormat(new DataFormat(config.ownDirectory()));
         warnIfReadableByOthers(Path.of(config.get(Setting.DATA_DIR)));
         warnIfMemoryIsShort(Runtime.getRuntime().maxMemory());
         try {
@@ -208,6 +211,17 @@ public final class Main {
                     "hint",
                     "docs/operate/memory.md lists JVM options for less than 256 MiB");
             log(new Notice(Notice.Level.WARN, "the kernel's OOM killer may terminate this process", fields));
+        }
+    }
+
+    /** The framework may write its cache into the data directory before the member starts. */
+    private static void refuseNewerFormat(DataFormat format) {
+        try {
+            format.requireSupported(Files.readString(format.path()));
+        } catch (UnsupportedFormatException e) {
+            refuse("cannot open the data directory", String.valueOf(e.getMessage()));
+        } catch (IOException e) {
+            // there is no such file, or the member reports the error
         }
     }
 

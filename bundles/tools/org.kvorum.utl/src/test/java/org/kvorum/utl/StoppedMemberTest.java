@@ -2,6 +2,7 @@
 package org.kvorum.utl;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.kvorum.utl.Outcome.fails;
 import static org.kvorum.utl.Outcome.succeeds;
 
@@ -79,6 +80,34 @@ class StoppedMemberTest {
         succeeds("defrag", "--data-dir", data());
 
         assertThat(Files.size(database)).isLessThan(100_000);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"format version '2'", "storage version"})
+    void aNewerDirectoryIsRefused(String reason) throws IOException {
+        KvorumServer.start(Members.in(data())).close();
+        var database = data().resolve("member/snap/db");
+        if (reason.startsWith("format")) {
+            Files.writeString(data().resolve("member/kvorum/format"), "2\n");
+            assertThat(fails(1, "migrate", "--data-dir", data(), "--target-version", "3.6", "--force"))
+                    .contains(reason);
+            assertThat(fails(1, "hashkv", database)).contains(reason);
+        } else {
+            succeeds("migrate", "--data-dir", data(), "--target-version", "3.8", "--force");
+        }
+        var before = Files.readAllBytes(database);
+
+        for (var words : List.of(
+                List.of("defrag", "--data-dir", data()),
+                List.of("check", "--data-dir", data()),
+                List.of("hashkv", data()),
+                List.of("snapshot", "status", data()),
+                List.of("snapshot", "restore", data(), "--data-dir", directory.resolve("copy")))) {
+            assertThat(fails(1, words.toArray())).contains(reason);
+        }
+        assertThatThrownBy(() -> KvorumServer.start(Members.in(data()))).hasMessageContaining(reason);
+
+        assertThat(database).hasBinaryContent(before);
     }
 
     @Test

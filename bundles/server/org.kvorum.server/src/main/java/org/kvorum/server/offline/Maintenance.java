@@ -162,14 +162,15 @@ public record Maintenance(MemberParts parts) implements OfflineMaintenance {
     }
 
     /** Changes the store of a member, if its engine is durable. The lock on the log keeps an etcd from starting. */
-    private <T> Optional<T> change(MemberSettings member, Change<T> change) throws IOException {
+    private <T> Optional<T> change(MemberSettings member, boolean anyVersion, Change<T> change) throws IOException {
         try (var stopped = new StoppedMember(parts, member)) {
             var log = stopped.log();
             if (!stopped.files().engine().durable()) {
                 return Optional.empty();
             }
             var commits = new InlineLoop();
-            try (var backend = LogReplay.openBackend(parts, stopped.openStore(), commits)) {
+            var store = anyVersion ? stopped.openStoreOfAnyVersion() : stopped.openStore();
+            try (var backend = LogReplay.openBackend(parts, store, commits)) {
                 return Optional.of(change.on(backend, commits, log));
             }
         } catch (StartException | StorageException | WireFormatException e) {
@@ -179,16 +180,19 @@ public record Maintenance(MemberParts parts) implements OfflineMaintenance {
 
     @Override
     public void defragment(MemberSettings member, Consumer<StoreSize> sizes) throws IOException {
-        var after = change(member, (backend, commits, log) -> {
-            sizes.accept(new StoreSize(backend.sizeBytes(), backend.sizeInUseBytes()));
-            var done = backend.defragment().handle((none, failure) -> Optional.ofNullable(failure));
-            commits.drain();
-            var failure = done.join().map(Futures::unwrap);
-            if (failure.isPresent()) {
-                throw new IOException(failure.get().getMessage(), failure.get());
-            }
-            return new StoreSize(backend.sizeBytes(), backend.sizeInUseBytes());
-        });
+        var after = change(
+                member,
+                /* anyVersion= */ false,
+                (backend, commits, log) -> {
+                    sizes.accept(new StoreSize(backend.sizeBytes(), backend.sizeInUseBytes()));
+                    var done = backend.defragment().handle((none, failure) -> Optional.ofNullable(failure));
+                    commits.drain();
+                    var failure = done.join().map(Futures::unwrap);
+                    if (failure.isPresent()) {
+                        throw new IOException(failure.get().getMessage(), failure.get());
+                    }
+                    return new StoreSize(backend.sizeBytes(), backend.sizeInUseBytes());
+                });
         after.ifPresent(sizes);
     }
 
@@ -196,26 +200,29 @@ public record Maintenance(MemberParts parts) implements OfflineMaintenance {
     public Migration migrate(MemberSettings member, int major, int minor, boolean force) throws IOException {
         var target = new ReleaseVersion(major, minor);
         var none = new Migration(List.of(), "");
-        var done = change(member, (backend, commits, log) -> {
-            var current =
-                    StorageVersions.detect(backend.get(Bucket.META, StorageVersions.KEY), backend.consistentTerm());
-            if (current.equals(target)) {
-                return none;
-            }
-            var refusal = StorageVersions.refusal(current, target, log.entries());
-            if (refusal.isPresent() && !force) {
-                throw new IOException(refusal.get());
-            }
-            if (target.equals(StorageVersions.UNRECORDED)) {
-                backend.delete(Bucket.META, StorageVersions.KEY);
-            } else {
-                backend.put(Bucket.META, StorageVersions.KEY, Bytes.utf8(target.toString()));
-            }
-            backend.applied(backend.consistentIndex(), backend.consistentTerm());
-            return refusal.isPresent()
-                    ? new Migration(List.of(), refusal.get())
-                    : new Migration(StorageVersions.steps(current, target), "");
-        });
+        var done = change(
+                member,
+                /* anyVersion= */ true,
+                (backend, commits, log) -> {
+                    var current = StorageVersions.detect(
+                            backend.get(Bucket.META, StorageVersions.KEY), backend.consistentTerm());
+                    if (current.equals(target)) {
+                        return none;
+                    }
+                    var refusal = StorageVersions.refusal(current, target, log.entries());
+                    if (refusal.isPresent() && !force) {
+                        throw new IOException(refusal.get());
+                    }
+                    if (target.equals(StorageVersions.UNRECORDED)) {
+                        backend.delete(Bucket.META, StorageVersions.KEY);
+                    } else {
+                        backend.put(Bucket.META, StorageVersions.KEY, Bytes.utf8(target.toString()));
+                    }
+                    backend.applied(backend.consistentIndex(), backend.consistentTerm());
+                    return refusal.isPresent()
+                            ? new Migration(List.of(), refusal.get())
+                            : new Migration(StorageVersions.steps(current, target), "");
+                });
         return done.orElse(none);
     }
 

@@ -59,6 +59,7 @@ final class NewMember {
         } catch (StartException e) {
             throw new IOException(e.getMessage(), e);
         }
+        options.format().requireSupported(disk);
         boolean hasStore =
                 new EngineRecord(disk, options.ownDirectory()).engineOfData().isPresent();
         if (parts.wals().exists(disk, options.wal()) || (hasStore && !disk.exists(making))) {

@@ -19,6 +19,7 @@ import org.kvorum.raft.RaftConfig;
 import org.kvorum.settings.FeatureGate;
 import org.kvorum.settings.MemberSettings;
 import org.kvorum.settings.Setting;
+import org.kvorum.support.DataFormat;
 import org.kvorum.support.HintFiles;
 
 /**
@@ -91,6 +92,11 @@ public final class ServerSettings {
 
     public Path ownDirectory() {
         return config.ownDirectory();
+    }
+
+    /** Returns the format version of the data directory. */
+    public DataFormat format() {
+        return new DataFormat(ownDirectory());
     }
 
     /** Returns whether keys of the v2 store may be dropped. */

@@ -30,6 +30,7 @@ import org.kvorum.server.runtime.MemberRuntime;
 import org.kvorum.server.settings.ServerSettings;
 import org.kvorum.server.state.EngineStores;
 import org.kvorum.server.state.StateFiles;
+import org.kvorum.server.state.StorageVersion;
 import org.kvorum.settings.Setting;
 import org.kvorum.text.FileFailure;
 
@@ -87,10 +88,12 @@ public final class Bootstrap {
             }
         });
         try {
+            options.format().requireSupported(disk);
             created.createDirectories(options.snapDirectory());
             created.createDirectories(options.ownDirectory());
             var lock = lock();
             ExistingFiles.sync(disk, options);
+            changes.add(this::recordFormat);
             var choice = new EngineChoice(parts, options);
             engine = choice.engine();
             return parts.wals().exists(disk, options.wal())
@@ -98,6 +101,13 @@ public final class Bootstrap {
                     : firstStart(lock, choice, recovered);
         } catch (IOException e) {
             throw refusal(e);
+        }
+    }
+
+    private void recordFormat() throws IOException {
+        if (!disk.exists(options.format().path())) {
+            created.file(options.format().path());
+            options.format().write(disk);
         }
     }
 
@@ -147,7 +157,7 @@ public final class Bootstrap {
     private Backend openBackend(Store store, EngineStores stores, List<Path> before) throws IOException {
         var backend = resources.track(parts.backends()
                 .open(
-                        store,
+                        StorageVersion.requireSupported(store, stores.place()),
                         engine.durable(),
                         options.backend(),
                         runtime.loops().commit(),

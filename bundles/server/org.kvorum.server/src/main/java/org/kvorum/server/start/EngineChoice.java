@@ -3,7 +3,7 @@ package org.kvorum.server.start;
 
 import java.io.IOException;
 import org.kvorum.api.env.MemoryBudget.Share;
-import org.kvorum.api.member.Corruption;
+import org.kvorum.api.env.UnsupportedFormatException;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.storage.Hints;
 import org.kvorum.api.storage.StorageEngine;
@@ -40,12 +40,6 @@ final class EngineChoice {
         this.parts = parts;
         this.options = options;
         this.record = new EngineRecord(parts.environment().disk(), options.ownDirectory());
-        if (record.needsRepair(options.config())) {
-            throw new StartException(
-                    Corruption.Part.STORE,
-                    record.path() + " does not name a storage engine that has a store",
-                    "correct or delete that file");
-        }
         if (record.isRestored() && !parts.engine().name().equals(EngineRecord.ENGINE_OF_ETCD)) {
             receiveRestored();
         }
@@ -93,7 +87,8 @@ final class EngineChoice {
                 .orElseThrow(() -> new StartException(
                         "the data in " + options.dataDirectory() + " is stored in the storage engine " + name + " ("
                                 + record.path() + "), which is not installed; installed engines: "
-                                + String.join(", ", parts.engines().names())));
+                                + String.join(", ", parts.engines().names()),
+                        new UnsupportedFormatException(record.path(), "the engine is unknown")));
     }
 
     private void warnIfNotConfigured() {

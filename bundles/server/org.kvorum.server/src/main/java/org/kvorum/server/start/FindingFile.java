@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.kvorum.api.env.Disk;
+import org.kvorum.api.env.UnsupportedFormatException;
 import org.kvorum.api.member.Corruption;
 import org.kvorum.api.member.StartException;
 import org.kvorum.server.settings.ServerSettings;
@@ -27,9 +28,9 @@ public record FindingFile(Disk disk, ServerSettings options) {
     }
 
     /**
-     * Returns the finding. One that cannot be decoded counts as a corrupt WAL.
+     * Returns the finding.
      *
-     * @throws StartException if the file cannot be read
+     * @throws StartException if the file cannot be read or decoded
      */
     public Optional<Corruption> read() {
         try {
@@ -38,10 +39,12 @@ public record FindingFile(Disk disk, ServerSettings options) {
             }
             var words = SmallFiles.read(disk, path()).strip().split(" ", 2);
             var part = Stream.of(Corruption.Part.values())
-                    .filter(each -> each.name().equals(words[0]))
+                    .filter(each -> words.length == 2 && each.name().equals(words[0]))
                     .findFirst()
-                    .orElse(Corruption.Part.LOG);
-            return Optional.of(new Corruption(part, words[words.length - 1] + " (recorded in " + path() + ")"));
+                    .orElseThrow(() -> new UnsupportedFormatException(path(), "the kind of this finding is unknown"));
+            return Optional.of(new Corruption(part, words[1] + " (recorded in " + path() + ")"));
+        } catch (UnsupportedFormatException e) {
+            throw new StartException("cannot read " + e.getMessage(), e);
         } catch (IOException e) {
             throw new StartException("cannot read " + path() + ": " + FileFailure.reason(e), e);
         }

@@ -48,7 +48,8 @@ public final class InitialMembers {
     /**
      * Returns the initial identity of this member. Blocks.
      *
-     * @param recovered what the recovery has found out; {@code null} to query the other members as etcd does
+     * @param recovered what the recovery has found out; {@code null} to follow the flags, after the
+     *     {@link BootstrapCheck}
      * @throws StartException if this member must not start
      */
     static Result place(MemberParts parts, ServerSettings options, @Nullable RecoveryOutcome recovered)
@@ -66,7 +67,6 @@ public final class InitialMembers {
         if (!options.get(Setting.INITIAL_CLUSTER_STATE).equals("new")) {
             return initial.join();
         }
-        initial.refuseIfBootstrapped();
         return initial.found(0, initial.cluster.clusterId());
     }
 
@@ -81,27 +81,6 @@ public final class InitialMembers {
             bootstrap = new BootstrapEntries(bootstrap.entries(), new HardState(term, own.id(), state.commit()));
         }
         return new Result(own.id(), clusterId, bootstrap, List.of());
-    }
-
-    /** Refuses to start a member that has lost its data under its old id: it could vote twice in the same term. */
-    private void refuseIfBootstrapped() throws IOException {
-        if (cluster.members().size() == 1) {
-            return;
-        }
-        try (var client = parts.transports().securedBy(options.config()).openClient(parts.environment())) {
-            var existing = new RemoteCluster(client, cluster, own).askAsInitialMember();
-            boolean bootstrapped = existing.stream()
-                    .flatMap(list -> list.members().stream())
-                    .anyMatch(member ->
-                            member.id() == own.id() && !member.clientUrls().isEmpty());
-            if (bootstrapped) {
-                throw new StartException("member " + Long.toHexString(own.id())
-                        + " has already been bootstrapped: its cluster is running and lists it, but "
-                        + options.dataDirectory()
-                        + " contains no data for it; restore the directory, or remove the member, add it again and"
-                        + " start it with --initial-cluster-state=existing");
-            }
-        }
     }
 
     private Result join() throws IOException {

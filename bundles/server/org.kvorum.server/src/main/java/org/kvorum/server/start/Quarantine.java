@@ -22,6 +22,7 @@ import org.kvorum.server.state.ReceivedDatabases;
 import org.kvorum.server.times.TimesFile;
 import org.kvorum.settings.MemberSettings;
 import org.kvorum.settings.Setting;
+import org.kvorum.support.DataFormat;
 import org.kvorum.support.SmallFiles;
 
 /**
@@ -39,7 +40,8 @@ public record Quarantine(Environment environment, ServerSettings options) {
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
     /** The files of the member's own directory that do not belong to a store. */
-    private static final Set<String> NOT_OF_THE_STORE = Set.of(Bootstrap.LOCK_FILE, "engine", TimesFile.NAME);
+    private static final Set<String> NOT_OF_THE_STORE =
+            Set.of(Bootstrap.LOCK_FILE, "engine", TimesFile.NAME, DataFormat.NAME);
 
     /**
      * What stays there in any case: the state of the repair, settings that were changed at run time, the socket of the
@@ -49,6 +51,7 @@ public record Quarantine(Environment environment, ServerSettings options) {
 
     /** Makes a change while other processes are kept out of the data directory. */
     public <T> T locked(RecoveringMember.LockedStep<T> change) throws IOException {
+        options.format().requireSupported(disk());
         disk().createDirectories(options.ownDirectory());
         var lock = disk().lock(options.ownDirectory().resolve(Bootstrap.LOCK_FILE));
         try (lock) {
@@ -63,13 +66,8 @@ public record Quarantine(Environment environment, ServerSettings options) {
     /** Moves all data, and returns the directory. The log goes first: a member must never start on it again. */
     public Path moveAll(boolean doubtful) throws IOException {
         var directory = newDirectory(doubtful);
-        var log = options.wal().walDirectory().toAbsolutePath();
-        if (!options.get(Setting.WAL_DIR).isEmpty() && disk().exists(log)) {
-            // It may be on another disk.
-            var beside = log.resolveSibling(
-                    log.getFileName() + ".quarantine" + (doubtful ? "-" + directory.getFileName() : ""));
-            EngineStores.deleteRecursively(disk(), beside);
-            move(log, beside);
+        if (!options.get(Setting.WAL_DIR).isEmpty()) {
+            moveLog(directory);
         }
         move(options.memberDirectory(), directory.resolve("member"));
         var moved = MemberSettings.ownDirectory(directory);
@@ -96,10 +94,6 @@ public record Quarantine(Environment environment, ServerSettings options) {
                 move(options.snapDirectory().resolve(name), directory.resolve(name));
             }
         }
-        var engine = new EngineRecord(disk(), options.ownDirectory());
-        if (engine.needsRepair(options.config())) {
-            move(engine.path(), directory.resolve("engine"));
-        }
         for (var name : disk().list(options.ownDirectory())) {
             if (!NOT_OF_THE_STORE.contains(name) && !STAYING.matcher(name).matches()) {
                 move(options.ownDirectory().resolve(name), directory.resolve(name));
@@ -117,6 +111,7 @@ public record Quarantine(Environment environment, ServerSettings options) {
     public List<String> inventory(boolean withLog) throws IOException {
         var paths = new ArrayList<>(List.of(
                 options.snapDirectory().resolve("db"),
+                options.format().path(),
                 new EngineRecord(disk(), options.ownDirectory()).path(),
                 new FindingFile(disk(), options).path()));
         var log = options.wal().walDirectory();
@@ -156,6 +151,23 @@ public record Quarantine(Environment environment, ServerSettings options) {
         return 0
                 < disk().sizeBytes(EngineStores.databaseOfEtcd(options.ownDirectory()))
                         .orElse(0);
+    }
+
+    /**
+     * Moves the segments inside {@code --wal-dir}, which may be a mount point or a link. The oldest goes first: after a
+     * crash, a WAL without its newest segments would look intact.
+     */
+    private void moveLog(Path directory) throws IOException {
+        var log = options.wal().walDirectory();
+        var target = log.resolve("quarantine").resolve(directory.getFileName());
+        for (var name : disk().list(log)) {
+            if (name.endsWith(".wal") || name.endsWith(".wal.broken")) {
+                disk().createDirectories(target);
+                disk().syncDirectory(log);
+                disk().syncDirectory(Objects.requireNonNull(target.getParent()));
+                move(log.resolve(name), target.resolve(name));
+            }
+        }
     }
 
     private Path parent() {

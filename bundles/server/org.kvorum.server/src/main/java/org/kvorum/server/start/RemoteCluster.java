@@ -30,9 +30,6 @@ import org.slf4j.LoggerFactory;
 record RemoteCluster(PeerClient client, InitialCluster configured, MemberInfo own) {
     private static final Logger LOG = LoggerFactory.getLogger(RemoteCluster.class);
 
-    /** An initial member waits only briefly, because the others may not be there yet. */
-    private static final Duration INITIAL_MEMBER_TIMEOUT = Duration.ofSeconds(1);
-
     /** A member that joins cannot start without a response. */
     private static final Duration JOINER_TIMEOUT = Duration.ofSeconds(5);
 
@@ -46,13 +43,8 @@ record RemoteCluster(PeerClient client, InitialCluster configured, MemberInfo ow
 
     /**
      * Requests the member list from all other members in parallel. Returns one of the responses, or empty if there is
-     * none.
+     * none. Warns of each member that does not respond.
      */
-    Optional<PeerClient.MemberList> askAsInitialMember() {
-        return ask(url -> client.members(List.of(url), INITIAL_MEMBER_TIMEOUT));
-    }
-
-    /** Like {@link #askAsInitialMember}, but warns of each member that does not respond. */
     Optional<PeerClient.MemberList> askAsJoiner() {
         return ask(url -> client.members(List.of(url), JOINER_TIMEOUT).whenComplete((list, failure) -> {
             if (failure != null) {

@@ -25,6 +25,7 @@ import org.kvorum.server.settings.ServerSettings;
 import org.kvorum.server.state.EngineRecord;
 import org.kvorum.server.state.EngineStores;
 import org.kvorum.server.state.StateFiles;
+import org.kvorum.server.state.StorageVersion;
 import org.kvorum.settings.MemberSettings;
 
 /**
@@ -50,6 +51,7 @@ public final class StoppedMember implements AutoCloseable {
         this.options = new ServerSettings(member);
         this.disk = parts.environment().disk();
         this.resources = new TrackingEnvironment(parts.environment());
+        options.format().requireSupported(disk);
         this.files = StateFiles.of(
                 disk, parts.databases(), engine(), options, parts.environment().memory(), Hints.NONE);
         requireUnused(parts.environment(), member);
@@ -67,10 +69,13 @@ public final class StoppedMember implements AutoCloseable {
     /**
      * Throws {@link DiskLockedException} if a member runs on a data directory. An etcd shows only by the lock on its
      * log: Java does not see the kind of lock that it has on its database.
+     *
+     * @throws UnsupportedFormatException if the directory has a newer format
      */
     public static void requireUnused(Environment environment, MemberSettings member) throws IOException {
         var disk = environment.disk();
         var options = new ServerSettings(member);
+        options.format().requireSupported(disk);
         var directory = options.wal().walDirectory();
         var newest = disk.list(directory).stream()
                 .filter(name -> name.endsWith(".wal"))
@@ -142,6 +147,12 @@ public final class StoppedMember implements AutoCloseable {
      * a durable engine.
      */
     public Store openStore() throws IOException {
+        return StorageVersion.requireSupported(
+                openStoreOfAnyVersion(), files.stores().place());
+    }
+
+    /** Like {@link #openStore}, for a migration, which has etcdutl's rules for the storage version. */
+    public Store openStoreOfAnyVersion() throws IOException {
         if (files.engine().durable() && files.stores().paths().isEmpty()) {
             throw new CorruptStoreException("the store " + files.stores().place() + " is missing");
         }

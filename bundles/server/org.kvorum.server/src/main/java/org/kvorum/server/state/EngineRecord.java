@@ -5,7 +5,6 @@ import java.io.IOException;
 import java.io.Serial;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.FileSystemException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -14,11 +13,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
 import org.kvorum.api.env.Disk;
+import org.kvorum.api.env.UnsupportedFormatException;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.storage.StoreDirectory;
 import org.kvorum.server.settings.ServerSettings;
 import org.kvorum.settings.MemberSettings;
 import org.kvorum.settings.Setting;
+import org.kvorum.support.DataFormat;
 import org.kvorum.support.SmallFiles;
 import org.kvorum.text.FileFailure;
 import org.slf4j.Logger;
@@ -73,10 +74,9 @@ public final class EngineRecord {
     public static String engineOf(Disk disk, MemberSettings settings) {
         var record = new EngineRecord(disk, new ServerSettings(settings).ownDirectory());
         try {
+            new DataFormat(record.directory).requireSupported(disk);
             var configured = settings.get(Setting.STORAGE_ENGINE);
-            return record.needsRepair(settings) || record.isRestored()
-                    ? configured
-                    : record.engineOfData().orElse(configured);
+            return record.isRestored() ? configured : record.engineOfData().orElse(configured);
         } catch (IOException e) {
             throw new StartException(
                     "cannot open --data-dir " + settings.get(Setting.DATA_DIR) + ": " + FileFailure.text(e), e);
@@ -120,29 +120,15 @@ public final class EngineRecord {
         if (!disk.exists(path())) {
             return Optional.empty();
         }
-        var name = words()[0];
-        if (name.isEmpty()) {
-            throw new FileSystemException(
-                    path().toString(),
-                    null,
-                    "it should contain the name of the storage engine of the data in " + directory
-                            + ", but is empty; write the name into it");
+        var words = words();
+        if (words[0].isEmpty()) {
+            throw new UnsupportedFormatException(
+                    path(), "it is empty (if you know the storage engine, write the name into it)");
         }
-        return Optional.of(name);
-    }
-
-    /**
-     * Returns whether the member has {@code --auto-repair}, and the file is corrupt: it names no engine that could hold
-     * the data. The file has no checksum, so that an operator can write it.
-     */
-    public boolean needsRepair(MemberSettings settings) throws IOException {
-        if (!settings.get(Setting.AUTO_REPAIR) || !disk.exists(path())) {
-            return false;
+        if (words.length == 2 && !words[1].equals(BOOTSTRAPPED_BY_ETCD)) {
+            throw new UnsupportedFormatException(path(), "it has more than the name of a storage engine");
         }
-        var name = words()[0];
-        return !List.of(settings.get(Setting.STORAGE_ENGINE), ENGINE_OF_ETCD, "memory")
-                        .contains(name)
-                && disk.list(directory).stream().noneMatch(store -> EngineStores.isOf(name, store));
+        return Optional.of(words[0]);
     }
 
     private String[] words() throws IOException {

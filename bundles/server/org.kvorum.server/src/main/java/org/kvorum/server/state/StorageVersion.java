@@ -1,9 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server.state;
 
+import java.io.IOException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.kvorum.api.cluster.Membership;
+import org.kvorum.api.env.Disk;
+import org.kvorum.api.env.UnsupportedFormatException;
+import org.kvorum.api.snapshot.SnapshotException;
+import org.kvorum.api.snapshot.SnapshotFormat;
+import org.kvorum.api.storage.Bucket;
+import org.kvorum.api.storage.Store;
+import org.kvorum.bytes.Bytes;
 import org.kvorum.server.cluster.ClusterVersions;
 import org.kvorum.server.settings.ReleaseVersion;
 import org.slf4j.Logger;
@@ -16,6 +27,8 @@ import org.slf4j.LoggerFactory;
  */
 public final class StorageVersion {
     private static final Logger LOG = LoggerFactory.getLogger(StorageVersion.class);
+
+    private static final Bytes KEY = Bytes.utf8("storageVersion");
 
     private final Membership membership;
     private final Supplier<CompletableFuture<Void>> snapshot;
@@ -35,6 +48,39 @@ public final class StorageVersion {
         this.snapshot = snapshot;
         this.fallenFrom = versionInLog;
         this.snapshotDue = !versionInLog.isEmpty();
+    }
+
+    /** Returns the store if this server supports its version; otherwise closes it. Reads no other record. Blocks. */
+    public static Store requireSupported(Store store, Path place) throws UnsupportedFormatException {
+        try (var view = store.view()) {
+            requireSupported(view.get(Bucket.META, KEY), place);
+        } catch (UnsupportedFormatException | RuntimeException e) {
+            store.close();
+            throw e;
+        }
+        return store;
+    }
+
+    /** Rejects a database file of a newer version, but not one that is missing or corrupt. Reads all of it. */
+    public static void requireSupported(SnapshotFormat format, Disk disk, Path database) throws IOException {
+        try {
+            requireSupported(format.check(disk, database).meta().get(KEY), database);
+        } catch (NoSuchFileException | SnapshotException e) {
+            // It has no version.
+        }
+    }
+
+    private static void requireSupported(@Nullable Bytes recorded, Path place) throws UnsupportedFormatException {
+        var own = ReleaseVersion.own();
+        if (recorded != null
+                && ReleaseVersion.parse(recorded.toStringUtf8())
+                        .filter(version -> version.compareTo(own) <= 0)
+                        .isEmpty()) {
+            throw new UnsupportedFormatException(
+                    place,
+                    "storage version \"" + recorded.toStringUtf8() + "\" is not supported (only up to " + own.brief()
+                            + ")");
+        }
     }
 
     /** Returns the version, or an empty string while the cluster has none; any thread. */

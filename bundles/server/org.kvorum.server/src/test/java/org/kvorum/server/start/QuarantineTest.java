@@ -13,6 +13,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.kvorum.env.sim.DiskStep;
+import org.kvorum.env.sim.PowerFailure;
+import org.kvorum.env.sim.Simulation;
 import org.kvorum.env.system.SystemEnvironment;
 import org.kvorum.server.settings.ServerSettings;
 import org.kvorum.settings.MemberSettings;
@@ -50,5 +53,43 @@ final class QuarantineTest {
 
         assertThat(sets).map(Files::exists).containsExactly(true, false, true, true);
         assertThat(files.doubtful()).containsExactly(sets.get(0));
+    }
+
+    @Test
+    void aWalDirectoryThatIsAMountPointKeepsItsNewestSegmentsUntilAllAreMoved() throws IOException {
+        var options = new ServerSettings(new MemberSettings(Map.of("data-dir", "/data", "wal-dir", "/wal")));
+        var segments = List.of("1.wal", "2.wal", "3.wal");
+        boolean done = false;
+        for (int changes = 0; !done; changes++) {
+            var environment = new Simulation(changes).newEnvironment("m");
+            var disk = environment.disk();
+            segments.forEach(name -> disk.setContent(Path.of("/wal", name), new byte[1]));
+            disk.setContent(Path.of("/wal/lost+found/other"), new byte[1]);
+            disk.setContent(Path.of("/data/member/snap/db"), new byte[1]);
+            disk.setHook((step, path) -> {
+                if (step == DiskStep.RENAME && path.equals(Path.of("/wal"))) {
+                    throw new IOException("Device or resource busy");
+                }
+            });
+            var files = new Quarantine(environment, options);
+            disk.cutPowerAfter(changes);
+
+            try {
+                files.moveAll(false);
+                done = true;
+            } catch (PowerFailure e) {
+                environment.crash();
+                var left = disk.list(Path.of("/wal")).stream()
+                        .filter(segments::contains)
+                        .toList();
+                assertThat(left).isEqualTo(segments.subList(segments.size() - left.size(), segments.size()));
+                files.locked(() -> files.moveAll(false));
+            }
+
+            assertThat(disk.list(Path.of("/wal"))).containsExactly("lost+found", "quarantine");
+            assertThat(disk.files())
+                    .filteredOn(path -> path.startsWith("/wal/quarantine"))
+                    .hasSameSizeAs(segments);
+        }
     }
 }

@@ -17,6 +17,7 @@ import java.util.OptionalLong;
 import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Disk;
@@ -41,6 +42,7 @@ public final class MemoryDisk implements Disk {
 
     private final Set<Object> locked = new HashSet<>();
     private DiskHook hook = NO_HOOK;
+    private @Nullable Consumer<ByteBuffer> misreading;
     private long sectorsMax = Long.MAX_VALUE;
     private long changesLeft = Long.MAX_VALUE;
     private int powerCycle;
@@ -70,6 +72,11 @@ public final class MemoryDisk implements Disk {
     /** Sets the hook for all further steps. */
     public synchronized void setHook(DiskHook newHook) {
         hook = newHook;
+    }
+
+    /** Lets the next read return other bytes than the file has: the function changes them in place. */
+    public synchronized void misreadOnce(Consumer<ByteBuffer> change) {
+        misreading = change;
     }
 
     /** Removes the hook. */
@@ -452,7 +459,12 @@ public final class MemoryDisk implements Disk {
         public int read(ByteBuffer target, long position) throws IOException {
             synchronized (MemoryDisk.this) {
                 begin(DiskStep.READ);
-                return content.read(target, position);
+                int count = content.read(target, position);
+                if (misreading != null && 0 < count) {
+                    misreading.accept(target.slice(target.position() - count, count));
+                }
+                misreading = null;
+                return count;
             }
         }
 
