@@ -65,7 +65,7 @@ public record LogDigest(long clusterId, long memberId, long commit, long firstIn
                 index++) {
             long mine = at(index);
             long theirs = other.at(index);
-            if ((int) mine == 0 || (int) theirs == 0 ? (mine ^ theirs) >>> Integer.SIZE != 0 : mine != theirs) {
+            if (((int) mine == 0 || (int) theirs == 0) ? (mine ^ theirs) >>> Integer.SIZE != 0 : mine != theirs) {
                 return index;
             }
         }
