@@ -63,7 +63,8 @@ final class RepairStateFile {
         } catch (IllegalArgumentException | DateTimeException e) {
             // reported below
         }
-        throw new UnsupportedFormatException(path(), "it has unknown fields, or another checksum");
+        throw new UnsupportedFormatException(
+                path(), "it has unknown fields, or another checksum (beside an intact WAL, you may delete it)");
     }
 
     /** Makes a change durable. Blocks. */

@@ -36,7 +36,7 @@ record TimeSearch(HistoryReader past, RevisionTimes times, Consumer<String> say)
         }
         if (unique) {
             throw new AdminException("this member has no record of " + time
-                    + ": it was stopped, or crashed later, or its data was rolled back. Try another member."
+                    + ": it was stopped or cut off, crashed later, or its data was rolled back. Try another member."
                     + " If the cluster has lost no writes since then, use --to-revision " + certain
                     + "; otherwise recover them with 'kvorumutl restore'");
         }

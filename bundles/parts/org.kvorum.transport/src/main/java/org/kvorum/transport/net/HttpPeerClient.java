@@ -314,9 +314,10 @@ public final class HttpPeerClient implements PeerClient {
                 }));
     }
 
-    /** A proxy responds with 502 or 503 if it cannot connect to the member. A member's own 503 asks for a retry. */
+    /** A proxy responds with 404, 502 or 503 if it cannot reach the member. A member's own 503 asks for a retry. */
     private static PeerUnavailableException.Kind kindOf(HttpReply invalid) {
-        return invalid.status() == 502
+        return invalid.status() == 404
+                        || invalid.status() == 502
                         || (invalid.status() == 503 && !invalid.text().contains("; try again"))
                 ? PeerUnavailableException.Kind.UNREACHABLE
                 : PeerUnavailableException.Kind.UNKNOWN;

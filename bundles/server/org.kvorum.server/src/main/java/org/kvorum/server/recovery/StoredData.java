@@ -4,6 +4,7 @@ package org.kvorum.server.recovery;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import org.kvorum.api.env.UnsupportedFormatException;
 import org.kvorum.api.member.Corruption;
 import org.kvorum.api.member.DataSummary;
 import org.kvorum.api.member.MemberInfo;
@@ -75,7 +76,7 @@ record StoredData(boolean hasWal, LogDigest log, DataSummary summary, List<Membe
                     break;
                 }
                 longest = longer;
-            } catch (WalException purged) {
+            } catch (WalException | UnsupportedFormatException purgedOrUnused) {
                 break;
             }
         }

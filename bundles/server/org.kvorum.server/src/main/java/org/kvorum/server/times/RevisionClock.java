@@ -163,6 +163,9 @@ public final class RevisionClock {
         catchingUp = true;
         var unused = caughtUp.whenComplete((done, failure) -> loop.execute(() -> {
             catchingUp = false;
+            if (behind && failure == null) {
+                table.caughtUp(micros());
+            }
             behind = failure != null;
             if (!behind) {
                 table.forgetAfter(cluster.revision().getAsLong(), micros());

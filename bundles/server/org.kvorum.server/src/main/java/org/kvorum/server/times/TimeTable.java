@@ -64,6 +64,13 @@ final class TimeTable {
         currentMicros = now;
     }
 
+    /** Records that the member follows its cluster again. Meanwhile, the others may have lost writes that it missed. */
+    void caughtUp(long now) {
+        gaps.removeIf(gap -> gap.fromMicros() == currentMicros && gap.toMicros() <= now);
+        addGap(currentMicros, now);
+        markCurrent(now);
+    }
+
     private void addGap(long from, long to) {
         gaps.add(new Gap(Math.min(from, to), to));
         if (GAPS_MAX < gaps.size()) {
