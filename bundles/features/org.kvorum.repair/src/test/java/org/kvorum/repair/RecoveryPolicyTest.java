@@ -354,7 +354,7 @@ final class RecoveryPolicyTest {
                 for (int bits = 0; bits < 16; bits++) {
                     corruption = (bits & 1) == 0 ? new Corruption(part, "") : new Corruption(part, "", true);
                     dataCluster = CLUSTER + (bits & 2);
-                    dataMember = 3 + (bits & 4);
+                    dataMember = 3L + (bits & 4);
                     files = (bits & 8) == 0 ? RecoveryInput.Files.WITH_WAL : RecoveryInput.Files.WITHOUT_WAL;
                     boolean automatic = listed.id() == 3
                             && (part == Corruption.Part.STORE ? bits <= 1 : part == Corruption.Part.LOG && bits == 0);
