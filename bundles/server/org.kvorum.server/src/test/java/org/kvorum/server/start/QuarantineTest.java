@@ -41,18 +41,21 @@ final class QuarantineTest {
     }
 
     @Test
-    void doubtfulDataIsNeverDeleted(@TempDir Path directory) throws IOException {
+    void onlyOldCorruptStoresAreDeleted(@TempDir Path directory) throws IOException {
         var settings = new MemberSettings(Map.of("data-dir", directory.toString()));
         var files = new Quarantine(new SystemEnvironment(), new ServerSettings(settings));
         var sets = new ArrayList<Path>();
 
-        for (int i = 0; i < 4; i++) {
-            Files.writeString(Files.createDirectories(settings.ownDirectory()).resolve("file"), "data");
-            sets.add(files.moveAll(i == 0));
+        for (int i = 0; i < 6; i++) {
+            Files.writeString(
+                    Files.createDirectories(settings.ownDirectory().resolve("xodus"))
+                            .resolve("file"),
+                    "data");
+            sets.add(i < 2 ? files.moveAll(i == 0) : files.moveStore(0, i == 2));
         }
 
-        assertThat(sets).map(Files::exists).containsExactly(true, false, true, true);
-        assertThat(files.doubtful()).containsExactly(sets.get(0));
+        assertThat(sets).map(Files::exists).containsExactly(true, true, true, false, true, true);
+        assertThat(files.doubtful()).containsExactly(sets.get(0), sets.get(2));
     }
 
     @Test
