@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -20,6 +21,7 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.command.Envelope;
 import org.kvorum.command.PutRequest;
 import org.kvorum.env.sim.DiskStep;
+import org.kvorum.raft.Entry;
 import org.kvorum.raft.EntryType;
 
 /**
@@ -34,6 +36,8 @@ final class OperatedCluster {
     private final boolean automation;
     private final List<Host> hosts = new ArrayList<>();
     private final Set<String> acknowledged = new TreeSet<>();
+    private final Map<Entry, Bytes> predecessors = new HashMap<>();
+    private boolean merged;
     private int writes;
 
     /** A machine, its flags, and its disks that are not attached. */
@@ -57,7 +61,7 @@ final class OperatedCluster {
      *
      * @param automation whether the flags are set; otherwise this cluster is the oracle
      */
-    OperatedCluster(long seed, boolean automation, Sabotage sabotage) {
+    OperatedCluster(long seed, boolean automation) {
         var scenario = Scenario.of(seed)
                 .with(Scenario.FAULTS, List.of())
                 .with(Scenario.MEMBERS, 3)
@@ -77,7 +81,7 @@ final class OperatedCluster {
                 .with(Scenario.SYNC_TIME, Duration.ofMillis(2))
                 .with(Scenario.AUTO_REPAIR, true);
         this.automation = automation;
-        run = new Run(scenario, sabotage, false);
+        run = new Run(scenario, Sabotage.NONE, false);
         var loop = run.simulation.newEnvironment("network").newEventLoop("network", cause -> {
             throw new AssertionError(cause);
         });
@@ -160,6 +164,7 @@ final class OperatedCluster {
     }
 
     private void attach(String disk, List<Host> targets) {
+        checkNoMerge();
         var before = disks();
         for (var host : targets) {
             int index = hosts.indexOf(host);
@@ -281,6 +286,26 @@ final class OperatedCluster {
             await(() -> false, Duration.ofSeconds(1));
         }
         return false;
+    }
+
+    /** Records a violation if an entry follows different entries in two WALs: Raft has then merged two histories. */
+    private void checkNoMerge() {
+        for (var files : disks()) {
+            var before = Bytes.EMPTY;
+            for (var entry : WalCopy.of(files).map(WalCopy::entries).orElse(List.of())) {
+                if (1 < entry.term() && !entry.data().isEmpty()) {
+                    var known = predecessors.putIfAbsent(entry, before);
+                    merged |= known != null && !known.equals(before);
+                    before = entry.data();
+                }
+            }
+        }
+    }
+
+    /** Returns whether a WAL has had entries of two histories. */
+    boolean hasMerged() {
+        checkNoMerge();
+        return merged;
     }
 
     /** Returns whether two attached disks have different committed entries. */

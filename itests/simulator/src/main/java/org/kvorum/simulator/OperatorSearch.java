@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * without automation. At the end of each sequence, the operator {@linkplain OperatedCluster#undoMistakes undoes the
  * mistakes}. itests/README.md describes the actions and the checks.
  */
-record OperatorSearch(Sabotage sabotage) implements Search {
+final class OperatorSearch implements Search {
     private static final List<String> MEMBERS = List.of("m1", "m2", "m3");
     private static final List<String> VERBS = List.of(
             "stop",
@@ -100,6 +100,9 @@ record OperatorSearch(Sabotage sabotage) implements Search {
         if (!lost.isEmpty()) {
             return Optional.of("acknowledged writes have left the data directories: " + lost);
         }
+        if (cluster.hasMerged() && sequence.stream().noneMatch(action -> action.startsWith("auto-repair"))) {
+            return Optional.of("two histories were merged");
+        }
         // No action corrupts a file.
         boolean replaced = 0 < cluster.steps("proposePendingReplacement");
         if (0 < cluster.steps("quarantine") + cluster.steps("fetchStore")) {
@@ -122,8 +125,8 @@ record OperatorSearch(Sabotage sabotage) implements Search {
                 : Optional.empty();
     }
 
-    private OperatedCluster run(List<String> sequence, long seed, boolean automation) {
-        var cluster = new OperatedCluster(sequence.hashCode() + seed, automation, sabotage);
+    private static OperatedCluster run(List<String> sequence, long seed, boolean automation) {
+        var cluster = new OperatedCluster(sequence.hashCode() + seed, automation);
         sequence.forEach(cluster::perform);
         cluster.undoMistakes();
         return cluster;

@@ -97,7 +97,7 @@ public final class Simulate implements Callable<Integer> {
     public Integer call() {
         var out = Objects.requireNonNull(spec).commandLine().getOut();
         if (operator) {
-            return search(backup ? new BackupSearch() : new OperatorSearch(Sabotage.NONE), out);
+            return search(backup ? new BackupSearch() : new OperatorSearch(), out);
         }
         return seed == null ? many(out) : one(seed, out);
     }

@@ -8,13 +8,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
-import org.kvorum.api.extension.MemberExtensionFactory;
-import org.kvorum.api.transport.LogDigest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** A shallow part of {@code simulate --operator}. */
 final class OperatorSearchTest {
-    private final Search search = new OperatorSearch(Sabotage.NONE);
+    private final Search search = new OperatorSearch();
 
     @Test
     void noSingleActionDoesHarm() {
@@ -32,32 +30,12 @@ final class OperatorSearchTest {
 
     /** Both histories have had the same number of elections. Raft cannot tell them apart, but the digests can. */
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void logWithTheSameTermsAndOtherEntriesIsKept(boolean withoutDigests) {
-        var blind = new Sabotage() {
-            @Override
-            public MemberExtensionFactory onRepair(MemberExtensionFactory repairs) {
-                return Mutant.answers(
-                        repairs,
-                        (method, response) -> withoutDigests && method.equals("logDigest")
-                                ? response.thenApply(log -> LogDigest.NONE)
-                                : response);
-            }
-        };
-        var sequences = Stream.of("m1", "m2", "m3")
-                .map(first -> List.of(
-                        "bootstrap kvorum",
-                        "snapshot all",
-                        "stop all",
-                        "start all",
-                        "write few",
-                        "earlier all",
-                        "write few",
-                        "original " + first));
-        var violations = sequences
-                .flatMap(sequence -> new OperatorSearch(blind).check(sequence).stream())
-                .toList();
-        assertThat(!violations.isEmpty()).as("%s", violations).isEqualTo(withoutDigests);
+    @CsvSource({"few, few", "few, many", "many, few"})
+    void logsWithTheSameTermsAndOtherEntriesAreNotMerged(String real, String wrong) {
+        var mistake = "bootstrap kvorum,snapshot all,stop all,start all,write " + real + ",earlier all,write " + wrong;
+        assertThat(failures(Stream.of("m1", "m2", "m3")
+                        .map(first -> List.of((mistake + ",original " + first).split(",", -1)))))
+                .isEmpty();
     }
 
     private List<String> failures(Stream<List<String>> sequences) {

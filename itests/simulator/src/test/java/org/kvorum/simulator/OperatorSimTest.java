@@ -233,6 +233,21 @@ final class OperatorSimTest {
         approve(m3);
     }
 
+    @Test
+    void swappedVolumesThatArePutBackAreNoticed() {
+        run(Duration.ofSeconds(1));
+        var volumes = List.of(stop(m2), stop(m3));
+        List.of(m2, m3).forEach(machine -> machine.setCorrupt(true));
+        restart(m2, volumes.get(1));
+        restart(m3, volumes.get(0));
+        run(LONG);
+        assertThat(cluster.members()).hasSize(1);
+
+        m2.setFiles(volumes.get(0));
+        m3.setFiles(volumes.get(1));
+        cluster.await(() -> cluster.members().size() == 3);
+    }
+
     private RepairReport.Request request() {
         return cluster.leader().diagnostics().repairs().reports().values().stream()
                 .flatMap(report -> report.request().stream())

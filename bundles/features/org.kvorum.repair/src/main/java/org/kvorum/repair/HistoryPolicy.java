@@ -49,12 +49,8 @@ final class HistoryPolicy {
                 : Optional.empty();
     }
 
-    /** Checks the committed entries that both logs still have. */
     private static CheckResult hasDiverged(LogDigest own, @Nullable LogDigest other) {
-        return other == null
-                ? CheckResult.unknown("no response")
-                : CheckResult.of(own.clusterId() == other.clusterId()
-                        && own.firstDifference(other) <= Math.min(own.commit(), other.commit()));
+        return other == null ? CheckResult.unknown("no response") : CheckResult.of(own.hasDivergedFrom(other));
     }
 
     /**
@@ -111,7 +107,8 @@ final class HistoryPolicy {
 
     /** Returns whether a log is seen to have the committed entries of another one. */
     private static boolean contains(LogDigest log, LogDigest part) {
-        return Math.max(log.firstIndex(), part.firstIndex()) <= part.commit()
+        return !log.hasDivergedFrom(part)
+                && Math.max(log.firstIndex(), part.firstIndex()) <= part.commit()
                 && part.commit() <= log.lastIndex()
                 && part.commit() < log.firstDifference(part);
     }

@@ -26,6 +26,7 @@ import org.kvorum.raft.Message;
 import org.kvorum.server.admission.Admission;
 import org.kvorum.server.apply.Applier;
 import org.kvorum.server.auth.Logins;
+import org.kvorum.server.cluster.HistoryGuard;
 import org.kvorum.server.cluster.LeaderPriority;
 import org.kvorum.server.cluster.LiveMemberGuard;
 import org.kvorum.server.cluster.MemberQueries;
@@ -83,6 +84,7 @@ final class MemberAssembly {
     private final LeaseExpiry leaseExpiry;
     private final RevisionClock revisionClock;
     private final Extensions extensions;
+    private final HistoryGuard history;
     private final RecoveryRequests recoveries;
     private final List<EventLoop> extensionLoops = new CopyOnWriteArrayList<>();
 
@@ -170,13 +172,15 @@ final class MemberAssembly {
                 raft.barrier,
                 storage.snapshotSender);
         raft.consensus.attach(newOutput(newApplier(writes)));
+        history = new HistoryGuard(
+                runtime, data.membership(), raft.peers, raft.consensus, data.clusterId(), data.memberId());
         raft.peers.attach(listener.open(
                 options.transport(data.memberId(), data.clusterId()),
                 new RaftPeerHandler(
                         raft.consensus,
                         data.membership(),
                         data.files().received()::check,
-                        raft.consensus::receive,
+                        message -> !history.accepts(message) || raft.consensus.receive(message),
                         new LiveMemberGuard(data.memberId(), parts.memberships(), raft.peers),
                         lifecycle::fail,
                         runtime.failPoints()),
@@ -377,6 +381,10 @@ final class MemberAssembly {
         leaseExpiry.start();
         revisionClock.start(cluster.joining.joined());
         state.space.start();
+        if (extensions.recovery().isPresent()) {
+            raft.peers.filterBy(history::filter);
+            history.start(data.log(), raft.applied::get);
+        }
         raft.peers.connect(data.remotes());
         runtime.lifecycle().participate();
         raft.consensus.start();

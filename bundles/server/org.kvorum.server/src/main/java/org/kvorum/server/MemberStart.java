@@ -20,8 +20,6 @@ import org.kvorum.api.member.StartException;
 import org.kvorum.api.member.StartedMember;
 import org.kvorum.concurrent.EventLoop;
 import org.kvorum.concurrent.Futures;
-import org.kvorum.raft.DivergedLogError;
-import org.kvorum.raft.LostEntriesError;
 import org.kvorum.server.cluster.RemovedException;
 import org.kvorum.server.offline.Offline;
 import org.kvorum.server.offline.UnfinishedRestore;
@@ -299,9 +297,10 @@ public final class MemberStart implements StartedMember {
                             Corruption.Part.MEMBERSHIP,
                             "the member in this data directory was removed from the cluster")
                     : CorruptionClassifier.of(cause).orElse(null);
-            if (cause instanceof LostEntriesError || cause instanceof DivergedLogError) {
-                CorruptionClassifier.of(cause).ifPresent(findingFile()::write);
-            }
+            CorruptionClassifier.of(cause)
+                    .filter(found ->
+                            found.part() == Corruption.Part.HISTORY || found.part() == Corruption.Part.ROLLBACK)
+                    .ifPresent(findingFile()::write);
         }
         var found = corruption;
         failure.accept(found == null ? cause : new RestartException(found));

@@ -72,6 +72,14 @@ public record LogDigest(long clusterId, long memberId, long commit, long firstIn
         return Long.MAX_VALUE;
     }
 
+    /** Returns whether the entries that both logs still have show two histories with one cluster ID. */
+    public boolean hasDivergedFrom(LogDigest other) {
+        long index = firstDifference(other);
+        return clusterId == other.clusterId
+                && index != Long.MAX_VALUE
+                && (index <= Math.min(commit, other.commit) || (at(index) ^ other.at(index)) >>> Integer.SIZE == 0);
+    }
+
     private long lastTerm() {
         return lastIndex() < firstIndex ? 0 : at(lastIndex()) >>> Integer.SIZE;
     }

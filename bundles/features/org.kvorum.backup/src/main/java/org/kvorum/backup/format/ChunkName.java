@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.backup.format;
 
+import java.util.HexFormat;
 import java.util.Optional;
 import org.kvorum.api.backup.Position;
 
@@ -31,6 +32,7 @@ public record ChunkName(
     static Optional<ChunkName> parse(String name) {
         return ObjectNames.parse(name, ENDING, 10, field -> {
             long index = Long.parseLong(field.get(0));
+            var unused = HexFormat.of().parseHex(field.get(9));
             return new ChunkName(
                     Long.parseLong(field.get(3)),
                     new Anchor(index, Long.parseLong(field.get(4)), ObjectNames.hex(field.get(5))),

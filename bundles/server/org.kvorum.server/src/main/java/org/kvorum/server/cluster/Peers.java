@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.kvorum.api.cluster.Membership;
 import org.kvorum.api.member.MemberInfo;
@@ -33,6 +34,8 @@ public final class Peers {
     /** Set once, before the member starts. */
     @SuppressWarnings("NullAway.Init")
     private Transport transport;
+
+    private volatile UnaryOperator<List<Message>> filter = UnaryOperator.identity();
 
     /**
      * Creates the peers without connecting to them.
@@ -153,8 +156,14 @@ public final class Peers {
 
     // ------------------------------------------------------------ messages
 
+    /** From now on, sends only the messages that the filter returns. */
+    public void filterBy(UnaryOperator<List<Message>> next) {
+        filter = next;
+    }
+
     /** Sends messages. Passes snapshots to the consumer instead, because they need the database. */
-    public void send(List<Message> messages, Consumer<Message.InstallSnapshot> snapshots) {
+    public void send(List<Message> all, Consumer<Message.InstallSnapshot> snapshots) {
+        var messages = filter.apply(all);
         int from = 0;
         for (int i = 0; i < messages.size(); i++) {
             if (messages.get(i) instanceof Message.InstallSnapshot snapshot) {

@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.kvorum.api.env.FailPoint;
 import org.kvorum.api.env.FailPoints;
+import org.kvorum.api.transport.LogDigest;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.concurrent.EventLoop;
 import org.kvorum.raft.ConfChange;
@@ -170,7 +171,12 @@ public final class ConsensusLoop {
     }
 
     /** The end of the durable log, and its durable commit index. The first entry has only its term and index. */
-    public record Tail(List<Entry> entries, long commit) {}
+    public record Tail(List<Entry> entries, long commit) {
+        /** Computes the checksums, which takes a few milliseconds. */
+        public LogDigest digest(long clusterId, long memberId) {
+            return LogDigest.of(clusterId, memberId, commit, entries);
+        }
+    }
 
     /** Returns the last entries of the log in memory; any thread. */
     public CompletableFuture<Tail> tail(int countMax) {

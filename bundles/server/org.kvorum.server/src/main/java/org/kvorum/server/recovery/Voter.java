@@ -272,8 +272,7 @@ final class Voter implements ConsensusOutput, PeerService, AutoCloseable {
     public CompletionStage<LogDigest> logDigest() {
         return consensus
                 .tail(LogDigest.ENTRIES_MAX)
-                .thenApply(
-                        tail -> LogDigest.of(identity.clusterId(), identity.memberId(), tail.commit(), tail.entries()));
+                .thenApply(tail -> tail.digest(identity.clusterId(), identity.memberId()));
     }
 
     @Override

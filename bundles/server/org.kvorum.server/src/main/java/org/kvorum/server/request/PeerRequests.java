@@ -108,8 +108,7 @@ public record PeerRequests(
         var status = status();
         return barrier.consensus()
                 .tail(LogDigest.ENTRIES_MAX)
-                .thenCompose(tail -> runtime.offload(
-                        () -> LogDigest.of(status.clusterId(), status.memberId(), tail.commit(), tail.entries())));
+                .thenApply(tail -> tail.digest(status.clusterId(), status.memberId()));
     }
 
     @Override

@@ -2,6 +2,7 @@
 package org.kvorum.server.start;
 
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -103,8 +104,8 @@ public record Quarantine(Environment environment, ServerSettings options) {
     }
 
     /**
-     * Returns the names and sizes of the files that decide how a member starts. It changes when a volume is mounted or
-     * unmounted, or a file is put back.
+     * Returns the names, sizes and first bytes of the files that decide how a member starts. It changes when a volume
+     * is mounted or unmounted, or a file is put back.
      *
      * @param withLog whether to include the segments of the WAL
      */
@@ -123,7 +124,10 @@ public record Quarantine(Environment environment, ServerSettings options) {
         // A member that votes appends to its WAL, but deletes no segment.
         var found = new ArrayList<>(segments.subList(0, Math.min(1, segments.size())));
         for (var path : paths) {
-            disk().sizeBytes(path).ifPresent(size -> found.add(path + " " + size));
+            var size = disk().sizeBytes(path);
+            if (size.isPresent()) {
+                found.add(path + " " + size.getAsLong() + " " + head(path).hashCode());
+            }
         }
         return found;
     }
@@ -138,6 +142,15 @@ public record Quarantine(Environment environment, ServerSettings options) {
             }
         }
         return found;
+    }
+
+    /** The files of two volumes often have the same names and sizes. Their IDs and meta pages differ. */
+    private ByteBuffer head(Path path) throws IOException {
+        var head = ByteBuffer.allocate(8192);
+        try (var file = disk().openForReading(path)) {
+            var unused = file.read(head, 0);
+        }
+        return head.flip();
     }
 
     private boolean hasStore() throws IOException {

@@ -187,7 +187,10 @@ class AutoRepairTest {
             attach(List.of(first), "snapshot", "original");
             first.awaitLine("repair approve", TIMEOUT);
             assertThat(leader.kvorumctl("", "doctor")).contains("blocked").doesNotContain("empty data");
-            attach(List.of(leader, other.anyBut(leader, first)), "snapshot", "original");
+            var second = other.anyBut(leader, first);
+            attach(List.of(second), "snapshot", "original");
+            second.awaitLine("another history", TIMEOUT);
+            attach(List.of(leader), "snapshot", "original");
             other.awaitHealthy();
 
             for (var member : all.subList(0, 2)) {
@@ -200,6 +203,7 @@ class AutoRepairTest {
             assertThat(other.ids()).isEqualTo(ids);
             for (var member : all) {
                 assertThat(Asked.count(member, "real/")).isEqualTo(100);
+                assertThat(Asked.count(member, "wrong/")).isZero();
                 assertThat(member.unit().dataDirectory().resolve("quarantine")).doesNotExist();
             }
         }

@@ -86,7 +86,7 @@ public final class RepairCommand {
                 found.cluster().status().orElseThrow().term(),
                 cluster.lastWrite().lastRevision());
         var unused = ask(call, found.endpoint(), ApiMethod.APPROVE_REPAIR, approval.encode());
-        call.output().line("Approved. 'kvorumctl doctor' shows the progress of " + name + ".");
+        QuorumRecovery.say(call, "", "Approved. 'kvorumctl doctor' shows the progress of " + name + ".");
         return 0;
     }
 
