@@ -168,7 +168,7 @@ final class RaftLog {
     void requireNoConflict(Entry entry) {
         requireNoConflict(entry.index(), entry.term());
         // Each initial member encodes the entries of the first term by itself.
-        if (entry.index() <= committed
+        if (matches(entry.index(), entry.term())
                 && firstIndex() <= entry.index()
                 && 1 < entry.term()
                 && !entriesFrom(entry.index(), 0).get(0).data().equals(entry.data())) {
@@ -184,7 +184,7 @@ final class RaftLog {
         int agreeing = 0;
         while (agreeing < entries.size()
                 && matches(entries.get(agreeing).index(), entries.get(agreeing).term())) {
-            agreeing++;
+            requireNoConflict(entries.get(agreeing++));
         }
         if (agreeing < entries.size()) {
             var fresh = entries.subList(agreeing, entries.size());

@@ -259,7 +259,7 @@ class RaftPaperTest {
         var second = new Message.Append(1, 2, 1, 1, 1, List.of(Entry.normal(1, 2, Bytes.EMPTY)), 2);
         step(first);
         step(second);
-        assertThat(step(first)).containsExactly(new Message.AppendAccepted(2, 1, 1, 2));
+        assertThat(step(first)).containsExactly(new Message.AppendAccepted(2, 1, 1, 1));
         assertThat(raft.status().lastIndex()).isEqualTo(2);
         assertThat(raft.status().hardState().commit()).isEqualTo(2);
     }
