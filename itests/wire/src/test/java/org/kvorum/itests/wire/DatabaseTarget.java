@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.itests.wire;
 
+import org.kvorum.api.env.UnsupportedFormatException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -68,7 +69,7 @@ final class DatabaseTarget implements FuzzTarget {
         try {
             var unused = new BboltFormat().read(disk, FILE, batch -> {});
             store = engine.open(OPTIONS);
-        } catch (SnapshotException | CorruptStoreException e) {
+        } catch (SnapshotException | CorruptStoreException | UnsupportedFormatException e) {
             return;
         }
         try (store) {

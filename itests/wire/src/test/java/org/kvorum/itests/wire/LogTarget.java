@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.itests.wire;
 
+import org.kvorum.api.env.UnsupportedFormatException;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import java.io.ByteArrayOutputStream;
@@ -58,7 +59,7 @@ final class LogTarget implements FuzzTarget {
         try {
             var unused = logs.newestSnapshot(disk, OPTIONS, Long.MAX_VALUE);
             first = logs.open(disk, OPTIONS, start);
-        } catch (WalException e) {
+        } catch (WalException | UnsupportedFormatException e) {
             return;
         }
         first.wal().close();

@@ -254,7 +254,7 @@ final class KvorumProtoTest {
     }
 
     private static void assertSame(Inspection inspection, String text) throws Exception {
-        var generated = TextFormat.parse(text, InspectResponse.class);
+        var generated = TextFormat.parse(text + "feature_level: 1", InspectResponse.class);
         assertThat(InspectResponse.parseFrom(inspection.encode().toByteArray())).isEqualTo(generated);
         assertThat(Inspection.decode(Bytes.wrap(generated.toByteArray()))).isEqualTo(inspection);
     }
