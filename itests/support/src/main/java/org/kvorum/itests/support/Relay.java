@@ -155,6 +155,8 @@ public final class Relay implements AutoCloseable {
             if (frozen) {
                 silent = true;
             }
+            // Read it before the port: otherwise a link to the old server could outlast cut, leadTo and heal.
+            boolean refused = refusing;
             try {
                 server.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port));
                 server.setTcpNoDelay(true);
@@ -162,7 +164,7 @@ public final class Relay implements AutoCloseable {
             } catch (IOException e) {
                 close();
             }
-            if (refusing) {
+            if (refused || refusing) {
                 close();
             }
             start(this::copyRequests);
