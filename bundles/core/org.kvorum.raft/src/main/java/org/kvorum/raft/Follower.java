@@ -95,7 +95,8 @@ final class Follower extends RoleBehavior {
             // An old message. All committed entries agree with the leader's log, so report those. A second
             // leader of this term, elected by rolled-back members, looks the same: it must send them for a comparison.
             boolean unchecked = message.commit() < log.committed() && log.matches(log.committed(), consensus.term());
-            long checked = Math.min(log.committed(), message.previousIndex() + message.entries().size());
+            long checked = Math.min(
+                    log.committed(), message.previousIndex() + message.entries().size());
             answer(message.from(), unchecked ? checked : log.committed());
         } else if (log.follow(message.previousIndex(), message.previousTerm(), message.entries(), message.commit())) {
             answer(message.from(), message.previousIndex() + message.entries().size());

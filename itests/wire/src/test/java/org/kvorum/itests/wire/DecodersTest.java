@@ -126,7 +126,10 @@ class DecodersTest {
             "InspectionService",
             "InspectionCodec",
             "BackupRange",
+            "RepairApproval",
             "RevisionTimes",
+            // Kvorum's own: LogDigestTest
+            "LogDigest",
             // as parts of other messages, or by tests of their own in this class
             "AuthCommand",
             "Compare",
@@ -231,9 +234,11 @@ class DecodersTest {
                 int from = fields.get(2).getInt(header);
                 @SuppressWarnings("EnumOrdinal") // the constants are in the order of their wire numbers
                 long number = ((Enum<?>) fields.get(0).get(header)).ordinal();
+                long written = (Long) message.getField(type.getFields().get(0));
+                assertThat(number).as("0 stands for a newer type").isEqualTo(written <= 5 ? written : 0);
                 assertThat(type.getFields().stream().map(message::getField))
                         .containsExactly(
-                                number,
+                                written,
                                 fields.get(1).get(header),
                                 ByteString.copyFrom(input, from, input.length - from));
             }

@@ -45,13 +45,14 @@ final class ExamplesTest {
     private static final String MEMBER_NAME = "m2";
 
     /** Commands that need authentication, a second member or a running downgrade: the server may refuse them. */
-    private static final List<String> REFUSABLE =
-            List.of("auth", "user", "role", "downgrade", "move-leader", "member promote", "member remove", "repair approve");
+    private static final List<String> REFUSABLE = List.of(
+            "auth", "user", "role", "downgrade", "move-leader", "member promote", "member remove", "repair approve");
 
     /** Commands with these words can be interrupted, but end by themselves. */
     private static final List<String> FINITE = List.of("--once", "history", "undo");
 
-    private static final Pattern REFUSED = Pattern.compile("(?m)^Error: (etcdserver|rpc error|cannot approve a repair of m3): ");
+    private static final Pattern REFUSED =
+            Pattern.compile("(?m)^Error: (etcdserver|rpc error|cannot approve a repair of m3): ");
 
     private static final List<Integer> SUCCESS_OR_INTERRUPTED = List.of(0, CommandHandler.INTERRUPTED_BY_SIGNAL);
 
