@@ -106,7 +106,9 @@ final class ChartLife {
 
         // One member comes back with the data of its removed id, and one without data.
         api.delete(CLAIMS + "data-kvorum-tls-4");
-        scale(release, 5);
+        release.apply("replicaCount=5");
+        await("an operator gives up the kept volume", () -> release.approve("kvorum-tls-3"));
+        awaitHealthy("from 3 to 5 members again", release, 5);
     }
 
     private void scale(Release release, int replicas) throws IOException, InterruptedException {

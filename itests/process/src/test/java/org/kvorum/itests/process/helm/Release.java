@@ -114,6 +114,17 @@ final class Release {
         written.add(encoded);
     }
 
+    /** Approves the repair of a member, with TLS. */
+    void approve(String member) throws IOException, InterruptedException {
+        var command = new ArrayList<>(List.of("sh", "-c", "echo yes | \"$@\"", "sh"));
+        command.add(Programs.DISTRIBUTION.resolve("bin/kvorumctl").toString());
+        command.addAll(credentials);
+        // The certificate has no addresses.
+        command.add("--insecure-skip-tls-verify");
+        command.addAll(List.of("--endpoints=https://" + addresses().get(0) + ":2379", "repair", "approve", member));
+        assertThat(Programs.run(command.toArray(String[]::new))).contains("Approved");
+    }
+
     /** Returns the addresses to which the client service leads. */
     private List<String> addresses() throws IOException, InterruptedException {
         var path = ApiClient.group("discovery.k8s.io") + "/endpointslices?labelSelector=kubernetes.io/service-name=";
