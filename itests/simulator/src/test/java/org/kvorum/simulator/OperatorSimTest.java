@@ -248,6 +248,70 @@ final class OperatorSimTest {
         cluster.await(() -> cluster.members().size() == 3);
     }
 
+    /** The logs of the others were still a prefix of that of m1 when they compared them. */
+    @Test
+    void historyThatDivergesBehindAPartitionIsNotMerged() {
+        var snapshots = writeInATermAfterDiskSnapshots();
+        for (var machine : List.of(m2, m3)) {
+            // Its log can be read, but it wins no election.
+            m1.stallLoop("kvorum-wal", Duration.ofSeconds(5));
+            restart(machine, Objects.requireNonNull(snapshots.get(machine)));
+        }
+        run(Duration.ofMillis(100));
+        for (var machine : List.of(m2, m3)) {
+            cluster.network().cut(m1.name(), machine.name());
+            cluster.network().cut(machine.name(), m1.name());
+        }
+        write("wrong", 30);
+        lead(cluster.machineOf(cluster.leader()).equals(m2) ? m3 : m2);
+        run(Duration.ofSeconds(5));
+
+        cluster.network().heal();
+
+        assertNotMerged();
+    }
+
+    @Test
+    void historyOfALeaderThatHasJoinedMeanwhileIsNotMerged() {
+        var snapshots = writeInATermAfterDiskSnapshots();
+        var volume = stop(m1);
+        cluster.machines().forEach(machine -> restart(machine, Objects.requireNonNull(snapshots.get(machine))));
+        write("wrong", 30);
+        restart(m3, Map.of());
+        run(LONG);
+        lead(m3);
+        stop(m1);
+        lead(m2);
+        lead(m3);
+
+        restart(m1, volume);
+
+        assertNotMerged();
+    }
+
+    /** Returns the snapshots. Only m1 is left running, as a follower. */
+    private Map<Machine, Map<Path, Bytes>> writeInATermAfterDiskSnapshots() {
+        lead(m3);
+        var snapshots = new LinkedHashMap<Machine, Map<Path, Bytes>>();
+        cluster.machines().forEach(machine -> snapshots.put(machine, machine.files()));
+        cluster.machines().forEach(machine -> machine.setCorrupt(true));
+        lead(m2);
+        write("real", 10);
+        stop(m3);
+        stop(m2);
+        run(Duration.ofSeconds(3));
+        return snapshots;
+    }
+
+    private void assertNotMerged() {
+        run(LONG);
+        assertThat(m1.files().values().stream()
+                        .anyMatch(file -> file.toStringUtf8().contains("wrong29")))
+                .isFalse();
+        assertThat(m1.process()).isEmpty();
+        assertNothingQuarantined();
+    }
+
     private RepairReport.Request request() {
         return cluster.leader().diagnostics().repairs().reports().values().stream()
                 .flatMap(report -> report.request().stream())

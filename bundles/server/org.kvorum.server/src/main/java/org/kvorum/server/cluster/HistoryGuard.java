@@ -8,6 +8,7 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
+import org.jspecify.annotations.Nullable;
 import org.kvorum.api.cluster.Membership;
 import org.kvorum.api.member.Corruption;
 import org.kvorum.api.member.RestartException;
@@ -48,6 +49,15 @@ public final class HistoryGuard {
     /** The peers that are ignored, and whether they have diverged: yes or unknown. */
     private final Map<Long, CheckResult> ignored = new ConcurrentHashMap<>();
 
+    /** The peers that the member knew at its start. */
+    private final Map<Long, Comparison> comparisons = new ConcurrentHashMap<>();
+
+    private final long patienceNanos;
+    private volatile long startNanos;
+
+    /** Whether a peer has the history of this member. */
+    private volatile boolean confirmed;
+
     /** Creates a guard that lets all messages pass until it is started. */
     public HistoryGuard(
             MemberRuntime runtime,
@@ -62,6 +72,7 @@ public final class HistoryGuard {
         this.consensus = consensus;
         this.clusterId = clusterId;
         this.memberId = memberId;
+        this.patienceNanos = ELECTIONS * runtime.options().electionTimeout().toNanos();
     }
 
     /** Begins the comparisons. Call it before the member connects to its peers. */
@@ -77,18 +88,32 @@ public final class HistoryGuard {
                             ids.add(RaftCodec.decodeConfChange(entry.data()).nodeId()));
         }
         ids.remove(memberId);
+        startNanos = runtime.ticker().nanos();
         for (long id : ids) {
             // A log that no leader has written to has no history yet.
             if (1 < log.term(log.lastIndex())) {
                 ignored.put(id, CheckResult.unknown("not compared yet"));
             }
-            runtime.loops().raft().execute(new Comparison(id, () -> commit <= applied.getAsLong())::round);
+            var comparison = new Comparison(id, () -> commit <= applied.getAsLong());
+            comparisons.put(id, comparison);
+            runtime.loops().raft().execute(comparison::round);
         }
     }
 
     /** Returns whether Raft may see a message. Stops the member if a diverged peer is the leader. */
     public boolean accepts(Message message) {
-        var diverged = ignored.isEmpty() ? null : ignored.get(message.from());
+        var comparison = comparisons.isEmpty() ? null : comparisons.get(message.from());
+        if (comparison == null) {
+            // A member that has joined meanwhile has the history of the others.
+            return confirmed
+                    || ignored.isEmpty()
+                    || (!ignored.containsValue(CheckResult.YES)
+                            && patienceNanos < runtime.ticker().nanos() - startNanos);
+        }
+        var diverged = comparison.check(message);
+        if (diverged != null) {
+            comparison.heardNanos = runtime.ticker().nanos();
+        }
         if (CheckResult.YES.equals(diverged)
                 && message instanceof Message.Heartbeat
                 && consensus.view().leader() == 0) {
@@ -99,11 +124,14 @@ public final class HistoryGuard {
 
     /** Returns the messages that may be sent. */
     public List<Message> filter(List<Message> messages) {
-        return ignored.isEmpty()
+        return comparisons.isEmpty()
                 ? messages
-                : messages.stream()
-                        .filter(message -> !ignored.containsKey(message.to()))
-                        .toList();
+                : messages.stream().filter(this::maySend).toList();
+    }
+
+    private boolean maySend(Message message) {
+        var comparison = comparisons.get(message.to());
+        return comparison == null || comparison.check(message) == null;
     }
 
     private void stop(long id) {
@@ -118,11 +146,35 @@ public final class HistoryGuard {
         private final BooleanSupplier replayed;
         private long leaderNanos = runtime.ticker().nanos();
         private long disconnectedNanos = leaderNanos;
+        private long reachedNanos = leaderNanos;
+        private long askedNanos = leaderNanos;
+        private volatile long heardNanos = leaderNanos - patienceNanos;
+        private Duration timeout = TIMEOUT;
         private boolean warned;
+
+        /** The greater commit index at the first comparison; 0 before it. */
+        private long committed;
+
+        /** The one of both members that has not been seen with that entry yet; 0 for none. */
+        private volatile long behind;
+
+        private long askedBehind;
 
         Comparison(long id, BooleanSupplier replayed) {
             this.replayed = replayed;
             this.id = id;
+        }
+
+        /** Returns why a message between both members is dropped; {@code null} if it is not. */
+        @Nullable
+        CheckResult check(Message message) {
+            if (behind == message.from()
+                    && (message instanceof Message.Append || message instanceof Message.Heartbeat)) {
+                // Either it has caught up before its election, or it was rolled back and writes other entries.
+                ignored.putIfAbsent(id, CheckResult.unknown("a member with a shorter log has become the leader"));
+                behind = 0;
+            }
+            return ignored.get(id);
         }
 
         void round() {
@@ -130,37 +182,56 @@ public final class HistoryGuard {
             var member = membership.member(id).orElse(null);
             // The peer was removed, or its addition was rejected.
             if (replayed.getAsBoolean() && membership.member(id).isEmpty()) {
+                comparisons.remove(id);
                 ignored.remove(id);
                 return;
             }
             long now = runtime.ticker().nanos();
             leaderNanos = consensus.view().leader() != 0 ? now : leaderNanos;
-            disconnectedNanos = peers.activeSinceNanos(id).isEmpty() ? now : disconnectedNanos;
-            long patience = ELECTIONS * runtime.options().electionTimeout().toNanos();
-            boolean stuck = patience < now - leaderNanos && patience < now - disconnectedNanos;
-            if (member == null || !(stuck || ignored.containsKey(id))) {
-                loop.schedule(member == null ? RETRY : INTERVAL, this::round);
+            boolean connected = peers.activeSinceNanos(id).isPresent() || now - heardNanos < patienceNanos;
+            disconnectedNanos = connected ? disconnectedNanos : now;
+            boolean stuck = patienceNanos < now - leaderNanos && patienceNanos < now - disconnectedNanos;
+            boolean incomplete = behind != 0 && INTERVAL.toNanos() < now - askedNanos;
+            if (member == null || !(stuck || incomplete || ignored.containsKey(id))) {
+                reachedNanos = now;
+                loop.schedule(member == null || behind != 0 ? RETRY : INTERVAL, this::round);
                 return;
             }
+            askedNanos = now;
+            askedBehind = behind;
             var unused = peers.client()
-                    .logDigest(member.peerUrls(), TIMEOUT)
+                    .logDigest(member.peerUrls(), timeout)
                     .thenCompose(theirs -> consensus
                             .tail(LogDigest.ENTRIES_MAX)
-                            .thenApply(tail -> tail.digest(clusterId, memberId).hasDivergedFrom(theirs)))
+                            .thenAcceptAsync(tail -> compare(tail.digest(clusterId, memberId), theirs, stuck), loop))
                     .whenCompleteAsync(
-                            (diverged, failure) -> {
-                                if (failure == null) {
-                                    compared(diverged, stuck);
-                                } else if (patience < now - disconnectedNanos) {
+                            (done, failure) -> {
+                                if (failure != null) {
                                     failed(Futures.unwrap(failure));
                                 }
-                                loop.schedule(failure == null ? INTERVAL : RETRY, this::round);
+                                loop.schedule(failure == null && (behind | askedBehind) == 0 ? INTERVAL : RETRY, this::round);
                             },
                             loop);
         }
 
-        private void compared(boolean diverged, boolean stuck) {
+        private void compare(LogDigest mine, LogDigest theirs, boolean stuck) {
+            boolean known = !theirs.equals(LogDigest.NONE);
+            if (known && (theirs.memberId() != id || theirs.clusterId() != clusterId)) {
+                throw new PeerUnavailableException(
+                        "another member has its URL", PeerUnavailableException.Kind.UNREACHABLE);
+            }
+            reachedNanos = runtime.ticker().nanos();
+            if (behind != askedBehind) {
+                // The digests may be from before the election.
+                return;
+            }
+            boolean diverged = mine.hasDivergedFrom(theirs);
+            boolean follows = known && !diverged && (committed == 0 || behind != 0);
+            committed = follows && committed == 0 ? Math.max(mine.commit(), theirs.commit()) : committed;
+            var shorter = mine.lastIndex() < theirs.lastIndex() ? mine : theirs;
+            behind = follows && shorter.lastIndex() < committed ? shorter.memberId() : 0;
             if (!diverged) {
+                confirmed = true;
                 ignored.remove(id);
             } else if (stuck && consensus.view().leader() == 0) {
                 stop(id);
@@ -175,9 +246,19 @@ public final class HistoryGuard {
          * A connected peer may have changed its URL while this member was stopped. Only Raft can deliver the new one.
          */
         private void failed(Throwable failure) {
-            boolean moved = failure instanceof PeerUnavailableException peer
-                    && peer.kind() != PeerUnavailableException.Kind.UNKNOWN;
-            if (ignored.getOrDefault(id, CheckResult.NO).kind() == CheckResult.Kind.UNKNOWN && (moved || !warned)) {
+            long now = runtime.ticker().nanos();
+            boolean connected = patienceNanos < askedNanos - disconnectedNanos;
+            if (!(failure instanceof PeerUnavailableException peer)
+                    || peer.kind() == PeerUnavailableException.Kind.UNKNOWN) {
+                reachedNanos = now;
+                // A slow link, or a connection attempt, may need longer.
+                boolean slow = connected && timeout.toNanos() <= now - askedNanos;
+                timeout = slow && timeout.toMinutes() == 0 ? timeout.plus(timeout) : timeout;
+            }
+            boolean moved = patienceNanos < now - reachedNanos;
+            if (connected
+                    && ignored.getOrDefault(id, CheckResult.NO).kind() == CheckResult.Kind.UNKNOWN
+                    && (moved || !warned)) {
                 warned = true;
                 LOG.atWarn()
                         .addKeyValue("remote-peer-id", Long.toHexString(id))
