@@ -72,7 +72,7 @@ final class LockServiceTest {
     void grantsALeaseOfAMinuteIfNoneIsGiven() throws Exception {
         var key = locked(lock("jobs", 0)).getKey().toStringUtf8();
         long lease = Long.parseLong(key.substring("jobs/".length()), 16);
-        assertThat(member.lessor().lookup(lease).orElseThrow().grantedTtlSeconds())
+        assertThat(member.lessor().lookup(lease, true).orElseThrow().grantedTtlSeconds())
                 .isEqualTo(60);
         revoke(lease);
         assertThat(exists(key)).isFalse();

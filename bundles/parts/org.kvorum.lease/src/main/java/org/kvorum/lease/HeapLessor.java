@@ -251,13 +251,13 @@ final class HeapLessor implements Lessor {
     }
 
     @Override
-    public synchronized Optional<LeaseInfo> lookup(long id) {
+    public synchronized Optional<LeaseInfo> lookup(long id, boolean withKeys) {
         var lease = leases.get(id);
         if (lease == null) {
             return Optional.empty();
         }
         long left = primary ? (lease.deadlineNanos - ticker.nanos()) / SECOND_NANOS : FOREVER_SECONDS;
-        return Optional.of(new LeaseInfo(id, lease.ttlSeconds, left, lease.keys()));
+        return Optional.of(new LeaseInfo(id, lease.ttlSeconds, left, withKeys ? lease.keys() : List.of()));
     }
 
     @Override

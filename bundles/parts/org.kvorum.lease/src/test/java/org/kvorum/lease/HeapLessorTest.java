@@ -75,7 +75,7 @@ final class HeapLessorTest {
         assertThat(lessor.grant(0, 20)).isEqualTo(new Refused(ErrorCode.LEASE_NOT_FOUND));
         assertThat(lessor.grant(2, 9_000_000_001L)).isEqualTo(new Refused(ErrorCode.LEASE_TTL_TOO_LARGE));
         assertThat(lessor.grant(2, 9_000_000_000L)).isEqualTo(new Granted(2, 9_000_000_000L));
-        assertThat(lessor.lookup(2)).contains(new LeaseInfo(2, 9_000_000_000L, 9_000_000_000L, List.of()));
+        assertThat(lessor.lookup(2, true)).contains(new LeaseInfo(2, 9_000_000_000L, 9_000_000_000L, List.of()));
         assertThat(lessor.leases()).containsExactly(1L, 2L);
     }
 
@@ -130,7 +130,7 @@ final class HeapLessorTest {
         var lessor = open(false);
         lessor.grant(1, 10);
         lessor.promote(Duration.ofSeconds(60));
-        assertThat(lessor.lookup(1)).contains(new LeaseInfo(1, 10, 70, List.of()));
+        assertThat(lessor.lookup(1, true)).contains(new LeaseInfo(1, 10, 70, List.of()));
         lessor.renew(1);
         pass(Duration.ofSeconds(10));
         assertThat(lessor.takeExpired(1, RETRY)).containsExactly(1L);
@@ -144,7 +144,7 @@ final class HeapLessorTest {
         pass(Duration.ofSeconds(100));
         assertThat(lessor.takeExpired(10, RETRY)).isEmpty();
         assertThat(lessor.isPrimary()).isFalse();
-        assertThat(lessor.lookup(1).orElseThrow().remainingSeconds()).isEqualTo(9_223_372_036L);
+        assertThat(lessor.lookup(1, true).orElseThrow().remainingSeconds()).isEqualTo(9_223_372_036L);
         lessor.grant(2, 4);
         assertThat(lessor.revoke(2)).isEmpty();
         lessor.promote(Duration.ofSeconds(1));
@@ -183,8 +183,10 @@ final class HeapLessorTest {
         assertThat(lessor.leaseOf(key("a"))).isEqualTo(2);
         assertThat(lessor.leaseOf(key("b"))).isZero();
         assertThat(lessor.leaseOf(key("unknown"))).isZero();
-        assertThat(lessor.lookup(1).orElseThrow().keys()).containsExactlyInAnyOrder(key("c"), key("d"));
+        assertThat(lessor.lookup(1, true).orElseThrow().keys()).containsExactlyInAnyOrder(key("c"), key("d"));
+        assertThat(lessor.lookup(1, false).orElseThrow().keys()).isEmpty();
         assertThat(lessor.revoke(1)).containsExactly(key("c"), key("d"));
+        assertThat(lessor.lookup(1, false).orElseThrow().keys()).isEmpty();
         assertThat(lessor.leaseOf(key("c"))).isZero();
         assertThat(lessor.revoke(1)).isNull();
         assertThat(lessor.exists(1)).isFalse();
@@ -224,7 +226,7 @@ final class HeapLessorTest {
         after.promote(Duration.ofSeconds(1));
         pass(Duration.ofSeconds(6));
         assertThat(after.takeExpired(10, RETRY)).containsExactly(2L);
-        assertThat(after.lookup(1)).contains(new LeaseInfo(1, 1000, 35, List.of()));
+        assertThat(after.lookup(1, false)).contains(new LeaseInfo(1, 1000, 35, List.of()));
     }
 
     @Test

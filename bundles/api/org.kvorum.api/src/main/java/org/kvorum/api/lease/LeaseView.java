@@ -14,8 +14,8 @@ public interface LeaseView {
     /** Returns whether the lease exists. */
     boolean exists(long id);
 
-    /** Returns the lease. */
-    Optional<Lessor.LeaseInfo> lookup(long id);
+    /** Returns the lease, in constant time. Copying its keys takes linear time, in which no lease can change. */
+    Optional<Lessor.LeaseInfo> lookup(long id, boolean withKeys);
 
     /** Returns all ids, the next lease to expire first. */
     List<Long> leases();
@@ -24,7 +24,7 @@ public interface LeaseView {
     default List<KeyRange> keysOf(KeyAccess touch) {
         return touch.lease() == 0
                 ? List.of(touch.keys())
-                : lookup(touch.lease()).stream()
+                : lookup(touch.lease(), true).stream()
                         .flatMap(lease -> lease.keys().stream())
                         .map(KeyRange::single)
                         .toList();

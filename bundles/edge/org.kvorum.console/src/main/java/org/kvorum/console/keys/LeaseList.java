@@ -35,7 +35,7 @@ public record LeaseList(KvorumMember member) {
         boolean partly = visible.partly();
         var ids = lessor.leases().stream()
                 .filter(id -> !partly
-                        || lessor.lookup(id).stream()
+                        || lessor.lookup(id, true).stream()
                                 .anyMatch(lease -> !keys(lease, visible).isEmpty()))
                 .toList();
         var following = ids.stream().filter(id -> Long.compareUnsigned(after, id) < 0);
@@ -45,7 +45,7 @@ public record LeaseList(KvorumMember member) {
         var leases = new ArrayList<Object>();
         first.stream()
                 .limit(LEASES_MAX)
-                .flatMap(id -> lessor.lookup(id).stream())
+                .flatMap(id -> lessor.lookup(id, true).stream())
                 .forEach(lease -> {
                     var keys = keys(lease, visible);
                     var row = new Json().put("id", Long.toHexString(lease.id())).put("keys", keys.size());
@@ -72,7 +72,7 @@ public record LeaseList(KvorumMember member) {
     }
 
     private LeaseTimes details(VisibleKeys visible, long id) {
-        var found = member.leases().lessor().lookup(id);
+        var found = member.leases().lessor().lookup(id, true);
         var shown = new Json();
         var times = new LeaseTimes(member, shown);
         shown.put("exists", found.isPresent());

@@ -91,12 +91,12 @@ public record LeaderLeases(
             if (!lessor.isPrimary()) {
                 throw new RequestException(ErrorCode.NOT_PRIMARY_LESSOR);
             }
-            PeerLeaseResponse reply = lessor.lookup(id)
+            PeerLeaseResponse reply = lessor.lookup(id, withKeys)
                     .<PeerLeaseResponse>map(lease -> new PeerLeaseResponse.Alive(
                             id,
                             lease.remainingSeconds(),
                             lease.grantedTtlSeconds(),
-                            withKeys ? lease.keys() : List.of()))
+                            lease.keys()))
                     .orElseGet(PeerLeaseResponse.NotFound::new);
             return CompletableFuture.completedFuture(reply);
         });

@@ -183,7 +183,7 @@ class SnapshotInstallerTest {
             receive(20, 0);
             state.install(20);
             assertThat(state.lessor.leases()).containsExactly(5L);
-            assertThat(state.lessor.lookup(5).orElseThrow().keys()).hasSize(20);
+            assertThat(state.lessor.lookup(5, true).orElseThrow().keys()).hasSize(20);
             assertThat(state.lessor.leaseOf(Bytes.utf8("key7"))).isEqualTo(5);
         }
     }
