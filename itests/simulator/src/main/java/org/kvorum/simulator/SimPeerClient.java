@@ -147,6 +147,11 @@ final class SimPeerClient implements PeerClient {
     }
 
     @Override
+    public CompletionStage<List<Long>> renewLeases(List<String> urls, List<Long> leaseIds, Duration timeout) {
+        return ask(urls, timeout, target -> target.service().renewLeases(leaseIds));
+    }
+
+    @Override
     public CompletionStage<PeerLeaseResponse> leaseTimeToLive(
             List<String> urls, long leaseId, boolean withKeys, Duration timeout) {
         return ask(urls, timeout, target -> target.service().leaseTimeToLive(leaseId, withKeys));

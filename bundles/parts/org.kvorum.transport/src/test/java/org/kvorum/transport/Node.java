@@ -233,6 +233,11 @@ final class Node implements PeerHandler, PeerService, AutoCloseable {
     }
 
     @Override
+    public CompletionStage<List<Long>> renewLeases(List<Long> leaseIds) {
+        return CompletableFuture.completedFuture(leaseIds.stream().map(id -> id == 404 ? 0L : 60L).toList());
+    }
+
+    @Override
     public CompletionStage<PeerLeaseResponse> leaseTimeToLive(long leaseId, boolean withKeys) {
         var keys = withKeys ? List.of(Bytes.utf8("a"), Bytes.utf8("b")) : List.<Bytes>of();
         return CompletableFuture.completedFuture(

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.api.auth;
 
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
@@ -18,6 +20,7 @@ public final class ClientCall {
     private volatile @Nullable Receipt receipt;
     private volatile boolean ended;
     private volatile @Nullable Bytes trace;
+    private @Nullable Executor loop;
 
     /** The accounts that a member has charged for a call. Thread-safe. */
     @ProviderType
@@ -94,6 +97,23 @@ public final class ClientCall {
     /** Sets the context of the call's span. Only for the edge. */
     public void trace(Bytes context) {
         trace = context;
+    }
+
+    /** Sets the event loop of the connection. Only for the edge, before the call begins. */
+    public void loop(@Nullable Executor ofConnection) {
+        loop = ofConnection;
+    }
+
+    /**
+     * Runs a short task on the event loop of the connection, which must wake up for the response anyway. Uses
+     * {@code otherwise} if there is no such loop, or if it has stopped.
+     */
+    public void execute(Runnable task, Executor otherwise) {
+        try {
+            (loop == null ? otherwise : loop).execute(task);
+        } catch (RejectedExecutionException stopped) {
+            otherwise.execute(task);
+        }
     }
 
     /** Returns the name under which the call is scheduled fairly against others. */

@@ -37,6 +37,12 @@ public interface PeerClient extends AutoCloseable {
     /** Renews a lease ({@code POST /leases}). */
     CompletionStage<PeerLeaseResponse> renewLease(List<String> urls, long leaseId, Duration timeout);
 
+    /**
+     * Renews several leases ({@code POST /kvorum/leases}); see {@link PeerService#renewLeases}. The result is empty for
+     * an etcd member.
+     */
+    CompletionStage<List<Long>> renewLeases(List<String> urls, List<Long> leaseIds, Duration timeout);
+
     /** Requests the remaining time of a lease ({@code POST /leases/internal}). */
     CompletionStage<PeerLeaseResponse> leaseTimeToLive(
             List<String> urls, long leaseId, boolean withKeys, Duration timeout);

@@ -29,6 +29,12 @@ public interface PeerService {
     /** Renews a lease, on the primary lessor. */
     CompletionStage<PeerLeaseResponse> renewLease(long leaseId);
 
+    /**
+     * Renews the leases that need no wait, except for one confirmation of the leader. Completes with the TTL of each in
+     * seconds; 0 means that only {@link #renewLease} can decide.
+     */
+    CompletionStage<List<Long>> renewLeases(List<Long> leaseIds);
+
     /** Returns the remaining time of a lease, on the primary lessor. */
     CompletionStage<PeerLeaseResponse> leaseTimeToLive(long leaseId, boolean withKeys);
 

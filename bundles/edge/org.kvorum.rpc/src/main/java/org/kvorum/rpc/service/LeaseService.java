@@ -1,6 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc.service;
 
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
@@ -37,7 +41,11 @@ import org.kvorum.sockets.UnexpectedErrors;
 public final class LeaseService extends MemberRpcService {
     private static final int LEASE_BYTES = 16;
 
+    /** The most renewals that run beside the first one of their stream, including those of canceled streams. */
+    private static final int PIPELINED_MAX = 8192;
+
     private final RandomGenerator random;
+    private final Semaphore pipelined = new Semaphore(PIPELINED_MAX);
 
     /** Creates the service. {@code random} provides the ids that clients do not choose themselves. */
     public LeaseService(KvorumMember member, RandomGenerator random) {
@@ -105,9 +113,12 @@ public final class LeaseService extends MemberRpcService {
         });
     }
 
+    /** A renewal that has begun, and the memory that is counted for it. */
+    private record Renewal(long id, long revision, CompletableFuture<Long> ttl, int bytes) {}
+
     /**
-     * A stream of renewals. Each one starts after the previous one is answered, so that the responses are in the order
-     * of the requests.
+     * A stream of renewals. They run concurrently, so that they share round trips. The responses are in the order of the
+     * requests.
      */
     private final class KeepAlive implements RequestStream {
         /** More requests than any client has leases. etcd would stop reading; here, the stream ends. */
@@ -118,13 +129,21 @@ public final class LeaseService extends MemberRpcService {
 
         private static final int GROUP_BYTES = GROUP * 32;
 
+        private static final int RUNNING_MAX = 2048;
+        private static final int RUNNING_BYTES = 1024;
+
         private final RpcContext context;
         private final ResponseStream responses;
         private final Queue<Long> waiting = new ArrayDeque<>();
         private int groups = 1;
-        private boolean busy;
         private boolean halfClosed;
-        private boolean over;
+        private volatile boolean over;
+
+        /** Counts requests and results that are not handled yet. Whoever raises it from 0 has them handled. */
+        private final AtomicInteger signals = new AtomicInteger();
+
+        /** Belongs to {@link #handleSignals}. */
+        private final Queue<Renewal> running = new ArrayDeque<>();
 
         KeepAlive(RpcContext context, ResponseStream responses) {
             this.context = context;
@@ -154,7 +173,7 @@ public final class LeaseService extends MemberRpcService {
                 fail(refusal);
                 return;
             }
-            renewAll();
+            advance();
         }
 
         private synchronized boolean makeSpace() {
@@ -170,12 +189,8 @@ public final class LeaseService extends MemberRpcService {
         public void halfClosed() {
             synchronized (this) {
                 halfClosed = true;
-                if (busy || over || !waiting.isEmpty()) {
-                    return;
-                }
-                over = true;
             }
-            responses.complete();
+            advance();
         }
 
         @Override
@@ -189,35 +204,61 @@ public final class LeaseService extends MemberRpcService {
             responses.fail(RpcException.of(failure));
         }
 
-        /**
-         * Renews leases until a response is not available immediately. This is a loop and not a recursion, because
-         * thousands of requests may be waiting.
-         */
-        private void renewAll() {
-            for (var next = takeNext(); next != null; next = takeNext()) {
-                long id = next;
-                // etcd fills the header first, so the revision may be older than the renewal
-                long revision = member.keys().revision();
-                var renewal = member.leases().renewLease(id, context.caller());
-                boolean atOnce = renewal.isDone();
-                var unused = renewal.whenComplete(UnexpectedErrors.logged((ttl, failure) -> {
-                    renewed(id, revision, ttl, failure);
-                    if (!atOnce) {
-                        renewAll();
+        private void advance() {
+            if (signals.getAndIncrement() == 0) {
+                handleSignals();
+            }
+        }
+
+        private void handleSignals() {
+            for (int seen = 1; seen != 0; seen = signals.addAndGet(-seen)) {
+                do {
+                    while (!over && !running.isEmpty() && running.element().ttl().isDone()) {
+                        respond(running.remove());
                     }
-                }));
-                if (!atOnce) {
-                    return;
+                } while (renewNext());
+                if (running.isEmpty() && finish()) {
+                    responses.complete();
                 }
             }
         }
 
-        private synchronized @Nullable Long takeNext() {
-            if (busy || over) {
+        /** Begins a renewal, and returns whether it has. Without memory, they run one at a time. */
+        private boolean renewNext() {
+            int bytes = running.isEmpty() ? 0 : RUNNING_BYTES;
+            var id = running.size() == RUNNING_MAX ? null : takeNext(bytes);
+            if (id == null) {
+                return false;
+            }
+            // etcd fills the header first, so the revision may be older than the renewal
+            long revision = member.keys().revision();
+            var caller = context.caller();
+            var call = caller.call();
+            var ttl = member.leases().renewLease(id, caller);
+            running.add(new Renewal(id, revision, ttl, bytes));
+            var unused = ttl.whenComplete(UnexpectedErrors.logged((seconds, failure) -> {
+                if (bytes != 0) {
+                    pipelined.release();
+                }
+                // This may be the Raft loop, which must not admit the next thousands of renewals.
+                if (call == null) {
+                    advance();
+                } else if (signals.getAndIncrement() == 0) {
+                    call.execute(this::handleSignals, Runnable::run);
+                }
+            }));
+            return true;
+        }
+
+        private synchronized @Nullable Long takeNext(int bytes) {
+            if (waiting.isEmpty() || (bytes != 0 && !pipelined.tryAcquire())) {
                 return null;
             }
-            var next = waiting.poll();
-            busy = next != null;
+            if (bytes != 0 && !context.hold(bytes)) {
+                pipelined.release();
+                return null;
+            }
+            var next = waiting.remove();
             if (groups > 1 && waiting.isEmpty()) {
                 context.hold(-(groups - 1L) * GROUP_BYTES);
                 groups = 1;
@@ -225,24 +266,30 @@ public final class LeaseService extends MemberRpcService {
             return next;
         }
 
-        private void renewed(long id, long revision, @Nullable Long ttl, @Nullable Throwable failure) {
-            if (failure != null && !isMissing(failure)) {
-                fail(failure);
-                return;
+        private void respond(Renewal done) {
+            if (done.bytes() != 0) {
+                context.hold(-done.bytes());
             }
-            responses.send(headers.begin(revision, 2 * LEASE_BYTES)
-                    .varint(LeaseKeepAliveResponse.ID_FIELD_NUMBER, id)
-                    .varint(LeaseKeepAliveResponse.TTL_FIELD_NUMBER, ttl == null ? 0 : ttl)
+            long ttl = 0;
+            try {
+                ttl = done.ttl().join();
+            } catch (CompletionException e) {
+                if (!isMissing(e)) {
+                    fail(Futures.unwrap(e));
+                    return;
+                }
+            }
+            responses.send(headers.begin(done.revision(), 2 * LEASE_BYTES)
+                    .varint(LeaseKeepAliveResponse.ID_FIELD_NUMBER, done.id())
+                    .varint(LeaseKeepAliveResponse.TTL_FIELD_NUMBER, ttl)
                     .toBytes());
-            boolean complete;
-            synchronized (this) {
-                busy = false;
-                complete = halfClosed && waiting.isEmpty() && !over;
-                over |= complete;
-            }
-            if (complete) {
-                responses.complete();
-            }
+        }
+
+        /** Returns {@code true} once, when no request can follow. */
+        private synchronized boolean finish() {
+            boolean finishes = halfClosed && waiting.isEmpty() && !over;
+            over |= finishes;
+            return finishes;
         }
 
         private static boolean isMissing(Throwable failure) {

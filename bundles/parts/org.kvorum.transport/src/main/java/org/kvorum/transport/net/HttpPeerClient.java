@@ -48,6 +48,9 @@ public final class HttpPeerClient implements PeerClient {
     /** The path of the {@link LogDigest}. etcd responds with 404. */
     public static final String LOG_PATH = "/kvorum/log";
 
+    /** The path for the renewal of several leases. etcd responds with 404. */
+    public static final String LEASES_PATH = "/kvorum/leases";
+
     /** The path of the request for a database; the ID of the receiver follows, in hexadecimal. */
     public static final String DATABASE_PATH = "/kvorum/database/";
 
@@ -98,6 +101,21 @@ public final class HttpPeerClient implements PeerClient {
                 timeout,
                 () -> post("/leases", LeaseMessages.renewal(leaseId)),
                 reply -> lease(reply, LeaseMessages::readRenewed));
+    }
+
+    @Override
+    public CompletionStage<List<Long>> renewLeases(List<String> urls, List<Long> leaseIds, Duration timeout) {
+        return ask(urls, timeout, () -> post(LEASES_PATH, LeaseMessages.numbers(leaseIds)), reply -> {
+            if (reply.status() == 404) {
+                return List.of();
+            }
+            expectOk(reply);
+            var ttls = LeaseMessages.readNumbers(reply.body());
+            if (ttls.size() != leaseIds.size()) {
+                throw new PeerUnavailableException(ttls.size() + " TTLs for " + leaseIds.size() + " leases");
+            }
+            return ttls;
+        });
     }
 
     @Override

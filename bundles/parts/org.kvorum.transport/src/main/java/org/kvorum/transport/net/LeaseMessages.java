@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.transport.net;
 
+import org.kvorum.bytes.WireFormatException;
+import java.nio.ByteBuffer;
+import java.util.stream.IntStream;
 import static org.kvorum.bytes.WireReader.BYTES;
 import static org.kvorum.bytes.WireReader.VARINT;
 
@@ -53,6 +56,21 @@ public final class LeaseMessages {
             }
         }
         return new PeerLeaseResponse.Renewed(id, ttl);
+    }
+
+    /** Returns the ids or the TTLs of several leases, each as 8 big-endian bytes. */
+    public static Bytes numbers(List<Long> numbers) {
+        var out = ByteBuffer.allocate(numbers.size() * Long.BYTES);
+        numbers.forEach(out::putLong);
+        return Bytes.wrap(out.array());
+    }
+
+    /** Reads the result of {@link #numbers}. */
+    public static List<Long> readNumbers(Bytes bytes) {
+        if (bytes.length() % Long.BYTES != 0) {
+            throw new WireFormatException("a list of 64-bit numbers has " + bytes.length() + " bytes");
+        }
+        return IntStream.range(0, bytes.length() / Long.BYTES).mapToObj(i -> bytes.longAt(i * Long.BYTES)).toList();
     }
 
     /** Returns a {@code LeaseInternalRequest}. */

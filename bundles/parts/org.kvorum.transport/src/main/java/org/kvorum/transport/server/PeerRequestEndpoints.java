@@ -78,6 +78,7 @@ final class PeerRequestEndpoints {
             case "/members/hashkv" -> get(exchange, () -> hash(withCluster(exchange), body));
             case "/leases" ->
                 post(exchange, () -> lease(exchange, service.renewLease(LeaseMessages.readRenewal(body))));
+            case HttpPeerClient.LEASES_PATH -> post(exchange, () -> renewAll(exchange, body));
             case "/leases/internal" -> post(exchange, () -> timeToLive(exchange, body));
             default -> {
                 if (path.startsWith(PROMOTE)) {
@@ -186,6 +187,10 @@ final class PeerRequestEndpoints {
             HttpResponses.text(
                     exchange, 400, hash instanceof KvHash.Compacted ? HttpPeerClient.COMPACTED : HttpPeerClient.FUTURE);
         }
+    }
+
+    private void renewAll(HttpExchange exchange, Bytes body) {
+        later(exchange, service.renewLeases(LeaseMessages.readNumbers(body)), ttls -> binary(exchange, Optional.of(LeaseMessages.numbers(ttls))));
     }
 
     private void timeToLive(HttpExchange exchange, Bytes body) {

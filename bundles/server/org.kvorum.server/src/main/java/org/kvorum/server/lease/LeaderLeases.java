@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server.lease;
 
+import java.util.function.Function;
+import java.util.Collections;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -24,21 +26,32 @@ import org.kvorum.concurrent.Ticker;
 /**
  * Renews and looks up leases at the leader, which counts their time. Other members forward to the leader, and retry
  * until it responds or the request times out. Thread-safe.
- *
- * @param loop runs the retries
  */
-public record LeaderLeases(
-        Cluster cluster,
-        EventLoop loop,
-        Ticker ticker,
-        Lessor lessor,
-        LeaseExpiry expiry,
-        Barriers barriers,
-        Duration requestTimeout,
-        FailPoints failPoints) {
+public final class LeaderLeases {
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(50);
-    /** The timeout of one attempt. It is short, because a leader that does not respond may have been replaced. */
-    private static final Duration FETCH_TIMEOUT = Duration.ofSeconds(2);
+    private final Cluster cluster;
+    private final EventLoop loop;
+    private final Ticker ticker;
+    private final Lessor lessor;
+    private final LeaseExpiry expiry;
+    private final Barriers barriers;
+    private final Duration requestTimeout;
+    private final FailPoints failPoints;
+
+    /** For the last leader. Requests that hang at an earlier one do not delay those to the next. */
+    private @Nullable LeaseForwarder forwarder;
+
+    /** Creates the object; {@code loop} forwards and retries. */
+    public LeaderLeases(Cluster cluster, EventLoop loop, Ticker ticker, Lessor lessor, LeaseExpiry expiry, Barriers barriers, Duration requestTimeout, FailPoints failPoints) {
+        this.cluster = cluster;
+        this.loop = loop;
+        this.ticker = ticker;
+        this.lessor = lessor;
+        this.expiry = expiry;
+        this.barriers = barriers;
+        this.requestTimeout = requestTimeout;
+        this.failPoints = failPoints;
+    }
 
     /**
      * The access to the leader.
@@ -61,7 +74,7 @@ public record LeaderLeases(
 
     /** Renews a lease; completes with the new TTL in seconds, 0 if there is no such lease. */
     public CompletableFuture<Long> renew(long id) {
-        return ask(() -> renewHere(id), (asked, urls) -> asked.renewLease(urls, id, FETCH_TIMEOUT))
+        return ask(() -> renewHere(id), leader -> leader.renew(id))
                 .thenApply(reply -> reply instanceof PeerLeaseResponse.Renewed renewed ? renewed.ttlSeconds() : 0L);
     }
 
@@ -70,7 +83,7 @@ public record LeaderLeases(
         failPoints.reach(FailPoint.BEFORE_LOOKUP_WHEN_LEASE_TIME_TO_LIVE);
         return ask(
                         () -> timeToLiveHere(id, withKeys),
-                        (asked, urls) -> asked.leaseTimeToLive(urls, id, withKeys, FETCH_TIMEOUT))
+                        leader -> leader.timeToLive(id, withKeys))
                 .thenApply(reply -> reply instanceof PeerLeaseResponse.Alive alive
                         ? new Lessor.LeaseInfo(id, alive.grantedSeconds(), alive.remainingSeconds(), alive.keys())
                         : new Lessor.LeaseInfo(id, 0, -1, List.of()));
@@ -83,6 +96,18 @@ public record LeaderLeases(
         return here(lessor.exists(id) ? barriers.revokesApplied() : barriers.allApplied(), () -> expiry.renew(id)
                 .thenApply(
                         ttl -> ttl == 0 ? new PeerLeaseResponse.NotFound() : new PeerLeaseResponse.Renewed(id, ttl)));
+    }
+
+    /** See {@link org.kvorum.api.transport.PeerService#renewLeases}. */
+    public CompletionStage<List<Long>> renewAllHere(List<Long> ids) {
+        failPoints.reach(FailPoint.BEFORE_CHECKPOINT_IN_LEASE_RENEW);
+        var undecided = Collections.nCopies(ids.size(), 0L);
+        if (cluster.leader().getAsLong() != cluster.memberId()) {
+            return CompletableFuture.completedFuture(undecided);
+        }
+        // Whatever has failed here, the request for a single lease reports it.
+        return barriers.revokesApplied().get().handle((confirmed, failure) -> failure != null ? undecided
+                : ids.stream().map(lessor::renew).map(renewal -> renewal.hadCheckpoint() ? 0 : renewal.ttlSeconds()).toList());
     }
 
     /** Looks up a lease if this member is the leader. */
@@ -124,22 +149,29 @@ public record LeaderLeases(
 
     private CompletableFuture<PeerLeaseResponse> ask(
             Supplier<CompletionStage<PeerLeaseResponse>> askHere,
-            BiFunction<PeerClient, List<String>, CompletionStage<PeerLeaseResponse>> askLeader) {
+            Function<LeaseForwarder, CompletionStage<PeerLeaseResponse>> askLeader) {
         var query = new Query(askHere, askLeader);
         query.ask();
         return query.response;
     }
 
+    private synchronized LeaseForwarder forwarderTo(List<String> urls) {
+        if (forwarder == null || !forwarder.urls().equals(urls)) {
+            forwarder = new LeaseForwarder(urls, cluster.client().get(), loop, ticker);
+        }
+        return forwarder;
+    }
+
     /** A request that is sent to the current leader until one responds. */
     private final class Query {
         private final Supplier<CompletionStage<PeerLeaseResponse>> askHere;
-        private final BiFunction<PeerClient, List<String>, CompletionStage<PeerLeaseResponse>> askLeader;
+        private final Function<LeaseForwarder, CompletionStage<PeerLeaseResponse>> askLeader;
         private final long deadlineNanos = ticker.nanos() + requestTimeout.toNanos();
         private final CompletableFuture<PeerLeaseResponse> response = new CompletableFuture<>();
 
         Query(
                 Supplier<CompletionStage<PeerLeaseResponse>> askHere,
-                BiFunction<PeerClient, List<String>, CompletionStage<PeerLeaseResponse>> askLeader) {
+                Function<LeaseForwarder, CompletionStage<PeerLeaseResponse>> askLeader) {
             this.askHere = askHere;
             this.askLeader = askLeader;
         }
@@ -155,7 +187,7 @@ public record LeaderLeases(
             if (urls.isEmpty()) {
                 again(ErrorCode.NO_LEADER);
             } else {
-                var unused = askLeader.apply(cluster.client().get(), urls).whenComplete(this::answered);
+                var unused = askLeader.apply(forwarderTo(urls)).whenComplete(this::answered);
             }
         }
 

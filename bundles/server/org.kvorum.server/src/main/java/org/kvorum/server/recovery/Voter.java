@@ -286,6 +286,11 @@ final class Voter implements ConsensusOutput, PeerService, AutoCloseable {
     }
 
     @Override
+    public CompletionStage<List<Long>> renewLeases(List<Long> leaseIds) {
+        return refused();
+    }
+
+    @Override
     public CompletionStage<PeerLeaseResponse> leaseTimeToLive(long leaseId, boolean withKeys) {
         return refused();
     }

@@ -74,6 +74,12 @@ public record PeerRequests(
     }
 
     @Override
+    public CompletionStage<List<Long>> renewLeases(List<Long> leaseIds) {
+        runtime.failPoints().reach(FailPoint.BEFORE_SERVE_HTTP_LEASE_RENEW);
+        return leases.renewAllHere(leaseIds);
+    }
+
+    @Override
     public CompletionStage<PeerLeaseResponse> leaseTimeToLive(long leaseId, boolean withKeys) {
         runtime.failPoints().reach(FailPoint.BEFORE_LOOKUP_WHEN_FORWARD_LEASE_TIME_TO_LIVE);
         return leases.timeToLiveHere(leaseId, withKeys);

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.http.call;
 
+import java.util.concurrent.Executor;
 import io.netty.channel.Channel;
 import io.netty.util.AttributeKey;
 import java.util.ArrayList;
@@ -234,6 +235,11 @@ public final class ConnectionMemory {
             this.connection = connection;
             this.trusted = connection == null;
             this.untrusted = connection != null;
+        }
+
+        /** Returns the event loop of the connection; {@code null} if there is no connection. */
+        public @Nullable Executor loop() {
+            return connection == null ? null : connection.eventLoop();
         }
 
         /** Returns the error for a request for which there is not enough memory. Thread-safe. */

@@ -57,6 +57,7 @@ public abstract class CallContext implements RpcContext {
                 mounted.method() instanceof RpcMethod.Bidirectional,
                 Objects.requireNonNullElse(certificateUser, ""),
                 remoteAddress);
+        counted.loop(memory == null ? null : memory.loop());
     }
 
     /** Returns the call as the limits of clients count it. */
