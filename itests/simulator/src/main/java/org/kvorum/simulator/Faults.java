@@ -22,7 +22,7 @@ final class Faults {
     static final String APPLY_LOOP = "kvorum-apply";
 
     private static final String WATCHDOG_LOOP = "kvorum-watchdog";
-    private static final List<String> VITAL_LOOPS = List.of(APPLY_LOOP, "kvorum-raft", "kvorum-wal");
+    private static final List<String> VITAL_LOOPS = List.of(APPLY_LOOP, Machine.RAFT_LOOP, "kvorum-wal");
 
     /** The time in which a member with a slow clock must notice a stall. */
     private static final Duration NOTICE_TIME = Duration.ofMillis(8500);

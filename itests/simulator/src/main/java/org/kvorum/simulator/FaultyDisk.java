@@ -58,7 +58,12 @@ final class FaultyDisk {
         this.name = name;
         this.syncNanos = run.scenario.get(Scenario.SYNC_TIME).toNanos();
         disk.setCapacity(DISK_BYTES);
-        disk.setHook(this::beforeStep);
+        disk.setHook((step, path) -> {
+            if (step == DiskStep.READ && simulation.inLoop(Machine.RAFT_LOOP)) {
+                run.violation("Raft loop", World.stack(new AssertionError(name + " reads " + path)));
+            }
+            beforeStep(step, path);
+        });
     }
 
     /** Returns whether a step may have failed since the process started. */

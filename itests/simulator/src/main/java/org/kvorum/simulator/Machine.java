@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.simulator;
 
+import java.util.Set;
+import org.kvorum.api.kv.KvStoreFactory;
 import static org.kvorum.simulator.Interception.wrap;
 
 import java.io.IOException;
@@ -68,6 +70,11 @@ import org.kvorum.watch.LoopWatchHubFactory;
 
 /** A machine with a disk and, while it is running, a member. */
 final class Machine {
+    static final String RAFT_LOOP = "kvorum-raft";
+
+    /** The methods of the store that never read the disk. */
+    private static final Set<String> IN_MEMORY = Set.of("revision", "compactRevision", "estimateKeys", "keys", "indexBytes", "usage");
+
     private static final int SPARE = 250;
     private static final long SMALL_CACHE_BYTES = 64 << 10;
 
@@ -682,7 +689,7 @@ final class Machine {
                 scenario.get(Scenario.DURABLE_ENGINE) ? bbolt : memory,
                 little ? withSmallBuffers(backends) : backends,
                 SmallSegments.of(new FileWalFactory(metrics, environment), scenario.get(Scenario.SEGMENT_BYTES)),
-                new MvccStoreFactory(metrics, environment),
+                offTheRaftLoop(new MvccStoreFactory(metrics, environment)),
                 new HeapLessorFactory(metrics),
                 new LoopWatchHubFactory(metrics),
                 new BackendMembershipFactory(),
@@ -701,6 +708,20 @@ final class Machine {
                         run.target.seenBy(this),
                         new FileTarget())));
         return run.sabotage.on(parts, name);
+    }
+
+    /** A read may wait for the disk, even if a cache has its result in this run. */
+    private KvStoreFactory offTheRaftLoop(KvStoreFactory stores) {
+        Interception.Instead checked = (method, arguments, call) -> {
+            if (run.simulation.inLoop(RAFT_LOOP) && !IN_MEMORY.contains(method)) {
+                run.violation("Raft loop", World.stack(new AssertionError(name + " reads the store: " + method)));
+            }
+            return call.with(arguments);
+        };
+        return wrap(KvStoreFactory.class, stores, (method, arguments, call) -> {
+            var result = call.with(arguments);
+            return result instanceof KvStore store ? wrap(KvStore.class, store, checked) : result;
+        });
     }
 
     private static StorageEngine withSmallCache(StorageEngine engine) {

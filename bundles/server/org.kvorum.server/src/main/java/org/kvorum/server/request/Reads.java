@@ -36,7 +36,7 @@ public record Reads(
         ReadBarrier barrier,
         RequestTimes times,
         FairExecutor largeReads) {
-    /** Reads of more keys run on the read loops, smaller ones on the thread of the caller. */
+    /** Reads of more keys run on the read loops, smaller ones on the thread of the caller. None runs on the Raft loop, where a slow disk would delay the heartbeats. */
     private static final int KEYS_AT_ONCE_MAX = 64;
 
     /**
@@ -64,6 +64,7 @@ public record Reads(
                                 request.serializable(),
                                 store.estimateKeys(request),
                                 Owner.of(request, caller),
+                                caller,
                                 () -> permitted(request, caller, () -> times.range(() -> store.range(request))))));
     }
 
@@ -75,6 +76,7 @@ public record Reads(
                         Transactions.isSerializable(request),
                         Transactions.estimateKeys(store, request),
                         new Owner(caller.username(), Bytes.EMPTY),
+                        caller,
                         () -> {
                             var result = permitted(request, caller, () -> store.readTxn(request));
                             if (result instanceof WriteResult.Refused refused) {
@@ -105,7 +107,7 @@ public record Reads(
         }
     }
 
-    private <T> CompletableFuture<T> read(boolean serializable, long keys, Owner owner, Callable<T> job) {
+    private <T> CompletableFuture<T> read(boolean serializable, long keys, Owner owner, Caller caller, Callable<T> job) {
         if (runtime.lifecycle().isStopped()) {
             return RequestException.failed(ErrorCode.STOPPED);
         }
@@ -114,17 +116,24 @@ public record Reads(
             return RequestException.failed(ErrorCode.MEMBER_CORRUPT);
         }
         if (serializable || barrier.isOpen()) {
-            return run(keys, owner, job);
+            return run(keys, owner, caller, job);
         }
-        return barrier.readIndexes().read().thenCompose(done -> run(keys, owner, job));
+        return barrier.readIndexes().read().thenCompose(done -> run(keys, owner, caller, job));
     }
 
-    private <T> CompletableFuture<T> run(long keys, Owner owner, Callable<T> job) {
+    private <T> CompletableFuture<T> run(long keys, Owner owner, Caller caller, Callable<T> job) {
         var result = new CompletableFuture<T>();
+        var loops = runtime.loops();
+        var call = caller.call();
+        Runnable read = () -> Futures.complete(result, job);
         if (KEYS_AT_ONCE_MAX < keys) {
-            largeReads.execute(owner, () -> Futures.complete(result, job));
+            largeReads.execute(owner, read);
+        } else if (!loops.raft().inLoop()) {
+            read.run();
+        } else if (call == null) {
+            loops.smallReads().execute(read);
         } else {
-            Futures.complete(result, job);
+            call.execute(read, loops.smallReads());
         }
         return result;
     }

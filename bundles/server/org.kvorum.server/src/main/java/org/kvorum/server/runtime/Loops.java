@@ -17,6 +17,7 @@ import org.kvorum.concurrent.EventLoop;
  * @param commit writes to the storage engine
  * @param watch distributes events
  * @param background runs what may block or take long: compactions, hashes, snapshots, the scrub
+ * @param smallReads runs the small reads that have waited for the consensus, and have no connection
  * @param reads run large reads
  */
 public record Loops(
@@ -26,6 +27,7 @@ public record Loops(
         EventLoop commit,
         EventLoop watch,
         EventLoop background,
+        EventLoop smallReads,
         List<EventLoop> reads) {
     private static final int READS_MAX = 8;
 
@@ -43,6 +45,7 @@ public record Loops(
                 environment.newEventLoop("kvorum-commit", failure),
                 environment.newEventLoop("kvorum-watch", failure),
                 environment.newEventLoop("kvorum-background", failure),
+                environment.newEventLoop("kvorum-read", failure),
                 readLoops(environment, failure));
     }
 

@@ -122,6 +122,11 @@ public final class Simulation {
         return current != null;
     }
 
+    /** Returns whether a loop of this name is running, on any machine. */
+    public boolean inLoop(String name) {
+        return current != null && current.ownName().equals(name);
+    }
+
     /** Returns when a message that is sent now arrives: after the time for which the current loop is busy. */
     long leavesAt() {
         return current == null ? nanos : Math.max(nanos, current.busyUntil());
