@@ -39,11 +39,11 @@ public final class Messages {
         return repeated(field, message).stream().map(Bytes::toStringUtf8).toList();
     }
 
-    /** Decodes a {@code mvccpb.KeyValue}. */
+    /** Decodes a {@code mvccpb.KeyValue}. The entry has its own bytes, so a cache does not keep the whole response. */
     public static KvEntry entry(Bytes encoded) {
         var pair = org.kvorum.command.KeyValue.decode(encoded);
         return new KvEntry(
-                pair.key(), pair.value(), pair.createRevision(), pair.modRevision(), pair.version(), pair.lease());
+                pair.key().compact(), pair.value().compact(), pair.createRevision(), pair.modRevision(), pair.version(), pair.lease());
     }
 
     /** Decodes a {@code mvccpb.KeyValue} that may be missing. */

@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.client.spi;
+
+import org.junit.jupiter.params.provider.ValueSource;
+import org.kvorum.client.rpc.Messages;
+import org.kvorum.api.client.KvEntry;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.kvorum.bytes.Bytes;
+import static org.assertj.core.api.Assertions.assertThat;
+
+class EntryMemoryTest {
+
+    @ParameterizedTest
+    @ValueSource(ints = {0, 1, 500, 1 << 20})
+    void anEntryKeepsOnlyItsOwnBytes(int valueBytes) {
+        var sent = new KvEntry(Bytes.utf8("key"), Bytes.wrap(new byte[valueBytes]), 2, 3, 2, 0);
+        var encoded = Messages.encode(sent);
+
+        var entry = Messages.entry(encoded.concat(encoded).slice(0, encoded.length()));
+
+        assertThat(entry).isEqualTo(sent);
+        assertThat(entry.key().backingArray().length).isEqualTo(3);
+        assertThat(entry.value().backingArray().length).isEqualTo(valueBytes);
+    }
+}
