@@ -26,6 +26,11 @@ public interface Disk {
     /** Returns the names in the directory, sorted; empty if there is no such directory. */
     List<String> list(Path directory) throws IOException;
 
+    /** Like {@link #list(Path)}, but only the names that are greater than a string. The others take no memory. */
+    default List<String> list(Path directory, String after) throws IOException {
+        return list(directory).stream().filter(name -> name.compareTo(after) > 0).toList();
+    }
+
     /** Creates the directory and its parents with mode 0700 where they are missing. */
     void createDirectories(Path directory) throws IOException;
 

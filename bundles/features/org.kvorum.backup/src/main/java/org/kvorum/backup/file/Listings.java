@@ -42,8 +42,8 @@ final class Listings {
                 return page;
             }
         }
-        var names = environment.disk().list(directory).stream()
-                .filter(name -> name.compareTo(after) > 0 && !name.startsWith("."))
+        var names = environment.disk().list(directory, after).stream()
+                .filter(name -> !name.startsWith("."))
                 .toList();
         return page(new Rest(directory, after, names, now), countMax);
     }

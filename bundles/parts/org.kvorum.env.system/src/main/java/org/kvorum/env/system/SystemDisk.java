@@ -82,13 +82,23 @@ final class SystemDisk implements Disk {
 
     @Override
     public List<String> list(Path directory) throws IOException {
+        return list(directory, "");
+    }
+
+    @Override
+    public List<String> list(Path directory, String after) throws IOException {
         if (find(directory).filter(found -> !found.isDirectory()).isPresent()) {
             // The JDK would open the file first. That fails differently for a socket, and blocks for a named pipe.
             throw new NotDirectoryException(directory.toString());
         }
         try (var children = Files.newDirectoryStream(directory)) {
             List<String> names = new ArrayList<>();
-            children.forEach(child -> names.add(String.valueOf(child.getFileName())));
+            for (var child : children) {
+                var name = String.valueOf(child.getFileName());
+                if (name.compareTo(after) > 0) {
+                    names.add(name);
+                }
+            }
             names.sort(null);
             return names;
         } catch (NoSuchFileException e) {

@@ -175,6 +175,11 @@ public final class TrackingEnvironment implements Environment {
         }
 
         @Override
+        public List<String> list(Path directory, String after) throws IOException {
+            return disk.list(directory, after);
+        }
+
+        @Override
         public void createDirectories(Path directory) throws IOException {
             disk.createDirectories(directory);
         }
