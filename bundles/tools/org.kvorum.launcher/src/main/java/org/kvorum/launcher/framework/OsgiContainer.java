@@ -208,6 +208,7 @@ public final class OsgiContainer {
         }
         plugins.watch(context, stopping::get);
         collectStartupGarbage();
+        IdleCollections.start();
         return framework;
     }
 
