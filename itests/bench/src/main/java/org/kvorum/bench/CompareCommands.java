@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.bench;
 
+import org.kvorum.bench.compare.PeerDelay;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -243,9 +244,11 @@ final class CompareCommands {
                 paramLabel = "NAME",
                 description =
                         "The loads, in this order: put-1, put-1000, put-half, range-1, range-1000, range-serializable-1000,"
-                                + " mixed-1000, txn-1000, pages-10, watch-fanout, lease-grant-1000, lease-keepalive-1000, put-100, and with --tls"
-                                + " handshake-10; any of them with -leader, and with --users also with -logins, while 100 other clients log"
-                                + " in. Default: all of these, and with several members those that are useful for a cluster")
+                                + " mixed-1000, txn-1000, pages-10, watch-fanout, lease-grant-1000, lease-keepalive-1000, put-100, lock-100, and with --tls"
+                                + " handshake-10; any of them with -leader or -follower, and with --users also with -logins, while 100 other clients log"
+                                + " in. Default: all of these, and with several members those that are useful for a cluster."
+ + " Only on request: member-add, until a learner has caught up; and, as the last load,"
+ + " lease-stream, which keeps 50,000 leases of 10 s alive on one stream for 30 s")
         private List<String> names = List.of();
 
         @Option(
@@ -269,6 +272,9 @@ final class CompareCommands {
                 description = "How long each load runs before that; the server is a new process in each round."
                         + " Default: ${DEFAULT-VALUE}")
         private Duration warmup = Duration.ZERO;
+
+        @Option(names = "--round-trip", paramLabel = "TIME", defaultValue = "0s", description = "The round-trip time between members, which a relay adds. Default: no relay")
+        private Duration roundTrip = Duration.ZERO;
 
         @Option(names = "--users", description = "Enable authentication; requests come from a user with a role")
         private boolean users;
@@ -304,6 +310,7 @@ final class CompareCommands {
                     throw new IOException("no load '" + name + "'; there are " + String.join(", ", loads().names(1)));
                 }
             }
+            PeerDelay.use(roundTrip);
             return comparison.loads(names.isEmpty() ? loads().names(members()) : names, users);
         }
     }

@@ -19,7 +19,7 @@ import org.kvorum.bench.load.Ticks;
 import org.kvorum.bench.load.Wire;
 import org.kvorum.bench.load.WireReader;
 
-/** A learner that joins a cluster of one member for a measurement. */
+/** A learner that joins a cluster for a measurement. */
 final class Learner implements AutoCloseable {
 
     private static final Duration ANSWER_LIMIT = Duration.ofMinutes(1);

@@ -1,6 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.bench.compare;
 
+import org.kvorum.bench.load.LeaseStream;
+import org.kvorum.bench.load.LockLoad;
+import java.nio.file.Path;
+import org.kvorum.bench.load.Meter;
+import org.HdrHistogram.Histogram;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
@@ -57,6 +62,11 @@ public record Loads(long keySpace, int valueBytes, int fillBatch, Duration warmu
     /** The suffix of loads whose requests go to the leader only. */
     private static final String LEADER_ONLY = "-leader";
 
+    private static final String FOLLOWER_ONLY = "-follower";
+
+    private static final String MEMBER_ADD = "member-add";
+    private static final String LEASE_STREAM = "lease-stream";
+
     /** The suffix of loads that run while other clients log in. */
     private static final String LOGINS = "-logins";
 
@@ -78,20 +88,27 @@ public record Loads(long keySpace, int valueBytes, int fillBatch, Duration warmu
 
     /** Returns whether there is a load of this name. */
     public boolean has(String name) {
-        return trials().containsKey(base(name));
+        return trials().containsKey(base(name)) || name.equals(MEMBER_ADD) || base(name).equals(LEASE_STREAM);
     }
 
     private static String base(String name) {
-        return name.replace(LEADER_ONLY, "").replace(LOGINS, "");
+        return name.replace(LEADER_ONLY, "").replace(FOLLOWER_ONLY, "").replace(LOGINS, "");
     }
 
     Result run(String name, Cluster cluster, Progress progress) throws IOException, InterruptedException {
-        Trial trial = trials().get(base(name));
+        if (name.equals(MEMBER_ADD)) {
+            return addMember(cluster, progress);
+        }
+        Trial trial = base(name).equals(LEASE_STREAM) ? Loads::leaseStream : trials().get(base(name));
         if (trial == null) {
             throw new IllegalArgumentException("no load '" + name + "'");
         }
-        List<InetSocketAddress> servers =
-                name.endsWith(LEADER_ONLY) ? List.of(cluster.addresses().get(cluster.leader())) : cluster.addresses();
+        List<InetSocketAddress> servers = cluster.addresses();
+        if (name.endsWith(LEADER_ONLY)) {
+            servers = List.of(servers.get(cluster.leader()));
+        } else if (name.endsWith(FOLLOWER_ONLY)) {
+            servers = List.of(servers.get((cluster.leader() + 1) % servers.size()));
+        }
         return (name.contains(LOGINS) ? duringLogins(trial) : trial).run(servers, cluster::usage, progress);
     }
 
@@ -115,6 +132,7 @@ public record Loads(long keySpace, int valueBytes, int fillBatch, Duration warmu
         trials.put("lease-grant-1000", many(new LeaseGrantLoad(TTL_SECONDS, false)));
         trials.put("lease-keepalive-1000", many(new KeepAliveLoad(TTL_SECONDS)));
         trials.put("put-100", some(new PutLoad(keys, values, false)));
+        trials.put("lock-100", some(new LockLoad()));
         if (Security.tls() != null) {
             trials.put(
                     "handshake-10",
@@ -122,6 +140,32 @@ public record Loads(long keySpace, int valueBytes, int fillBatch, Duration warmu
                             Handshakes.run(servers, usage, new Plan(FEW_CLIENTS, warmup, duration, 0, 0, 1)));
         }
         return trials;
+    }
+
+    private static Result leaseStream(List<InetSocketAddress> servers, Supplier<Optional<ProcessUsage>> usage, Progress progress) throws IOException, InterruptedException {
+        try (Engine engine = Engine.open(servers, 1, 1, usage, progress)) {
+            return LeaseStream.run(engine);
+        }
+    }
+
+    /** Fills the key space, and measures the time until a new learner has it. */
+    private Result addMember(Cluster cluster, Progress progress) throws IOException, InterruptedException {
+        fill(cluster, progress);
+        // A cluster accepts a member only when all others have been connected for so long.
+        Comparison.pause(Duration.ofSeconds(5));
+        Path home = cluster.directory().resolve("learner");
+        try (Engine engine = Engine.open(List.of(cluster.addresses().get(cluster.leader())), 1, 1, cluster::usage, progress)) {
+            Meter.Reading before = engine.meter(() -> 0).read();
+            try (Learner learner = new Learner(cluster, engine.links().all().get(0), home, Duration.ofMinutes(10))) {
+                Map<String, Long> errors = learner.caughtUp().join() ? Map.of() : Map.of("not caught up", 1L);
+                Meter.Reading after = engine.meter(() -> 1).read();
+                learner.leave();
+                Comparison.delete(home);
+                Histogram time = new Histogram(3);
+                time.recordValue(after.nanos() - before.nanos());
+                return Result.between(MEMBER_ADD, 1, before, after, errors, time);
+            }
+        }
     }
 
     private Trial some(Load load) {

@@ -58,7 +58,7 @@ public record ServerKind(String name, Path program, List<String> extraArguments,
         List<String> command = new ArrayList<>(List.of(program.toString()));
         command.addAll(identity(dataDirectory, seat, seats));
         command.addAll(List.of("--listen-client-urls", seat.clientUrl(), "--advertise-client-urls", seat.clientUrl()));
-        command.addAll(List.of("--listen-peer-urls", seat.peerUrl()));
+        command.addAll(List.of("--listen-peer-urls", PeerDelay.behindRelay(seat)));
         if (!extraArguments.contains(QUOTA)) {
             command.addAll(List.of(QUOTA, QUOTA_BYTES));
         }

@@ -61,19 +61,7 @@ public final class Handshakes {
         recording = false;
         Meter.Reading after = meter.read();
         stopping = true;
-        return new Result(
-                "handshake",
-                plan.clients(),
-                plan.clients(),
-                after.secondsSince(before),
-                after.operations() - before.operations(),
-                errors,
-                latencies,
-                List.of(),
-                after.serverCpuMicrosSince(before),
-                after.server(),
-                after.ownCpuMicros() - before.ownCpuMicros(),
-                Map.of());
+        return Result.between("handshake", plan.clients(), before, after, errors, latencies);
     }
 
     private void next(int client) {
