@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.bench;
 
-import org.kvorum.bench.compare.PeerDelay;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.nio.file.Files;
@@ -18,6 +17,7 @@ import org.kvorum.bench.compare.Failover;
 import org.kvorum.bench.compare.Loads;
 import org.kvorum.bench.compare.Measurements;
 import org.kvorum.bench.compare.Overview;
+import org.kvorum.bench.compare.PeerDelay;
 import org.kvorum.bench.compare.Rounds;
 import org.kvorum.bench.compare.ServerKind;
 import org.kvorum.bench.h2.Security;
@@ -247,8 +247,8 @@ final class CompareCommands {
                                 + " mixed-1000, txn-1000, pages-10, watch-fanout, lease-grant-1000, lease-keepalive-1000, put-100, lock-100, and with --tls"
                                 + " handshake-10; any of them with -leader or -follower, and with --users also with -logins, while 100 other clients log"
                                 + " in. Default: all of these, and with several members those that are useful for a cluster."
- + " Only on request: member-add, until a learner has caught up; and, as the last load,"
- + " lease-stream, which keeps 50,000 leases of 10 s alive on one stream for 30 s")
+                                + " Only on request: member-add, until a learner has caught up; and, as the last load,"
+                                + " lease-stream, which keeps 50,000 leases of 10 s alive on one stream for 30 s")
         private List<String> names = List.of();
 
         @Option(
@@ -273,7 +273,11 @@ final class CompareCommands {
                         + " Default: ${DEFAULT-VALUE}")
         private Duration warmup = Duration.ZERO;
 
-        @Option(names = "--round-trip", paramLabel = "TIME", defaultValue = "0s", description = "The round-trip time between members, which a relay adds. Default: no relay")
+        @Option(
+                names = "--round-trip",
+                paramLabel = "TIME",
+                defaultValue = "0s",
+                description = "The round-trip time between members, which a relay adds. Default: no relay")
         private Duration roundTrip = Duration.ZERO;
 
         @Option(names = "--users", description = "Enable authentication; requests come from a user with a role")

@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.simulator;
 
-import java.util.Set;
-import org.kvorum.api.kv.KvStoreFactory;
 import static org.kvorum.simulator.Interception.wrap;
 
 import java.io.IOException;
@@ -13,6 +11,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
@@ -24,6 +23,7 @@ import org.kvorum.api.backup.store.BackupTarget;
 import org.kvorum.api.discovery.DiscoveredCluster;
 import org.kvorum.api.env.UnsupportedFormatException;
 import org.kvorum.api.kv.KvStore;
+import org.kvorum.api.kv.KvStoreFactory;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MemberFault;
 import org.kvorum.api.member.MemberInfo;
@@ -73,7 +73,8 @@ final class Machine {
     static final String RAFT_LOOP = "kvorum-raft";
 
     /** The methods of the store that never read the disk. */
-    private static final Set<String> IN_MEMORY = Set.of("revision", "compactRevision", "estimateKeys", "keys", "indexBytes", "usage");
+    private static final Set<String> IN_MEMORY =
+            Set.of("revision", "compactRevision", "estimateKeys", "keys", "indexBytes", "usage");
 
     private static final int SPARE = 250;
     private static final long SMALL_CACHE_BYTES = 64 << 10;

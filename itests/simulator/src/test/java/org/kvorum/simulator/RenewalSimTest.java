@@ -1,22 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.simulator;
 
-import java.util.Map;
-import java.util.List;
-import org.kvorum.bytes.WireWriter;
-import java.util.ArrayList;
-import org.kvorum.api.client.rpc.ResponseStream;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import java.time.Duration;
-import org.kvorum.api.client.rpc.ApiMethod;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.SplittableRandom;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.kvorum.api.auth.Caller;
+import org.kvorum.api.client.rpc.ApiMethod;
+import org.kvorum.api.client.rpc.ResponseStream;
+import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
-import java.util.SplittableRandom;
-import org.kvorum.api.client.rpc.RpcException;
-import org.kvorum.api.auth.Caller;
+import org.kvorum.bytes.WireWriter;
 import org.kvorum.command.LeaseGrantRequest;
-import static org.assertj.core.api.Assertions.assertThat;
 
 /** Many renewals on one stream, with round trips of up to 40 ms between the members. */
 class RenewalSimTest {
@@ -27,13 +28,17 @@ class RenewalSimTest {
     @ParameterizedTest
     @ValueSource(longs = {1, 2})
     void renewalsShareRoundTripsAtEveryMemberAndKeepTheirOrder(long seed) {
-        var cluster = new ScriptedCluster(Mixture.faults().and(Scenario.LATENCY, Duration.ofMillis(20)).of(seed), Sabotage.NONE);
+        var cluster = new ScriptedCluster(
+                Mixture.faults().and(Scenario.LATENCY, Duration.ofMillis(20)).of(seed), Sabotage.NONE);
         for (long id = 1; id < LEASES; id++) {
-            assertThat(cluster.succeeds(cluster.leader().propose(new LeaseGrantRequest(ttl(id), id), Caller.process()))).isTrue();
+            assertThat(cluster.succeeds(cluster.leader().propose(new LeaseGrantRequest(ttl(id), id), Caller.process())))
+                    .isTrue();
         }
         var random = new SplittableRandom(seed);
         for (var member : cluster.members()) {
-            var edge = new SimEdge(cluster.machineOf(member), member, failure -> { throw new AssertionError(failure); });
+            var edge = new SimEdge(cluster.machineOf(member), member, failure -> {
+                throw new AssertionError(failure);
+            });
             var expected = new ArrayList<String>();
             var responses = new Responses(new ArrayList<>());
             var requests = edge.channel.open(ApiMethod.LEASE_KEEP_ALIVE.path(), Map.of(), responses);

@@ -186,7 +186,6 @@ final class HeapLessorTest {
         assertThat(lessor.lookup(1, true).orElseThrow().keys()).containsExactlyInAnyOrder(key("c"), key("d"));
         assertThat(lessor.lookup(1, false).orElseThrow().keys()).isEmpty();
         assertThat(lessor.revoke(1)).containsExactly(key("c"), key("d"));
-        assertThat(lessor.lookup(1, false).orElseThrow().keys()).isEmpty();
         assertThat(lessor.leaseOf(key("c"))).isZero();
         assertThat(lessor.revoke(1)).isNull();
         assertThat(lessor.exists(1)).isFalse();

@@ -74,7 +74,8 @@ final class HttpPeerClientTest {
     @Test
     void leasesAreRenewedAndLookedUp() {
         assertThat(get(client.renewLease(urls, 7, TIMEOUT))).isEqualTo(new PeerLeaseResponse.Renewed(7, 60));
-        assertThat(get(client.renewLeases(urls, List.of(-1L, 404L, 7L), TIMEOUT))).containsExactly(60L, 0L, 60L);
+        assertThat(get(client.renewLeases(urls, List.of(-1L, 404L, 7L), TIMEOUT)))
+                .containsExactly(60L, 0L, 60L);
         assertThat(get(client.renewLease(urls, 404, TIMEOUT))).isEqualTo(new PeerLeaseResponse.NotFound());
         assertThat(get(client.renewLease(urls, 408, TIMEOUT))).isEqualTo(new PeerLeaseResponse.Behind());
         assertThat(get(client.renewLease(urls, 400, TIMEOUT)))

@@ -234,7 +234,8 @@ final class Node implements PeerHandler, PeerService, AutoCloseable {
 
     @Override
     public CompletionStage<List<Long>> renewLeases(List<Long> leaseIds) {
-        return CompletableFuture.completedFuture(leaseIds.stream().map(id -> id == 404 ? 0L : 60L).toList());
+        return CompletableFuture.completedFuture(
+                leaseIds.stream().map(id -> id == 404 ? 0L : 60L).toList());
     }
 
     @Override

@@ -479,7 +479,7 @@ final class MemberAssembly {
                         storage.persistence.installer()::close,
                         state.hub,
                         loops.watch(),
-                        loops.smallReads()::close,
+                        loops.smallReads(),
                         () -> loops.reads().forEach(EventLoop::close),
                         state.machine.store(),
                         loops.background(),

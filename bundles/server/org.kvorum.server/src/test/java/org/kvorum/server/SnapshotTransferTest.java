@@ -49,7 +49,8 @@ class SnapshotTransferTest {
             awaitSame(cluster);
             awaitDatabase("c");
             assertThat(keys(late)).isEqualTo(keys);
-            assertThat(late.leases().lessor().lookup(7, true).orElseThrow().keys()).hasSize((int) keys - 1);
+            assertThat(late.leases().lessor().lookup(7, true).orElseThrow().keys())
+                    .hasSize((int) keys - 1);
 
             putMany(leader, "after", 50, 0);
             propose(leader, new LeaseRevokeRequest(7));

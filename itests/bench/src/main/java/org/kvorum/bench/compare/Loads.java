@@ -1,19 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.bench.compare;
 
-import org.kvorum.bench.load.LeaseStream;
-import org.kvorum.bench.load.LockLoad;
-import java.nio.file.Path;
-import org.kvorum.bench.load.Meter;
-import org.HdrHistogram.Histogram;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import org.HdrHistogram.Histogram;
 import org.kvorum.bench.h2.Security;
 import org.kvorum.bench.load.Engine;
 import org.kvorum.bench.load.FillLoad;
@@ -21,7 +18,10 @@ import org.kvorum.bench.load.Handshakes;
 import org.kvorum.bench.load.KeepAliveLoad;
 import org.kvorum.bench.load.Keys;
 import org.kvorum.bench.load.LeaseGrantLoad;
+import org.kvorum.bench.load.LeaseStream;
 import org.kvorum.bench.load.Load;
+import org.kvorum.bench.load.LockLoad;
+import org.kvorum.bench.load.Meter;
 import org.kvorum.bench.load.MixedLoad;
 import org.kvorum.bench.load.Plan;
 import org.kvorum.bench.load.ProcessUsage;
@@ -88,7 +88,9 @@ public record Loads(long keySpace, int valueBytes, int fillBatch, Duration warmu
 
     /** Returns whether there is a load of this name. */
     public boolean has(String name) {
-        return trials().containsKey(base(name)) || name.equals(MEMBER_ADD) || base(name).equals(LEASE_STREAM);
+        return trials().containsKey(base(name))
+                || name.equals(MEMBER_ADD)
+                || base(name).equals(LEASE_STREAM);
     }
 
     private static String base(String name) {
@@ -142,7 +144,9 @@ public record Loads(long keySpace, int valueBytes, int fillBatch, Duration warmu
         return trials;
     }
 
-    private static Result leaseStream(List<InetSocketAddress> servers, Supplier<Optional<ProcessUsage>> usage, Progress progress) throws IOException, InterruptedException {
+    private static Result leaseStream(
+            List<InetSocketAddress> servers, Supplier<Optional<ProcessUsage>> usage, Progress progress)
+            throws IOException, InterruptedException {
         try (Engine engine = Engine.open(servers, 1, 1, usage, progress)) {
             return LeaseStream.run(engine);
         }
@@ -154,7 +158,8 @@ public record Loads(long keySpace, int valueBytes, int fillBatch, Duration warmu
         // A cluster accepts a member only when all others have been connected for so long.
         Comparison.pause(Duration.ofSeconds(5));
         Path home = cluster.directory().resolve("learner");
-        try (Engine engine = Engine.open(List.of(cluster.addresses().get(cluster.leader())), 1, 1, cluster::usage, progress)) {
+        try (Engine engine =
+                Engine.open(List.of(cluster.addresses().get(cluster.leader())), 1, 1, cluster::usage, progress)) {
             Meter.Reading before = engine.meter(() -> 0).read();
             try (Learner learner = new Learner(cluster, engine.links().all().get(0), home, Duration.ofMinutes(10))) {
                 Map<String, Long> errors = learner.caughtUp().join() ? Map.of() : Map.of("not caught up", 1L);

@@ -1,26 +1,26 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.bench.compare;
 
-import io.netty.buffer.Unpooled;
-import java.util.concurrent.TimeUnit;
-import java.time.Duration;
-import io.netty.channel.ChannelHandlerContext;
-import io.netty.util.concurrent.DefaultThreadFactory;
-import io.netty.buffer.ByteBuf;
-import java.util.Set;
-import org.jspecify.annotations.Nullable;
-import io.netty.channel.ChannelInboundHandlerAdapter;
-import java.util.concurrent.ConcurrentHashMap;
-import io.netty.channel.ChannelOption;
-import io.netty.channel.ChannelInitializer;
-import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.bootstrap.Bootstrap;
 import io.netty.bootstrap.ServerBootstrap;
+import io.netty.buffer.ByteBuf;
+import io.netty.buffer.Unpooled;
+import io.netty.channel.Channel;
+import io.netty.channel.ChannelHandlerContext;
+import io.netty.channel.ChannelInboundHandlerAdapter;
+import io.netty.channel.ChannelInitializer;
+import io.netty.channel.ChannelOption;
+import io.netty.channel.EventLoopGroup;
+import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.epoll.EpollIoHandler;
 import io.netty.channel.epoll.EpollServerSocketChannel;
 import io.netty.channel.epoll.EpollSocketChannel;
-import io.netty.channel.Channel;
+import io.netty.util.concurrent.DefaultThreadFactory;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Delays the traffic between the members that this process starts. A member listens on another loopback address, and a
@@ -39,7 +39,8 @@ public final class PeerDelay {
 
     private final long oneWayNanos;
     private final Set<Integer> ports = ConcurrentHashMap.newKeySet();
-    private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("peer-delay", true), EpollIoHandler.newFactory());
+    private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(
+            1, new DefaultThreadFactory("peer-delay", true), EpollIoHandler.newFactory());
 
     private PeerDelay(Duration roundTrip) {
         oneWayNanos = roundTrip.toNanos() / 2;
@@ -63,7 +64,9 @@ public final class PeerDelay {
     }
 
     private void listen(int port) {
-        new ServerBootstrap().group(loop).channel(EpollServerSocketChannel.class)
+        new ServerBootstrap()
+                .group(loop)
+                .channel(EpollServerSocketChannel.class)
                 .childOption(ChannelOption.AUTO_READ, false)
                 .childHandler(new ChannelInitializer<Channel>() {
                     @Override
@@ -71,11 +74,16 @@ public final class PeerDelay {
                         connect(accepted, port);
                     }
                 })
-                .bind(ADVERTISED, port).syncUninterruptibly();
+                .bind(ADVERTISED, port)
+                .syncUninterruptibly();
     }
 
     private void connect(Channel accepted, int port) {
-        var dialed = new Bootstrap().group(loop).channel(EpollSocketChannel.class).handler(new Direction(accepted)).connect(ACTUAL, port);
+        var dialed = new Bootstrap()
+                .group(loop)
+                .channel(EpollSocketChannel.class)
+                .handler(new Direction(accepted))
+                .connect(ACTUAL, port);
         accepted.pipeline().addLast(new Direction(dialed.channel()));
         dialed.addListener(done -> {
             if (done.isSuccess()) {

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.bench.load;
 
-import java.util.concurrent.TimeUnit;
-import java.time.Duration;
-import java.util.TreeMap;
 import io.netty.buffer.ByteBuf;
+import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.Map;
 import java.util.Queue;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.HdrHistogram.Histogram;
 import org.kvorum.bench.h2.Call;
 import org.kvorum.bench.h2.Http2Connection;
@@ -17,8 +17,8 @@ import org.kvorum.bench.h2.Link;
 import org.kvorum.bench.h2.Method;
 
 /**
- * Keeps many leases alive as Go's client does: twice a second, it sends all renewals that are due on one stream. A lease
- * without a response for a whole TTL is an error. The state belongs to the loop of the link.
+ * Keeps many leases alive as Go's client does: twice a second, it sends all renewals that are due on one stream. A
+ * lease without a response for a whole TTL is an error. The state belongs to the loop of the link.
  */
 public final class LeaseStream extends Call {
 
@@ -50,8 +50,9 @@ public final class LeaseStream extends Call {
         engine.await(new CompletableFuture<>(), TTL, "lease-stream (granting)", meter);
         loop.execute(stream.latencies::reset);
         Meter.Reading before = meter.read();
-        engine.await(new CompletableFuture<>(), TTL.multipliedBy(2), "lease-stream", meter);
-        return CompletableFuture.supplyAsync(() -> stream.result(before, meter.read()), loop).join();
+        engine.await(new CompletableFuture<>(), TTL.plus(TTL), "lease-stream", meter);
+        return CompletableFuture.supplyAsync(() -> stream.result(before, meter.read()), loop)
+                .join();
     }
 
     private void start(Http2Connection connection) {
@@ -65,8 +66,12 @@ public final class LeaseStream extends Call {
     private void grant() {
         if (grants++ < LEASES) {
             // A failed grant shows as a lost lease.
-            var unused = Exchange.start(link, Method.LEASE_GRANT, out -> Wire.number(out, 1, TTL.toSeconds()),
-                    granted -> resting.add(new Lease(granted.findNumber(2), Ticks.nanos(), 0))).whenComplete((done, failure) -> grant());
+            var unused = Exchange.start(
+                            link,
+                            Method.LEASE_GRANT,
+                            out -> Wire.number(out, 1, TTL.toSeconds()),
+                            granted -> resting.add(new Lease(granted.findNumber(2), Ticks.nanos(), 0)))
+                    .whenComplete((done, failure) -> grant());
         }
     }
 

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.bench.load;
 
+import io.netty.buffer.ByteBuf;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
-import io.netty.buffer.ByteBuf;
 import org.kvorum.bench.h2.Method;
 
 /** Each client takes and releases its own lock. Both requests count as operations. */

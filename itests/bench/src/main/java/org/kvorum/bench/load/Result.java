@@ -40,9 +40,26 @@ public record Result(
         Map<String, Long> notes) {
 
     /** Returns the result between two readings, for clients that each have one connection. */
-    public static Result between(String load, int clients, Meter.Reading before, Meter.Reading after, Map<String, Long> errors, Histogram latencies) {
-        return new Result(load, clients, clients, after.secondsSince(before), after.operations() - before.operations(), errors, latencies, List.of(),
-                after.serverCpuMicrosSince(before), after.server(), after.ownCpuMicros() - before.ownCpuMicros(), Map.of());
+    public static Result between(
+            String load,
+            int clients,
+            Meter.Reading before,
+            Meter.Reading after,
+            Map<String, Long> errors,
+            Histogram latencies) {
+        return new Result(
+                load,
+                clients,
+                clients,
+                after.secondsSince(before),
+                after.operations() - before.operations(),
+                errors,
+                latencies,
+                List.of(),
+                after.serverCpuMicrosSince(before),
+                after.server(),
+                after.ownCpuMicros() - before.ownCpuMicros(),
+                Map.of());
     }
 
     /** Returns the same result with more counters. */

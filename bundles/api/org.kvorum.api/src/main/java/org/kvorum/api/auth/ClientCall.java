@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.api.auth;
 
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.RejectedExecutionException;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;

@@ -28,7 +28,9 @@ public interface Disk {
 
     /** Like {@link #list(Path)}, but only the names that are greater than a string. The others take no memory. */
     default List<String> list(Path directory, String after) throws IOException {
-        return list(directory).stream().filter(name -> name.compareTo(after) > 0).toList();
+        return list(directory).stream()
+                .filter(name -> name.compareTo(after) > 0)
+                .toList();
     }
 
     /** Creates the directory and its parents with mode 0700 where they are missing. */

@@ -49,7 +49,8 @@ public record LockList(KvorumMember member) {
         var locks = new TreeMap<Bytes, List<Bytes>>();
         for (long lease : lessor.leases()) {
             var end = Bytes.utf8("/" + Long.toHexString(lease));
-            for (var key : lessor.lookup(lease, true).map(Lessor.LeaseInfo::keys).orElse(List.of())) {
+            for (var key :
+                    lessor.lookup(lease, true).map(Lessor.LeaseInfo::keys).orElse(List.of())) {
                 int length = key.length() - end.length();
                 if (0 <= length
                         && key.slice(length, key.length()).equals(end)
@@ -81,7 +82,10 @@ public record LockList(KvorumMember member) {
             if (!queue.isEmpty()) {
                 var shown = lock(lock.getKey(), queue);
                 list.add(shown);
-                member.leases().lessor().lookup(queue.get(0).lease(), false).ifPresent(lease -> times.addTo(shown, lease));
+                member.leases()
+                        .lessor()
+                        .lookup(queue.get(0).lease(), false)
+                        .ifPresent(lease -> times.addTo(shown, lease));
             }
         }
         response.put("locks", list);

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc.service;
 
-import java.util.concurrent.Semaphore;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.ErrorCode;
@@ -117,8 +117,8 @@ public final class LeaseService extends MemberRpcService {
     private record Renewal(long id, long revision, CompletableFuture<Long> ttl, int bytes) {}
 
     /**
-     * A stream of renewals. They run concurrently, so that they share round trips. The responses are in the order of the
-     * requests.
+     * A stream of renewals. They run concurrently, so that they share round trips. The responses are in the order of
+     * the requests.
      */
     private final class KeepAlive implements RequestStream {
         /** More requests than any client has leases. etcd would stop reading; here, the stream ends. */
@@ -213,7 +213,9 @@ public final class LeaseService extends MemberRpcService {
         private void handleSignals() {
             for (int seen = 1; seen != 0; seen = signals.addAndGet(-seen)) {
                 do {
-                    while (!over && !running.isEmpty() && running.element().ttl().isDone()) {
+                    while (!over
+                            && !running.isEmpty()
+                            && running.element().ttl().isDone()) {
                         respond(running.remove());
                     }
                 } while (renewNext());

@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.transport.net;
 
-import org.kvorum.bytes.WireFormatException;
-import java.nio.ByteBuffer;
-import java.util.stream.IntStream;
 import static org.kvorum.bytes.WireReader.BYTES;
 import static org.kvorum.bytes.WireReader.VARINT;
 
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.IntStream;
 import org.kvorum.api.transport.PeerLeaseResponse;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.WireFormatException;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
 
@@ -70,7 +70,9 @@ public final class LeaseMessages {
         if (bytes.length() % Long.BYTES != 0) {
             throw new WireFormatException("a list of 64-bit numbers has " + bytes.length() + " bytes");
         }
-        return IntStream.range(0, bytes.length() / Long.BYTES).mapToObj(i -> bytes.longAt(i * Long.BYTES)).toList();
+        return IntStream.range(0, bytes.length() / Long.BYTES)
+                .mapToObj(i -> bytes.longAt(i * Long.BYTES))
+                .toList();
     }
 
     /** Returns a {@code LeaseInternalRequest}. */

@@ -190,7 +190,10 @@ final class PeerRequestEndpoints {
     }
 
     private void renewAll(HttpExchange exchange, Bytes body) {
-        later(exchange, service.renewLeases(LeaseMessages.readNumbers(body)), ttls -> binary(exchange, Optional.of(LeaseMessages.numbers(ttls))));
+        later(
+                exchange,
+                service.renewLeases(LeaseMessages.readNumbers(body)),
+                ttls -> binary(exchange, Optional.of(LeaseMessages.numbers(ttls))));
     }
 
     private void timeToLive(HttpExchange exchange, Bytes body) {

@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server.lease;
 
-import java.util.function.Function;
-import java.util.Collections;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -42,7 +41,15 @@ public final class LeaderLeases {
     private @Nullable LeaseForwarder forwarder;
 
     /** Creates the object; {@code loop} forwards and retries. */
-    public LeaderLeases(Cluster cluster, EventLoop loop, Ticker ticker, Lessor lessor, LeaseExpiry expiry, Barriers barriers, Duration requestTimeout, FailPoints failPoints) {
+    public LeaderLeases(
+            Cluster cluster,
+            EventLoop loop,
+            Ticker ticker,
+            Lessor lessor,
+            LeaseExpiry expiry,
+            Barriers barriers,
+            Duration requestTimeout,
+            FailPoints failPoints) {
         this.cluster = cluster;
         this.loop = loop;
         this.ticker = ticker;
@@ -81,9 +88,7 @@ public final class LeaderLeases {
     /** Looks up a lease; completes with TTL -1 if there is no such lease. */
     public CompletableFuture<Lessor.LeaseInfo> timeToLive(long id, boolean withKeys) {
         failPoints.reach(FailPoint.BEFORE_LOOKUP_WHEN_LEASE_TIME_TO_LIVE);
-        return ask(
-                        () -> timeToLiveHere(id, withKeys),
-                        leader -> leader.timeToLive(id, withKeys))
+        return ask(() -> timeToLiveHere(id, withKeys), leader -> leader.timeToLive(id, withKeys))
                 .thenApply(reply -> reply instanceof PeerLeaseResponse.Alive alive
                         ? new Lessor.LeaseInfo(id, alive.grantedSeconds(), alive.remainingSeconds(), alive.keys())
                         : new Lessor.LeaseInfo(id, 0, -1, List.of()));
@@ -106,8 +111,14 @@ public final class LeaderLeases {
             return CompletableFuture.completedFuture(undecided);
         }
         // Whatever has failed here, the request for a single lease reports it.
-        return barriers.revokesApplied().get().handle((confirmed, failure) -> failure != null ? undecided
-                : ids.stream().map(lessor::renew).map(renewal -> renewal.hadCheckpoint() ? 0 : renewal.ttlSeconds()).toList());
+        return barriers.revokesApplied()
+                .get()
+                .handle((confirmed, failure) -> failure != null
+                        ? undecided
+                        : ids.stream()
+                                .map(lessor::renew)
+                                .map(renewal -> renewal.hadCheckpoint() ? 0 : renewal.ttlSeconds())
+                                .toList());
     }
 
     /** Looks up a lease if this member is the leader. */
@@ -118,10 +129,7 @@ public final class LeaderLeases {
             }
             PeerLeaseResponse reply = lessor.lookup(id, withKeys)
                     .<PeerLeaseResponse>map(lease -> new PeerLeaseResponse.Alive(
-                            id,
-                            lease.remainingSeconds(),
-                            lease.grantedTtlSeconds(),
-                            lease.keys()))
+                            id, lease.remainingSeconds(), lease.grantedTtlSeconds(), lease.keys()))
                     .orElseGet(PeerLeaseResponse.NotFound::new);
             return CompletableFuture.completedFuture(reply);
         });

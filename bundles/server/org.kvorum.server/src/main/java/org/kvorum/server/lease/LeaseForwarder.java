@@ -1,20 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server.lease;
 
-import java.util.function.Supplier;
+import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
-import java.util.concurrent.CompletionStage;
-import java.util.concurrent.CompletableFuture;
+import java.util.List;
 import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.api.transport.PeerClient;
 import org.kvorum.api.transport.PeerLeaseResponse;
-import java.util.ArrayDeque;
 import org.kvorum.concurrent.EventLoop;
-import java.time.Duration;
 import org.kvorum.concurrent.Ticker;
-import java.util.List;
-import org.kvorum.api.client.ErrorCode;
 
 /**
  * Sends lease requests to one leader, over a bounded number of connections. Renewals that wait share one request. The
@@ -45,7 +45,11 @@ final class LeaseForwarder {
     private boolean scheduled;
 
     /** A request that waits; {@code single} sends it on its own. */
-    private record Request(long id, Supplier<CompletionStage<PeerLeaseResponse>> single, long sinceNanos, CompletableFuture<PeerLeaseResponse> response) {}
+    private record Request(
+            long id,
+            Supplier<CompletionStage<PeerLeaseResponse>> single,
+            long sinceNanos,
+            CompletableFuture<PeerLeaseResponse> response) {}
 
     LeaseForwarder(List<String> urls, PeerClient client, EventLoop loop, Ticker ticker) {
         this.urls = urls;
@@ -67,7 +71,8 @@ final class LeaseForwarder {
         return add(singles, id, () -> client.leaseTimeToLive(urls, id, withKeys, TIMEOUT));
     }
 
-    private CompletionStage<PeerLeaseResponse> add(Queue<Request> queue, long id, Supplier<CompletionStage<PeerLeaseResponse>> single) {
+    private CompletionStage<PeerLeaseResponse> add(
+            Queue<Request> queue, long id, Supplier<CompletionStage<PeerLeaseResponse>> single) {
         var request = new Request(id, single, ticker.nanos(), new CompletableFuture<>());
         change(() -> queue.add(request));
         return request.response();
@@ -92,7 +97,8 @@ final class LeaseForwarder {
         var batch = take(renewals, batchesSent < BATCHES_MAX ? BATCH_LEASES_MAX : 0);
         if (!batch.isEmpty()) {
             batchesSent++;
-            var unused = client.renewLeases(urls, batch.stream().map(Request::id).toList(), TIMEOUT)
+            var unused = client.renewLeases(
+                            urls, batch.stream().map(Request::id).toList(), TIMEOUT)
                     .whenComplete((ttls, failure) -> change(() -> {
                         batchesSent--;
                         if (failure == null) {
@@ -104,14 +110,16 @@ final class LeaseForwarder {
         }
         for (var request : take(singles, SINGLES_MAX - singlesSent)) {
             singlesSent++;
-            var unused = request.single().get().whenComplete((reply, failure) -> change(() -> {
-                singlesSent--;
-                if (failure == null) {
-                    request.response().complete(reply);
-                } else {
-                    request.response().completeExceptionally(failure);
-                }
-            }));
+            var unused = request.single()
+                    .get()
+                    .whenComplete((reply, failure) -> change(() -> {
+                        singlesSent--;
+                        if (failure == null) {
+                            request.response().complete(reply);
+                        } else {
+                            request.response().completeExceptionally(failure);
+                        }
+                    }));
         }
     }
 

@@ -36,7 +36,10 @@ public record Reads(
         ReadBarrier barrier,
         RequestTimes times,
         FairExecutor largeReads) {
-    /** Reads of more keys run on the read loops, smaller ones on the thread of the caller. None runs on the Raft loop, where a slow disk would delay the heartbeats. */
+    /**
+     * Reads of more keys run on the read loops, smaller ones on the thread of the caller. None runs on the Raft loop,
+     * where a slow disk would delay the heartbeats.
+     */
     private static final int KEYS_AT_ONCE_MAX = 64;
 
     /**
@@ -107,7 +110,8 @@ public record Reads(
         }
     }
 
-    private <T> CompletableFuture<T> read(boolean serializable, long keys, Owner owner, Caller caller, Callable<T> job) {
+    private <T> CompletableFuture<T> read(
+            boolean serializable, long keys, Owner owner, Caller caller, Callable<T> job) {
         if (runtime.lifecycle().isStopped()) {
             return RequestException.failed(ErrorCode.STOPPED);
         }

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.launcher.framework;
 
-import java.lang.management.ManagementFactory;
 import com.sun.management.HotSpotDiagnosticMXBean;
 import java.lang.management.GarbageCollectorMXBean;
+import java.lang.management.ManagementFactory;
 
 /**
  * Suspends G1's periodic collections when they have returned the memory of the last load. Each of them marks the whole
@@ -47,7 +47,8 @@ final class IdleCollections {
             Thread.sleep(INTERVAL_MILLIS);
             var jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
             for (var young : ManagementFactory.getGarbageCollectorMXBeans()) {
-                if (young.getName().equals("G1 Young Generation") && jvm.getVMOption(OPTION).getValue().equals(Long.toString(INTERVAL_MILLIS))) {
+                if (young.getName().equals("G1 Young Generation")
+                        && jvm.getVMOption(OPTION).getValue().equals(Long.toString(INTERVAL_MILLIS))) {
                     follow(young, jvm);
                 }
             }

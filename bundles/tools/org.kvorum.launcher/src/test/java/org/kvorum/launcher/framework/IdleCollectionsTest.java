@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.launcher.framework;
 
-import org.junit.jupiter.api.Test;
-import java.util.ArrayList;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import org.junit.jupiter.api.Test;
 
 class IdleCollectionsTest {
 

@@ -43,7 +43,12 @@ public final class Messages {
     public static KvEntry entry(Bytes encoded) {
         var pair = org.kvorum.command.KeyValue.decode(encoded);
         return new KvEntry(
-                pair.key().compact(), pair.value().compact(), pair.createRevision(), pair.modRevision(), pair.version(), pair.lease());
+                pair.key().compact(),
+                pair.value().compact(),
+                pair.createRevision(),
+                pair.modRevision(),
+                pair.version(),
+                pair.lease());
     }
 
     /** Decodes a {@code mvccpb.KeyValue} that may be missing. */

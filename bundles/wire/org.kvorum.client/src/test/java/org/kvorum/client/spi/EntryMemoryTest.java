@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.client.spi;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.kvorum.client.rpc.Messages;
-import org.kvorum.api.client.KvEntry;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.kvorum.bytes.Bytes;
 import static org.assertj.core.api.Assertions.assertThat;
+
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.kvorum.api.client.KvEntry;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.client.rpc.Messages;
 
 class EntryMemoryTest {
 
