@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.simulator;
 
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.kvorum.api.member.KvorumMember;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -54,6 +57,24 @@ class RenewalSimTest {
             assertThat(responses.all().size()).isEqualTo(expected.size());
             assertThat(responses.all()).isEqualTo(expected);
         }
+    }
+
+    @Test
+    void renewalsGoToTheNextLeaderWithoutATimeout() {
+        var cluster = new ScriptedCluster(Mixture.faults().of(1), Sabotage.NONE);
+        var silent = cluster.leader();
+        assertThat(cluster.succeeds(silent.propose(new LeaseGrantRequest(60, 1), Caller.process()))).isTrue();
+        var others = cluster.members().stream().filter(member -> !member.isLeader()).toList();
+        cluster.machineOf(silent).pause(Duration.ofMinutes(1));
+        var renewals = new ArrayList<CompletableFuture<Long>>();
+        while (others.stream().noneMatch(KvorumMember::isLeader)) {
+            others.forEach(member -> renewals.add(member.leases().renewLease(1, Caller.process())));
+            cluster.runFor(Duration.ofMillis(50));
+        }
+
+        cluster.runFor(Duration.ofMillis(300));
+
+        assertThat(renewals).isNotEmpty().allMatch(renewal -> renewal.getNow(0L) == 60);
     }
 
     /** The last lease does not exist. */

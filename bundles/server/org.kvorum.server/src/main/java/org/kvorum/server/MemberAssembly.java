@@ -171,7 +171,7 @@ final class MemberAssembly {
                 raft.peers,
                 raft.barrier,
                 storage.snapshotSender);
-        raft.consensus.attach(newOutput(newApplier(writes)));
+        raft.consensus.attach(newOutput(newApplier(writes), leases));
         history = new HistoryGuard(
                 runtime, data.membership(), raft.peers, raft.consensus, data.clusterId(), data.memberId());
         raft.peers.attach(listener.open(
@@ -263,6 +263,7 @@ final class MemberAssembly {
                 new LeaderLeases.Cluster(
                         data.memberId(), raft.leadership::leader, data.membership(), raft.peers::client),
                 runtime.loops().raft(),
+                runtime.loops().smallReads(),
                 runtime.ticker(),
                 state.machine.lessor(),
                 leaseExpiry,
@@ -355,7 +356,7 @@ final class MemberAssembly {
         }
     }
 
-    private RaftOutput newOutput(Applier applier) {
+    private RaftOutput newOutput(Applier applier, LeaderLeases leases) {
         return new RaftOutput(
                 data.memberId(),
                 raft.logWriter,
@@ -366,6 +367,7 @@ final class MemberAssembly {
                 raft.leadership,
                 raft.slowDisk,
                 state.machine.lessor(),
+                leases,
                 runtime.metrics()
                         .counter("etcd_server_leader_changes_seen_total", "The number of leader changes seen."));
     }

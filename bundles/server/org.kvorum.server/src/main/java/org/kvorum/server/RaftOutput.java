@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server;
 
+import org.kvorum.server.lease.LeaderLeases;
 import java.util.List;
 import java.util.function.Consumer;
 import org.kvorum.api.lease.Lessor;
@@ -32,6 +33,7 @@ record RaftOutput(
         Leadership leadership,
         SlowDisk slowDisk,
         Lessor lessor,
+        LeaderLeases leases,
         Metrics.Counter leaderChanges)
         implements ConsensusOutput {
     private static final Logger LOG = LoggerFactory.getLogger(RaftOutput.class);
@@ -83,6 +85,7 @@ record RaftOutput(
         }
         if (before != 0) {
             readIndexes.leaderChanged();
+            leases.leaderChanged();
         }
         if (leader != memberId) {
             lessor.demote();

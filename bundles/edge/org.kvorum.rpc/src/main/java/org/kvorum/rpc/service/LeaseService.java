@@ -228,7 +228,9 @@ public final class LeaseService extends MemberRpcService {
         /** Begins a renewal, and returns whether it has. Without memory, they run one at a time. */
         private boolean renewNext() {
             int bytes = running.isEmpty() ? 0 : RUNNING_BYTES;
-            var id = running.size() == RUNNING_MAX ? null : takeNext(bytes);
+            // A stream leaves as many permits as it takes, so that busy streams share them.
+            boolean full = running.size() == RUNNING_MAX || running.size() > pipelined.availablePermits();
+            var id = full ? null : takeNext(bytes);
             if (id == null) {
                 return false;
             }

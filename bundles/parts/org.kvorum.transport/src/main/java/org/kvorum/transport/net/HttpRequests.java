@@ -35,7 +35,7 @@ import org.kvorum.text.MemberUrl;
 public final class HttpRequests {
     private static final int RESPONSE_BYTES_MAX = 64 << 20;
     private static final String FAILURES = "failures";
-    private static final int IDLE_MAX = 4;
+    private static final int IDLE_MAX = 64;
 
     private final PeerLoop loop;
     private final Duration dialTimeout;

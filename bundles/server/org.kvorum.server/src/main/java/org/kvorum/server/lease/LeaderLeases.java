@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server.lease;
 
+import java.util.concurrent.Executor;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -30,6 +31,7 @@ public final class LeaderLeases {
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(50);
     private final Cluster cluster;
     private final EventLoop loop;
+    private final Executor reads;
     private final Ticker ticker;
     private final Lessor lessor;
     private final LeaseExpiry expiry;
@@ -40,10 +42,11 @@ public final class LeaderLeases {
     /** For the last leader. Requests that hang at an earlier one do not delay those to the next. */
     private @Nullable LeaseForwarder forwarder;
 
-    /** Creates the object; {@code loop} forwards and retries. */
+    /** Creates the object; {@code loop} forwards and retries, and {@code reads} copies the keys of a lease. */
     public LeaderLeases(
             Cluster cluster,
             EventLoop loop,
+            Executor reads,
             Ticker ticker,
             Lessor lessor,
             LeaseExpiry expiry,
@@ -52,6 +55,7 @@ public final class LeaderLeases {
             FailPoints failPoints) {
         this.cluster = cluster;
         this.loop = loop;
+        this.reads = reads;
         this.ticker = ticker;
         this.lessor = lessor;
         this.expiry = expiry;
@@ -123,16 +127,18 @@ public final class LeaderLeases {
 
     /** Looks up a lease if this member is the leader. */
     public CompletionStage<PeerLeaseResponse> timeToLiveHere(long id, boolean withKeys) {
-        return here(barriers.allApplied(), () -> {
+        return here(barriers.allApplied(), () -> CompletableFuture.supplyAsync(() -> lookUp(id, withKeys), withKeys ? reads : Runnable::run));
+    }
+
+    private PeerLeaseResponse lookUp(long id, boolean withKeys) {
             if (!lessor.isPrimary()) {
                 throw new RequestException(ErrorCode.NOT_PRIMARY_LESSOR);
             }
-            PeerLeaseResponse reply = lessor.lookup(id, withKeys)
+            return lessor.lookup(id, withKeys)
                     .<PeerLeaseResponse>map(lease -> new PeerLeaseResponse.Alive(
                             id, lease.remainingSeconds(), lease.grantedTtlSeconds(), lease.keys()))
                     .orElseGet(PeerLeaseResponse.NotFound::new);
-            return CompletableFuture.completedFuture(reply);
-        });
+
     }
 
     private CompletableFuture<PeerLeaseResponse> here(
@@ -161,6 +167,14 @@ public final class LeaderLeases {
         var query = new Query(askHere, askLeader);
         query.ask();
         return query.response;
+    }
+
+    /** Retries the requests that were forwarded to the previous leader. */
+    public synchronized void leaderChanged() {
+        if (forwarder != null) {
+            forwarder.abandon();
+            forwarder = null;
+        }
     }
 
     private synchronized LeaseForwarder forwarderTo(List<String> urls) {

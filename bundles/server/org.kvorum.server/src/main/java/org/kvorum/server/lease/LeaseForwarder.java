@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server.lease;
 
+import java.util.LinkedHashSet;
+import java.util.Set;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -39,6 +41,7 @@ final class LeaseForwarder {
 
     private final Queue<Request> renewals = new ArrayDeque<>();
     private final Queue<Request> singles = new ArrayDeque<>();
+    private final Set<CompletableFuture<PeerLeaseResponse>> unanswered = new LinkedHashSet<>();
     private int batchesSent;
     private int singlesSent;
     private long batchFromNanos;
@@ -74,8 +77,23 @@ final class LeaseForwarder {
     private CompletionStage<PeerLeaseResponse> add(
             Queue<Request> queue, long id, Supplier<CompletionStage<PeerLeaseResponse>> single) {
         var request = new Request(id, single, ticker.nanos(), new CompletableFuture<>());
-        change(() -> queue.add(request));
-        return request.response();
+        var response = request.response();
+        change(() -> {
+            queue.add(request);
+            unanswered.add(response);
+            var unused = response.whenComplete((reply, failure) -> unanswered.remove(response));
+        });
+        return response;
+    }
+
+    /** Fails all requests so far, so that they go to the next leader without waiting for their timeout. */
+    void abandon() {
+        change(() -> {
+            renewals.clear();
+            singles.clear();
+            var reason = new RequestException(ErrorCode.LEADER_CHANGED);
+            List.copyOf(unanswered).forEach(response -> response.completeExceptionally(reason));
+        });
     }
 
     /** Changes the state. Sending follows after the other changes that wait for the loop. */

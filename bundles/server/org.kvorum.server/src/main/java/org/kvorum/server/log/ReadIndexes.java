@@ -243,12 +243,9 @@ public final class ReadIndexes {
     private void expire() {
         expiryScheduled = false;
         for (var waiter : List.copyOf(waiting)) {
-            for (var reader : waiter.readers()) {
-                if (reader instanceof LeaseReader
-                        && !reader.isDone()
-                        && waiter.index() <= revokesAppliedUpTo.getAsLong()) {
-                    reader.complete(null);
-                }
+            var leaseReaders = waiter.readers().stream().filter(reader -> reader instanceof LeaseReader && !reader.isDone()).toList();
+            if (!leaseReaders.isEmpty() && waiter.index() <= revokesAppliedUpTo.getAsLong()) {
+                leaseReaders.forEach(reader -> reader.complete(null));
             }
         }
         long now = ticker.nanos();
