@@ -160,6 +160,7 @@ final class HeapLessor implements Lessor {
                 var lease = leases.get(checkpoint.id());
                 if (lease != null) {
                     lease.checkpointSeconds = checkpoint.remainingTtlSeconds();
+                    lease.checkpointProposed = false;
                     changed.add(lease.toRecord());
                     queueCheckpoint(lease, now);
                 }
@@ -247,7 +248,7 @@ final class HeapLessor implements Lessor {
         lease.deadlineNanos = deadline;
         series.renewals().increment();
         return new Renewal(
-                Renewal.State.RENEWED, lease.ttlSeconds, options.checkpoints() && lease.checkpointSeconds > 0);
+                Renewal.State.RENEWED, lease.ttlSeconds, options.checkpoints() && (lease.checkpointSeconds > 0 || lease.checkpointProposed));
     }
 
     @Override
@@ -313,6 +314,7 @@ final class HeapLessor implements Lessor {
             }
             long leftSeconds = (left + SECOND_NANOS - 1) / SECOND_NANOS;
             if (leftSeconds < lease.ttlSeconds) {
+                lease.checkpointProposed = true;
                 due.add(new LeaseCheckpoint(lease.id, leftSeconds));
             }
             // Schedule the next checkpoint here: this one may get lost before it returns from the log.

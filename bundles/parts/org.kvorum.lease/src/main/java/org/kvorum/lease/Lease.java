@@ -26,6 +26,10 @@ final class Lease {
 
     int heapIndex = -1;
     boolean checkpointQueued;
+
+    /** Whether a checkpoint may be on its way through the log. */
+    boolean checkpointProposed;
+
     private int keyCount;
 
     @Nullable

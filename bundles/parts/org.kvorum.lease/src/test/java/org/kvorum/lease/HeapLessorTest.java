@@ -211,6 +211,7 @@ final class HeapLessorTest {
         assertThat(lessor.renew(2)).isEqualTo(new Renewal(Renewal.State.RENEWED, 1000, false));
         pass(Duration.ofMinutes(5));
         assertThat(lessor.takeDueCheckpoints(10)).containsExactly(new LeaseCheckpoint(2, 700));
+        assertThat(lessor.renew(2).hadCheckpoint()).as("before it is applied").isTrue();
     }
 
     @Test
