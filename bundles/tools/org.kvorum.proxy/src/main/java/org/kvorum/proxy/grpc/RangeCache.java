@@ -19,7 +19,7 @@ import org.kvorum.proto.etcdserverpb.RangeRequest;
 final class RangeCache {
     /** The same number as in etcd. */
     private static final int ENTRIES_MAX = 2048;
-    /** Larger responses are not kept, so that the cache needs at most 64 MiB. */
+    /** Larger responses, counted with their keys, are not kept, so that the cache needs at most 64 MiB. */
     private static final int RESPONSE_BYTES_MAX = 32 * 1024;
 
     /** Permissions can change without this proxy. */
@@ -83,7 +83,7 @@ final class RangeCache {
      * since, because it may be older than those.
      */
     synchronized void add(Key key, Bytes response, long writesBefore) {
-        if (writes == writesBefore && response.length() <= RESPONSE_BYTES_MAX) {
+        if (writes == writesBefore && response.length() + 2L * key.request().getSerializedSize() <= RESPONSE_BYTES_MAX) {
             responses.put(key, new Kept(response, ticker.nanos()));
         }
     }
