@@ -1,9 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.simulator;
 
-import java.util.concurrent.CompletableFuture;
-import org.junit.jupiter.api.Test;
-import org.kvorum.api.member.KvorumMember;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -11,12 +8,15 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.api.client.rpc.ResponseStream;
 import org.kvorum.api.client.rpc.RpcException;
+import org.kvorum.api.member.KvorumMember;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
@@ -63,8 +63,10 @@ class RenewalSimTest {
     void renewalsGoToTheNextLeaderWithoutATimeout() {
         var cluster = new ScriptedCluster(Mixture.faults().of(1), Sabotage.NONE);
         var silent = cluster.leader();
-        assertThat(cluster.succeeds(silent.propose(new LeaseGrantRequest(60, 1), Caller.process()))).isTrue();
-        var others = cluster.members().stream().filter(member -> !member.isLeader()).toList();
+        assertThat(cluster.succeeds(silent.propose(new LeaseGrantRequest(60, 1), Caller.process())))
+                .isTrue();
+        var others =
+                cluster.members().stream().filter(member -> !member.isLeader()).toList();
         cluster.machineOf(silent).pause(Duration.ofMinutes(1));
         var renewals = new ArrayList<CompletableFuture<Long>>();
         while (others.stream().noneMatch(KvorumMember::isLeader)) {

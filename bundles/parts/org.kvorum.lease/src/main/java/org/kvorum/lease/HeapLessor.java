@@ -248,7 +248,9 @@ final class HeapLessor implements Lessor {
         lease.deadlineNanos = deadline;
         series.renewals().increment();
         return new Renewal(
-                Renewal.State.RENEWED, lease.ttlSeconds, options.checkpoints() && (lease.checkpointSeconds > 0 || lease.checkpointProposed));
+                Renewal.State.RENEWED,
+                lease.ttlSeconds,
+                options.checkpoints() && (lease.checkpointSeconds > 0 || lease.checkpointProposed));
     }
 
     @Override

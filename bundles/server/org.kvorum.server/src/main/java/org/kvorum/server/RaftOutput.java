@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server;
 
-import org.kvorum.server.lease.LeaderLeases;
 import java.util.List;
 import java.util.function.Consumer;
 import org.kvorum.api.lease.Lessor;
@@ -14,6 +13,7 @@ import org.kvorum.raft.Snapshot;
 import org.kvorum.raft.SoftState;
 import org.kvorum.server.apply.Applier;
 import org.kvorum.server.cluster.Peers;
+import org.kvorum.server.lease.LeaderLeases;
 import org.kvorum.server.log.ConsensusOutput;
 import org.kvorum.server.log.Leadership;
 import org.kvorum.server.log.LogWriter;

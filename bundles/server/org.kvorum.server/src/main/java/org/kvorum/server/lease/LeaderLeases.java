@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server.lease;
 
-import java.util.concurrent.Executor;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Executor;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -127,18 +127,19 @@ public final class LeaderLeases {
 
     /** Looks up a lease if this member is the leader. */
     public CompletionStage<PeerLeaseResponse> timeToLiveHere(long id, boolean withKeys) {
-        return here(barriers.allApplied(), () -> CompletableFuture.supplyAsync(() -> lookUp(id, withKeys), withKeys ? reads : Runnable::run));
+        return here(
+                barriers.allApplied(),
+                () -> CompletableFuture.supplyAsync(() -> lookUp(id, withKeys), withKeys ? reads : Runnable::run));
     }
 
     private PeerLeaseResponse lookUp(long id, boolean withKeys) {
-            if (!lessor.isPrimary()) {
-                throw new RequestException(ErrorCode.NOT_PRIMARY_LESSOR);
-            }
-            return lessor.lookup(id, withKeys)
-                    .<PeerLeaseResponse>map(lease -> new PeerLeaseResponse.Alive(
-                            id, lease.remainingSeconds(), lease.grantedTtlSeconds(), lease.keys()))
-                    .orElseGet(PeerLeaseResponse.NotFound::new);
-
+        if (!lessor.isPrimary()) {
+            throw new RequestException(ErrorCode.NOT_PRIMARY_LESSOR);
+        }
+        return lessor.lookup(id, withKeys)
+                .<PeerLeaseResponse>map(lease -> new PeerLeaseResponse.Alive(
+                        id, lease.remainingSeconds(), lease.grantedTtlSeconds(), lease.keys()))
+                .orElseGet(PeerLeaseResponse.NotFound::new);
     }
 
     private CompletableFuture<PeerLeaseResponse> here(

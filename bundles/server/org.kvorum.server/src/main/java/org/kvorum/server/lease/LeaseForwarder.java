@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server.lease;
 
-import java.util.LinkedHashSet;
-import java.util.Set;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;

@@ -243,7 +243,9 @@ public final class ReadIndexes {
     private void expire() {
         expiryScheduled = false;
         for (var waiter : List.copyOf(waiting)) {
-            var leaseReaders = waiter.readers().stream().filter(reader -> reader instanceof LeaseReader && !reader.isDone()).toList();
+            var leaseReaders = waiter.readers().stream()
+                    .filter(reader -> reader instanceof LeaseReader && !reader.isDone())
+                    .toList();
             if (!leaseReaders.isEmpty() && waiter.index() <= revokesAppliedUpTo.getAsLong()) {
                 leaseReaders.forEach(reader -> reader.complete(null));
             }

@@ -2,15 +2,15 @@
 package org.kvorum.proxy.grpc;
 
 import java.util.Objects;
-import org.kvorum.api.rpc.RpcContext;
-import org.kvorum.bytes.Bytes;
-import org.kvorum.api.client.ErrorCode;
-import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.rpc.ApiMethod;
+import org.kvorum.api.client.rpc.RequestStream;
 import org.kvorum.api.client.rpc.ResponseStream;
 import org.kvorum.api.client.rpc.RpcException;
-import org.kvorum.api.client.rpc.RequestStream;
+import org.kvorum.api.rpc.RpcContext;
+import org.kvorum.bytes.Bytes;
 
 /**
  * A stream of renewals that counts each request until its response, because they pile up if the cluster does not read

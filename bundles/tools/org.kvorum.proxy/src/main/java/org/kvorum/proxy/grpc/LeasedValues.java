@@ -13,7 +13,9 @@ import org.kvorum.concurrent.Ticker;
 
 /** The values that a proxy keeps while it owns their leasing keys. Not thread-safe. */
 final class LeasedValues {
-    private static final int KEYS_MAX = 100_000;
+    private static final long BYTES_MAX = 32 << 20;
+    private static final int KEY_OVERHEAD_BYTES = 200;
+
     /**
      * After another proxy has written a key, this proxy does not keep it for this time. Otherwise, readers would delay
      * every write.
@@ -23,6 +25,7 @@ final class LeasedValues {
     private static final int PAUSES_MAX = 1_000;
 
     private final Ticker ticker;
+    private long bytes;
 
     /** The keys that were read through this proxy. */
     private final TreeMap<Bytes, Held> keys = new TreeMap<>();
@@ -34,7 +37,7 @@ final class LeasedValues {
     private final Map<Bytes, Integer> releasing = new HashMap<>();
 
     /** The state of a key in this proxy. */
-    static final class Held {
+    final class Held {
         /** The revision in which this proxy got the leasing key; 0 if it does not own it. */
         long owned;
 
@@ -48,7 +51,17 @@ final class LeasedValues {
         /** Changes whenever a value that was read before may be old. */
         long changes;
 
+        /** Keeps the response for a reader, if there is memory for it. */
+        void keep(ClientMetadata identity, Bytes reply) {
+            boolean fits = bytes - response.length() + reply.length() <= BYTES_MAX;
+            bytes -= response.length();
+            reader = fits ? identity : null;
+            response = fits ? reply : Bytes.EMPTY;
+            bytes += response.length();
+        }
+
         void forget() {
+            bytes -= response.length();
             reader = null;
             response = Bytes.EMPTY;
             changes++;
@@ -64,9 +77,12 @@ final class LeasedValues {
     Held forReading(Bytes key) {
         var end = pauses.get(key);
         boolean paused = releasing.containsKey(key) || (end != null && ticker.nanos() - end < 0);
-        return paused || (keys.size() >= KEYS_MAX && !keys.containsKey(key))
+        return paused || (bytes >= BYTES_MAX && !keys.containsKey(key))
                 ? null
-                : keys.computeIfAbsent(key, missing -> new Held());
+                : keys.computeIfAbsent(key.compact(), missing -> {
+                    bytes += KEY_OVERHEAD_BYTES + key.length();
+                    return new Held();
+                });
     }
 
     /** Forgets a key, and does not keep it until {@link #released} is called. */
@@ -92,6 +108,7 @@ final class LeasedValues {
             held.owned = 0;
             if (held.writers == 0) {
                 keys.remove(key);
+                bytes -= KEY_OVERHEAD_BYTES + key.length();
             }
         }
     }

@@ -295,8 +295,7 @@ final class Leasing implements UpstreamCalls, AutoCloseable {
         synchronized (this) {
             if (owned != 0 && held.changes == changes && held.writers == 0) {
                 held.owned = owned;
-                held.response = reply;
-                held.reader = identity;
+                held.keep(identity, reply);
             }
         }
         return reply;

@@ -84,7 +84,9 @@ final class ProxyServices implements AutoCloseable {
     private RpcMethod method(MethodDescriptor descriptor) {
         var method = ApiMethod.find(Protobuf.path(descriptor)).orElseThrow();
         if (descriptor.isServerStreaming()) {
-            StreamingHandler handler = (context, responses) -> method.equals(ApiMethod.LEASE_KEEP_ALIVE) ? new CountedRenewals(context, responses, upstream) : open(method, ClientMetadata.of(context), responses);
+            StreamingHandler handler = (context, responses) -> method.equals(ApiMethod.LEASE_KEEP_ALIVE)
+                    ? new CountedRenewals(context, responses, upstream)
+                    : open(method, ClientMetadata.of(context), responses);
             return descriptor.isClientStreaming()
                     ? new RpcMethod.Bidirectional(method.name(), MethodAccess.EVERYBODY, handler)
                     : new RpcMethod.ServerStreaming(method.name(), MethodAccess.EVERYBODY, handler);

@@ -83,7 +83,8 @@ final class RangeCache {
      * since, because it may be older than those.
      */
     synchronized void add(Key key, Bytes response, long writesBefore) {
-        if (writes == writesBefore && response.length() + 2L * key.request().getSerializedSize() <= RESPONSE_BYTES_MAX) {
+        if (writes == writesBefore
+                && response.length() + 2L * key.request().getSerializedSize() <= RESPONSE_BYTES_MAX) {
             responses.put(key, new Kept(response, ticker.nanos()));
         }
     }
