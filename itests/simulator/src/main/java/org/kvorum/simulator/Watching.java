@@ -9,16 +9,19 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.client.ErrorCode;
+import org.kvorum.api.kv.KvEvent;
 import org.kvorum.api.watch.WatchCreate;
 import org.kvorum.api.watch.WatchMessage;
 import org.kvorum.api.watch.WatchSink;
 import org.kvorum.api.watch.WatchStream;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.WireReader;
 import org.kvorum.checker.history.HistoryRecorder;
 import org.kvorum.checker.history.KeyRange;
 import org.kvorum.checker.history.Request;
 import org.kvorum.checker.history.Watch;
 import org.kvorum.checker.history.WatchEvent;
+import org.kvorum.command.KeyValue;
 import org.kvorum.concurrent.EventLoop;
 
 /**
@@ -267,7 +270,22 @@ final class Watching {
             }
             credit--;
             loop.schedule(dice.between(Duration.ZERO, Duration.ofMillis(finishing ? 1 : 40)), this::readOne);
-            take(message);
+            var stored = message.storedEvents();
+            take(stored == null ? message : loaded(message, stored.gather()));
+        }
+
+        private static WatchMessage loaded(WatchMessage message, Bytes fields) {
+            var events = new ArrayList<WatchMessage.Event>();
+            for (var in = new WireReader(fields); in.next(); ) {
+                var encoded = in.bytes();
+                var pair = KeyValue.decode(WireReader.findBytes(2, encoded));
+                var event = WireReader.findNumber(1, encoded) == 0
+                        ? KvEvent.put(pair.key(), pair.modRevision(), pair.version() == 1, pair.encode())
+                        : KvEvent.delete(pair.key(), pair.modRevision());
+                events.add(new WatchMessage.Event(event, WireReader.findMessage(3, encoded)));
+            }
+            return new WatchMessage(
+                    message.revision(), message.watchId(), false, false, 0, "", message.fragment(), events, fields);
         }
 
         private void readOne() {

@@ -8,6 +8,7 @@ import org.kvorum.api.client.rpc.RequestStream;
 import org.kvorum.api.client.rpc.ResponseStream;
 import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.api.member.KvorumMember;
+import org.kvorum.api.rpc.LargeMessage;
 import org.kvorum.api.watch.WatchCreate;
 import org.kvorum.api.watch.WatchHub;
 import org.kvorum.api.watch.WatchMessage;
@@ -20,6 +21,7 @@ import org.kvorum.client.rpc.WatchSource;
 /** The streams of a member's watch hub, for watches in the same process. Each stream has one watcher. */
 public final class HubSource implements WatchSource {
     private final WatchHub hub;
+    private final long messageBytesMax;
     private final Supplier<Caller> caller;
 
     /**
@@ -29,12 +31,13 @@ public final class HubSource implements WatchSource {
      */
     public HubSource(KvorumMember member, Supplier<Caller> caller) {
         this.hub = member.keys().watches();
+        this.messageBytesMax = member.keys().wholeResponseBytes();
         this.caller = caller;
     }
 
     @Override
     public RequestStream open(ResponseStream responses) {
-        var stream = hub.open(new Sink(responses));
+        var stream = hub.open(new Sink(responses, messageBytesMax));
         return new RequestStream() {
             @Override
             public void next(Bytes request) {
@@ -72,7 +75,7 @@ public final class HubSource implements WatchSource {
         return reason.code() == StatusCode.UNAVAILABLE;
     }
 
-    private record Sink(ResponseStream responses) implements WatchSink {
+    private record Sink(ResponseStream responses, long messageBytesMax) implements WatchSink {
         @Override
         public boolean isReady() {
             return responses.isReady();
@@ -80,14 +83,20 @@ public final class HubSource implements WatchSource {
 
         @Override
         public void send(WatchMessage message) {
-            responses.send(new WireWriter(message.encodedEvents().length() + 32)
+            var fields = new WireWriter(message.encodedEvents().length() + 32)
                     .message(1, header -> header.varint(3, message.revision()))
                     .bool(3, message.created())
                     .bool(4, message.canceled())
                     .varint(5, message.compactRevision())
                     .string(6, message.cancelReason())
                     .raw(message.encodedEvents())
-                    .toBytesInPlace());
+                    .toBytesInPlace();
+            var stored = message.storedEvents();
+            if (stored == null) {
+                responses.send(fields);
+            } else {
+                LargeMessage.sendWhole(stored.after(fields), responses);
+            }
         }
 
         @Override

@@ -183,6 +183,11 @@ final class LogFreeMember implements KvorumMember, MemberKeys {
     }
 
     @Override
+    public long wholeResponseBytes() {
+        return Integer.MAX_VALUE;
+    }
+
+    @Override
     public long count() {
         return store.keys();
     }

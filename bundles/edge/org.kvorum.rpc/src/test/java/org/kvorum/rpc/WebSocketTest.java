@@ -31,6 +31,7 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.proto.etcdserverpb.*;
 import org.kvorum.proto.mvccpb.KeyValue;
 import org.kvorum.proto.v3electionpb.LeaderResponse;
+import org.kvorum.rpc.fake.FakeHub;
 import org.kvorum.rpc.fake.FakeMember;
 
 final class WebSocketTest {
@@ -70,6 +71,19 @@ final class WebSocketTest {
             Thread.sleep(1);
         }
         assertThat(fixture.member.hub().openStreams()).isZero();
+    }
+
+    @Test
+    void sendsStoredEventsAsOneMessage() throws Exception {
+        connect("/v3/watch")
+                .sendText("{\"create_request\":{\"key\":\"c3RvcmVk\"}}", true)
+                .join();
+        assertThat(frames.take()).contains("\"created\":true");
+        kv.put(PutRequest.newBuilder()
+                .setKey(ByteString.copyFromUtf8(FakeHub.STORED_KEY))
+                .setValue(ByteString.copyFrom(new byte[300_000]))
+                .build());
+        assertThat(frames.take()).startsWith("{\"result\":{\"header\":").endsWith("A".repeat(400_000) + "\"}}]}}");
     }
 
     @Test

@@ -10,15 +10,14 @@ import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.env.FailPoint;
 import org.kvorum.api.env.FailPoints;
 import org.kvorum.api.kv.CompactResult;
-import org.kvorum.api.kv.CompactedException;
 import org.kvorum.api.kv.KeyUsage;
-import org.kvorum.api.kv.KvEvent;
 import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.kv.KvListener;
 import org.kvorum.api.kv.KvOptions;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.kv.PrefixSize;
 import org.kvorum.api.kv.RangeResult;
+import org.kvorum.api.kv.StoredRevision;
 import org.kvorum.api.kv.WriteResult;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.Bucket;
@@ -40,6 +39,7 @@ final class MvccStore implements KvStore {
     private final OpenReads openReads = new OpenReads();
     private final Records records;
     private final RangeReads reads;
+    private final HistoryReads history;
     private final KvOptions options;
     private final EventLoop backgroundLoop;
     private final CompactionHashes compactionHashes = new CompactionHashes();
@@ -83,6 +83,7 @@ final class MvccStore implements KvStore {
         this.records = new Records(
                 backend, () -> published().compactRevision(), openReads, pairsBytesMax, options.cacheBytesMax());
         this.reads = new RangeReads(records);
+        this.history = new HistoryReads(backend, records, openReads, this::published);
         this.options = options;
         this.backgroundLoop = backgroundLoop;
         this.hashes = new StoreHashes(backend, this::published, compactionHashes, series);
@@ -297,30 +298,12 @@ final class MvccStore implements KvStore {
 
     @Override
     public History history(long fromRevision, long toRevision, int eventsMax) {
-        requireReadable(fromRevision);
-        var events = new ArrayList<KvEvent>();
-        long last = Math.max(toRevision, fromRevision - 1);
-        try (var view = backend.view();
-                var cursor = view.cursor(Bucket.KEY, RevisionKey.start(fromRevision), RevisionKey.start(last + 1))) {
-            long reached = fromRevision;
-            long bytes = 0;
-            while (cursor.next()) {
-                var change = RevisionKey.decode(cursor.key());
-                if (change.main() > reached && (events.size() >= eventsMax || bytes >= options.historyBytesMax())) {
-                    last = change.main() - 1;
-                    break;
-                }
-                reached = change.main();
-                var event = event(change, cursor.value().compact());
-                if (event != null) {
-                    bytes += event.encoded().length();
-                    events.add(event);
-                }
-            }
-        }
-        // Records that were compacted during the read may be missing from the events.
-        requireReadable(fromRevision);
-        return new History(events, last);
+        return history.read(fromRevision, toRevision, eventsMax, options.historyBytesMax());
+    }
+
+    @Override
+    public StoredRevision openRevision(long revision) {
+        return history.open(revision);
     }
 
     @Override
@@ -361,6 +344,7 @@ final class MvccStore implements KvStore {
         long before = writer.revision();
         switching = true;
         try {
+            openReads.abandon(restored.compactRevision());
             switchOver.run();
             restored.attach(leases);
             compactRevision = restored.compactRevision();
@@ -415,25 +399,6 @@ final class MvccStore implements KvStore {
     /** Visits all keys of the published index, including deleted ones. */
     void walkIndex(IndexNode.Visitor visitor) {
         published.root().walk(null, null, false, visitor);
-    }
-
-    private static @Nullable KvEvent event(RevisionKey change, Bytes record) {
-        if (record.isEmpty()) {
-            // Not a change, but a marker: the restore of a backup has raised the revision.
-            return null;
-        }
-        if (change.tombstone()) {
-            return KvEvent.delete(RecordCodec.key(record), change.main());
-        }
-        var header = RecordCodec.header(record);
-        return KvEvent.put(header.key(), change.main(), header.create() == change.main(), record);
-    }
-
-    private void requireReadable(long revision) {
-        long compacted = published().compactRevision();
-        if (revision < compacted) {
-            throw new CompactedException(compacted);
-        }
     }
 
     private void requireCompacted(long revision, RecordGoneException gone) {

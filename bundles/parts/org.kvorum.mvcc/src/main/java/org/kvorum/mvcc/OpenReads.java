@@ -16,6 +16,11 @@ final class OpenReads {
             this.revision = revision;
         }
 
+        /** Returns whether the hold is neither released nor abandoned. */
+        boolean isHeld() {
+            return holds.contains(this);
+        }
+
         void release() {
             holds.remove(this);
         }

@@ -34,12 +34,12 @@ final class CatchUp {
     private long sweep;
     private int passEvents = 128;
 
-    CatchUp(LoopWatchHub hub, KvStore store, RecentChanges recent, RandomGenerator random) {
+    CatchUp(LoopWatchHub hub, KvStore store, RecentChanges recent, RandomGenerator random, EventMatcher matching) {
         this.hub = hub;
         this.store = store;
         this.recent = recent;
         this.random = random;
-        this.matching = new EventMatcher(store);
+        this.matching = matching;
     }
 
     /** Marks a pass as scheduled; returns whether the caller must schedule it. */
@@ -88,17 +88,38 @@ final class CatchUp {
         KvStore.History history;
         try {
             history = store.history(from, processed, passEvents);
+            if (history.lastRevision() < from) {
+                serveLarge(far, from, processed);
+                return;
+            }
         } catch (CompactedException e) {
             // A compaction ran meanwhile; the next pass handles it.
             return;
         }
-        assert history.lastRevision() >= from : "the history has a gap";
         adaptTo(history.events());
         long last = history.lastRevision();
         sweep = last + 1;
         long begin = from;
         far.removeIf(watcher -> watcher.nextRevision < begin || watcher.nextRevision > last);
         serve(far, history.events(), last, processed);
+    }
+
+    /** Serves the watchers whose next revision is too large for memory. */
+    private void serveLarge(List<Watcher> watchers, long revision, long processed) {
+        sweep = revision + 1;
+        watchers.removeIf(watcher -> watcher.nextRevision != revision);
+        var index = new WatcherIndex(random);
+        watchers.forEach(index::add);
+        watchers.forEach(watcher -> watcher.bucket = null);
+        var spans = matching.locate(index, revision);
+        for (var watcher : watchers) {
+            var span = spans.get(watcher);
+            if (span == null) {
+                advance(watcher, revision + 1, processed);
+            } else {
+                watcher.stream.sendLarge(watcher, revision, processed, span);
+            }
+        }
     }
 
     /**
@@ -124,17 +145,24 @@ final class CatchUp {
         matching.match(index, events);
         for (var watcher : watchers) {
             watcher.bucket = null;
+            long next = last + 1;
             if (watcher.selection != null) {
                 if (!watcher.stream.accepts(round)) {
                     watcher.selection = null;
                     continue;
                 }
-                watcher.stream.send(watcher, processed, matching.take(watcher));
+                var delivery = matching.take(watcher);
+                watcher.stream.send(watcher, processed, delivery);
+                next = Math.min(next, delivery.omittedRevision());
             }
-            watcher.nextRevision = Math.max(watcher.nextRevision, last + 1);
-            if (watcher.nextRevision > processed && watcher.state == Watcher.State.LAGGING) {
-                hub.sync(watcher);
-            }
+            advance(watcher, next, processed);
+        }
+    }
+
+    private void advance(Watcher watcher, long nextRevision, long processed) {
+        watcher.nextRevision = Math.max(watcher.nextRevision, nextRevision);
+        if (watcher.nextRevision > processed && watcher.state == Watcher.State.LAGGING) {
+            hub.sync(watcher);
         }
     }
 

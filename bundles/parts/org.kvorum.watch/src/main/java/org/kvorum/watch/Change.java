@@ -10,7 +10,7 @@ record Change(long revision, List<KvEvent> events) {
     long bytes() {
         long bytes = 64;
         for (int i = 0; i < events.size(); i++) {
-            bytes += 128 + events.get(i).encoded().length();
+            bytes += events.get(i).heapBytes();
         }
         return bytes;
     }

@@ -42,10 +42,13 @@ final class ChangeFeed implements KvListener {
             if (!heard.getAsBoolean()) {
                 return;
             }
-            if (waiting.size() < limits.feedChangesMax() && waitingBytes < limits.feedBytesMax()) {
-                var change = new Change(revision, events);
+            var change = new Change(revision, events);
+            long bytes = change.bytes();
+            if (!events.isEmpty()
+                    && waiting.size() < limits.feedChangesMax()
+                    && waitingBytes + bytes <= limits.feedBytesMax()) {
                 waiting.add(change);
-                waitingBytes += change.bytes();
+                waitingBytes += bytes;
                 waitingEvents += events.size();
             }
             asleep = !awake;

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.watch;
 
+import java.nio.ByteBuffer;
 import java.util.List;
 import org.kvorum.api.watch.WatchMessage;
 import org.kvorum.bytes.Bytes;
@@ -11,13 +12,16 @@ import org.kvorum.bytes.WireWriter;
  *
  * @param events the events
  * @param encoded the same events as fields 11 of a response
+ * @param omittedRevision the first revision for which there was no space, or {@link #COMPLETE}
  */
-record Delivery(List<WatchMessage.Event> events, Bytes encoded) {
+record Delivery(List<WatchMessage.Event> events, Bytes encoded, long omittedRevision) {
+    static final long COMPLETE = Long.MAX_VALUE;
+
     private static final int EVENTS_FIELD = 11;
     private static final int PREVIOUS_FIELD = 3;
     private static final int BYTES_TYPE = 2;
 
-    static Delivery of(List<WatchMessage.Event> events) {
+    static Delivery of(List<WatchMessage.Event> events, long omittedRevision) {
         int bytes = 0;
         for (var event : events) {
             bytes += fieldBytes(event);
@@ -34,7 +38,16 @@ record Delivery(List<WatchMessage.Event> events, Bytes encoded) {
             }
         }
         assert out.length() == bytes : "miscounted";
-        return new Delivery(events, out.toBytes());
+        return new Delivery(events, out.toBytes(), omittedRevision);
+    }
+
+    /** Appends the event as a field of a response if it fits; returns whether it does. */
+    static boolean append(WatchMessage.Event event, ByteBuffer target) {
+        boolean fits = fieldBytes(event) <= target.remaining();
+        if (fits) {
+            target.put(of(List.of(event), COMPLETE).encoded.asByteBuffer());
+        }
+        return fits;
     }
 
     /** Returns the encoded size of the event in a response. */

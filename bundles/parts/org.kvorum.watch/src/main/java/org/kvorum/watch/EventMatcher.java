@@ -2,7 +2,10 @@
 package org.kvorum.watch;
 
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
 import org.kvorum.api.kv.KvEvent;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.bytes.Bytes;
@@ -18,7 +21,11 @@ final class EventMatcher {
      */
     private static final int SELECTIONS_MAX = 100_000;
 
+    /** The memory of a round is divided among at most this many watchers, so that messages do not get tiny. */
+    private static final int SHARES_MAX = 16;
+
     private final KvStore store;
+    private final long roundBytesMax;
     private final List<Watcher> matched = new ArrayList<>();
     private Selection none;
     private KvEvent event;
@@ -26,9 +33,13 @@ final class EventMatcher {
     private List<KvEvent> events = List.of();
     private long selectionsLeft;
 
-    EventMatcher(KvStore store) {
+    /** The result of {@link #locate} while that runs. */
+    private @Nullable Map<Watcher, Span> located;
+
+    EventMatcher(KvStore store, long roundBytesMax) {
+        this.roundBytesMax = roundBytesMax;
         this.store = store;
-        this.none = Selection.none(new EventSet(store, List.of()));
+        this.none = Selection.none(new EventSet(store, List.of(), 0));
         this.event = KvEvent.delete(Bytes.EMPTY, 0);
     }
 
@@ -37,7 +48,7 @@ final class EventMatcher {
         matched.clear();
         this.events = events;
         selectionsLeft = (long) SELECTIONS_MAX + events.size();
-        none = Selection.none(new EventSet(store, events));
+        none = Selection.none(new EventSet(store, events, roundBytesMax));
         for (int i = 0; i < events.size(); i++) {
             index = i;
             event = events.get(i);
@@ -46,9 +57,35 @@ final class EventMatcher {
         return matched;
     }
 
+    /**
+     * Returns the watchers that receive any event of a revision that is too large for memory, each with the positions
+     * of its events.
+     *
+     * @throws org.kvorum.api.kv.CompactedException if the revision is compacted
+     */
+    Map<Watcher, Span> locate(WatcherIndex watchers, long revision) {
+        var spans = new LinkedHashMap<Watcher, Span>();
+        located = spans;
+        try (var stored = store.openRevision(revision)) {
+            stored.read(Span.ALL.from(), Span.ALL.to(), (position, found) -> {
+                index = position;
+                event = found;
+                watchers.visit(found.key(), this);
+                return true;
+            });
+        } finally {
+            located = null;
+        }
+        return spans;
+    }
+
     /** Called by the index for every watcher of the event's key. */
     void add(Watcher watcher) {
         if (!watcher.wants(event)) {
+            return;
+        }
+        if (located != null) {
+            located.merge(watcher, new Span(index, index + 1), (first, last) -> new Span(first.from(), last.to()));
             return;
         }
         var selected = watcher.selection;
@@ -64,7 +101,7 @@ final class EventMatcher {
         watcher.selection = selected.plus(index);
     }
 
-    /** Returns the events for the watcher in this round, and clears its selection. */
+    /** Returns the events for the watcher that fit into this round, and clears its selection. */
     Delivery take(Watcher watcher) {
         var selected = watcher.selection;
         if (selected == null) {
@@ -80,6 +117,6 @@ final class EventMatcher {
                 }
             }
         }
-        return selected.delivery(watcher.prevKv);
+        return selected.delivery(watcher.prevKv, roundBytesMax / Math.min(matched.size(), SHARES_MAX));
     }
 }

@@ -7,14 +7,20 @@ import org.kvorum.api.kv.KvEvent;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.bytes.Bytes;
 
-/** The events of a round. The previous pair of each event is read only if a watcher wants it, and only once. */
+/**
+ * The events of a round. The previous pair of an event is read only if a watcher wants it. Previous pairs and
+ * deliveries are kept for other watchers, each up to a limit in bytes.
+ */
 final class EventSet {
     private final KvStore store;
     private final List<KvEvent> events;
     private @Nullable Bytes @Nullable [] previous;
-    private boolean @Nullable [] known;
+    private long previousBytesLeft;
+    private long deliveryBytesLeft;
 
-    EventSet(KvStore store, List<KvEvent> events) {
+    EventSet(KvStore store, List<KvEvent> events, long bytesMax) {
+        this.previousBytesLeft = bytesMax;
+        this.deliveryBytesLeft = bytesMax;
         this.store = store;
         this.events = events;
     }
@@ -25,15 +31,25 @@ final class EventSet {
 
     @Nullable
     Bytes previous(int index) {
-        if (previous == null || known == null) {
+        if (previous == null) {
             previous = new Bytes[events.size()];
-            known = new boolean[events.size()];
         }
-        if (!known[index]) {
-            var event = events.get(index);
-            previous[index] = event.created() ? null : store.valueAt(event.key(), event.modRevision() - 1);
-            known[index] = true;
+        var event = events.get(index);
+        var pair = previous[index];
+        if (pair == null && !event.created()) {
+            pair = store.valueAt(event.key(), event.modRevision() - 1);
+            if (pair != null && previousBytesLeft > 0) {
+                previousBytesLeft -= pair.length();
+                previous[index] = pair;
+            }
         }
-        return previous[index];
+        return pair;
+    }
+
+    /** Returns whether a delivery may stay in memory until the end of the round, and counts it if so. */
+    boolean keep(Delivery delivery) {
+        boolean hasSpace = deliveryBytesLeft > 0;
+        deliveryBytesLeft -= delivery.encoded().length();
+        return hasSpace || delivery.events().isEmpty();
     }
 }

@@ -2,15 +2,20 @@
 package org.kvorum.watch;
 
 import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
+import org.kvorum.api.client.StatusCode;
+import org.kvorum.api.client.rpc.RpcException;
+import org.kvorum.api.kv.CompactedException;
 import org.kvorum.api.watch.WatchCreate;
 import org.kvorum.api.watch.WatchMessage;
 import org.kvorum.api.watch.WatchSink;
@@ -54,6 +59,17 @@ final class HubStream implements WatchStream {
 
     /** The number of watchers that have ended at a compaction, and are not cancelled yet. */
     private int compactedCount;
+
+    /**
+     * At most one for each watcher, which is lagging meanwhile. The stream takes no other events until all are sent.
+     */
+    private final Queue<LargeDelivery> large = new ArrayDeque<>(0);
+
+    /** The control messages that wait for the end of the first large delivery. */
+    private final Queue<WatchMessage> deferred = new ArrayDeque<>(0);
+
+    /** Whether the first large delivery waits until the sink is ready. */
+    private boolean largePaused;
 
     private volatile boolean closed;
     private long nextId;
@@ -243,7 +259,7 @@ final class HubStream implements WatchStream {
         if (closed || watchers.isEmpty() || isLagging() || compactedCount > 0 || starts.lastKey() > revision) {
             return;
         }
-        if (sink.isReady()) {
+        if (isReady()) {
             send(progressMessage(NO_WATCHER, revision));
         } else {
             // Respond to all requests until then with one message. Otherwise a client that sends requests but does not
@@ -265,7 +281,7 @@ final class HubStream implements WatchStream {
         for (var watcher : watchers.values()) {
             if (watcher.progressNotify) {
                 wanted = true;
-                if (watcher.idle && hasSeen(watcher, revision) && sink.isReady()) {
+                if (watcher.idle && hasSeen(watcher, revision) && isReady()) {
                     send(progressMessage(watcher.id, revision));
                 }
                 watcher.idle = true;
@@ -289,6 +305,10 @@ final class HubStream implements WatchStream {
         if (closed) {
             return;
         }
+        if (largePaused) {
+            largePaused = false;
+            hub.run(this::continueLarge);
+        }
         if (progressOwed) {
             hub.progressRequested(this);
         }
@@ -306,6 +326,9 @@ final class HubStream implements WatchStream {
             hub.watcherGone();
         }
         watchers.clear();
+        large.forEach(LargeDelivery::close);
+        large.clear();
+        deferred.clear();
         hub.streamGone(this);
     }
 
@@ -320,11 +343,109 @@ final class HubStream implements WatchStream {
     }
 
     boolean isReady() {
-        return !closed && sink.isReady();
+        return !closed && large.isEmpty() && sink.isReady();
     }
 
-    /** Sends events, in several messages if they are large and the watcher allows it. */
+    /** Sends the events of a revision from the store, after this round. The watcher is lagging until they are sent. */
+    void sendLarge(Watcher watcher, long revision, long headerRevision, Span span) {
+        hub.lag(watcher, revision);
+        watcher.nextRevision = revision;
+        long fragmentBytes = watcher.fragment ? hub.messageBytesMax() - MESSAGE_OVERHEAD_BYTES : Long.MAX_VALUE;
+        try {
+            large.add(new LargeDelivery(
+                    watcher, revision, headerRevision, hub.openRevision(revision), span, fragmentBytes));
+        } catch (CompactedException e) {
+            compacted(watcher, e.compactRevision());
+            return;
+        }
+        if (large.size() == 1) {
+            hub.run(this::continueLarge);
+        }
+    }
+
+    /** Does one step of the first large delivery. Each step causes the next one, so only one is pending at a time. */
+    private void continueLarge() {
+        if (closed) {
+            return;
+        }
+        var delivery = large.element();
+        if (delivery.isDone()) {
+            delivery.watcher.nextRevision = delivery.revision + 1;
+            endLarge();
+        } else if (delivery.watcher.state == Watcher.State.ENDED && !delivery.isBegun()) {
+            endLarge();
+        } else if (sink.isReady()) {
+            measureAndSend(delivery);
+        } else {
+            largePaused = true;
+        }
+    }
+
+    private void measureAndSend(LargeDelivery delivery) {
+        boolean measured;
+        try {
+            measured = delivery.measure();
+        } catch (CompactedException e) {
+            // The watcher is still lagging, so CatchUp finds out what is left for it.
+            abandonLarge(
+                    StatusCode.UNAVAILABLE,
+                    "revision " + delivery.revision + " was compacted while it was sent: resume the watch");
+            return;
+        }
+        if (delivery.length() + MESSAGE_OVERHEAD_BYTES > sink.messageBytesMax()) {
+            var reason = "etcdserver: the events of revision " + delivery.revision + " exceed the message limit of "
+                    + sink.messageBytesMax() + " bytes: watch fewer keys, without prev_kv, or with fragment";
+            if (!delivery.isBegun()) {
+                cancelNow(delivery.watcher.id, reason);
+            }
+            abandonLarge(StatusCode.RESOURCE_EXHAUSTED, reason);
+            return;
+        }
+        if (measured) {
+            delivery.watcher.idle = false;
+            hub.sent(delivery.count(), 0);
+            // After an incomplete message, the sink ends its stream. No later event may get there first.
+            var message = delivery.take(complete -> hub.run(complete ? this::continueLarge : this::close));
+            sendNow(message);
+            if (message.storedEvents() != null) {
+                return;
+            }
+        }
+        hub.run(this::continueLarge);
+    }
+
+    /** Ends the stream after a fragment, because a client would take any further message for the last one. */
+    private void abandonLarge(StatusCode code, String reason) {
+        if (large.element().isBegun()) {
+            close();
+            sink.failed(new RpcException(code, reason));
+        } else {
+            endLarge();
+        }
+    }
+
+    private void endLarge() {
+        large.remove().close();
+        while (!deferred.isEmpty()) {
+            sink.hold(-REQUEST_BYTES);
+            sendNow(deferred.remove());
+        }
+        if (large.isEmpty()) {
+            readyNow();
+        } else {
+            hub.run(this::continueLarge);
+        }
+    }
+
+    /**
+     * Sends events, in several messages if they are large and the watcher allows it. If not even their first revision
+     * has fit into memory, sends that from the store.
+     */
     void send(Watcher watcher, long revision, Delivery delivery) {
+        if (delivery.events().isEmpty()) {
+            sendLarge(watcher, delivery.omittedRevision(), revision, Span.ALL);
+            return;
+        }
         watcher.idle = false;
         if (watcher.fragment
                 && delivery.events().size() > 1
@@ -368,6 +489,17 @@ final class HubStream implements WatchStream {
     }
 
     private void send(WatchMessage message) {
+        if (closed || large.isEmpty() || !large.element().isBegun()) {
+            sendNow(message);
+        } else if (sink.hold(REQUEST_BYTES)) {
+            deferred.add(message);
+        } else {
+            close();
+            sink.ended();
+        }
+    }
+
+    private void sendNow(WatchMessage message) {
         if (closed) {
             return;
         }

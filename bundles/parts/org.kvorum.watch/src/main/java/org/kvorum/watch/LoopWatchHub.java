@@ -15,6 +15,7 @@ import org.kvorum.api.auth.Caller;
 import org.kvorum.api.kv.CompactedException;
 import org.kvorum.api.kv.KvEvent;
 import org.kvorum.api.kv.KvStore;
+import org.kvorum.api.kv.StoredRevision;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.telemetry.Metrics.Counter.CounterSeries;
 import org.kvorum.api.watch.WatchHub;
@@ -84,9 +85,9 @@ final class LoopWatchHub implements WatchHub {
         var weights = new SplittableRandom(random.nextLong());
         this.synced = new WatcherIndex(weights);
         this.recent = new RecentChanges(limits, processed);
-        this.matching = new EventMatcher(store);
+        this.matching = new EventMatcher(store, limits.roundBytesMax());
         this.feed = new ChangeFeed(limits, processed, () -> 0 < streamCount.get(), () -> run(this::drain));
-        this.catchUp = new CatchUp(this, store, recent, weights);
+        this.catchUp = new CatchUp(this, store, recent, weights, matching);
     }
 
     static LoopWatchHub open(
@@ -239,11 +240,14 @@ final class LoopWatchHub implements WatchHub {
     private int fillGap(long until) {
         try {
             var history = store.history(processed + 1, until, GAP_EVENTS_MAX);
-            assert history.lastRevision() > processed : "the history has a gap";
+            if (history.lastRevision() == processed) {
+                deliverLarge(processed + 1);
+                return SLICE_CHANGES_MAX;
+            }
             int changes = 0;
             for (int from = 0; from < history.events().size(); changes++) {
                 int to = endOfRevision(history.events(), from);
-                var events = history.events().subList(from, to);
+                var events = List.copyOf(history.events().subList(from, to));
                 deliver(new Change(events.get(0).modRevision(), events));
                 from = to;
             }
@@ -283,6 +287,18 @@ final class LoopWatchHub implements WatchHub {
         recent.add(change);
     }
 
+    /** Delivers a revision that is too large for memory. */
+    private void deliverLarge(long revision) {
+        matching.locate(synced, revision)
+                .forEach((watcher, span) -> watcher.stream.sendLarge(watcher, revision, revision, span));
+        processed = revision;
+        recent.clear(revision);
+    }
+
+    StoredRevision openRevision(long revision) {
+        return store.openRevision(revision);
+    }
+
     long nextRound() {
         return ++round;
     }
@@ -297,7 +313,8 @@ final class LoopWatchHub implements WatchHub {
         }
     }
 
-    private void lag(Watcher watcher, long nextRevision) {
+    /** Takes a watcher out of the live feed, if it is there. */
+    void lag(Watcher watcher, long nextRevision) {
         if (watcher.state == Watcher.State.SYNCED) {
             dismiss(watcher);
             watcher.state = Watcher.State.LAGGING;

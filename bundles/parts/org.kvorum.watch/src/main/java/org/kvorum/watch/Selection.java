@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.watch;
 
-import java.util.Arrays;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
@@ -74,10 +74,18 @@ final class Selection {
         return found;
     }
 
-    Delivery delivery(boolean prevKv) {
+    /**
+     * Returns the events of as many whole revisions as fit. A single event always fits.
+     *
+     * @param bytesMax the same for all calls
+     */
+    Delivery delivery(boolean prevKv, long bytesMax) {
         var made = prevKv ? withPrevious : plain;
         if (made == null) {
-            made = encode(prevKv);
+            made = encode(prevKv, bytesMax);
+            if (!set.keep(made)) {
+                return made;
+            }
             if (prevKv) {
                 withPrevious = made;
             } else {
@@ -87,12 +95,24 @@ final class Selection {
         return made;
     }
 
-    private Delivery encode(boolean prevKv) {
-        var events = new WatchMessage.Event[size];
-        int at = size;
+    private Delivery encode(boolean prevKv, long bytesMax) {
+        var indexes = new int[size];
         for (var each = this; each != null && each.size > 0; each = each.shorter) {
-            events[--at] = new WatchMessage.Event(set.event(each.last), prevKv ? set.previous(each.last) : null);
+            indexes[each.size - 1] = each.last;
         }
-        return Delivery.of(Arrays.asList(events));
+        var events = new ArrayList<WatchMessage.Event>(size);
+        long bytes = 0;
+        for (int index : indexes) {
+            var event = new WatchMessage.Event(set.event(index), prevKv ? set.previous(index) : null);
+            bytes += Delivery.fieldBytes(event);
+            if (bytes > bytesMax && !events.isEmpty()) {
+                long omitted = event.event().modRevision();
+                events.removeIf(taken -> taken.event().modRevision() == omitted);
+                events.trimToSize();
+                return Delivery.of(events, omitted);
+            }
+            events.add(event);
+        }
+        return Delivery.of(events, Delivery.COMPLETE);
     }
 }

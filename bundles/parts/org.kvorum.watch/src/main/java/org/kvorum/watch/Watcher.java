@@ -62,6 +62,11 @@ final class Watcher {
     }
 
     boolean wants(KvEvent event) {
-        return event.modRevision() >= nextRevision && !(event.delete() ? noDelete : noPut);
+        return event.modRevision() >= nextRevision && !filtersOut(event);
+    }
+
+    /** Returns whether the watcher leaves out events of this type. Thread-safe. */
+    boolean filtersOut(KvEvent event) {
+        return event.delete() ? noDelete : noPut;
     }
 }

@@ -17,6 +17,7 @@ import org.kvorum.api.kv.KvListener;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.kv.PrefixSize;
 import org.kvorum.api.kv.RangeResult;
+import org.kvorum.api.kv.StoredRevision;
 import org.kvorum.api.kv.WriteResult;
 import org.kvorum.api.storage.StoreView;
 import org.kvorum.bytes.Bytes;
@@ -38,6 +39,9 @@ final class FakeStore implements KvStore {
     private long told = 1;
     private long compacted = -1;
     int historyReads;
+
+    /** A revision with more changes is too large for the history. */
+    int revisionEventsMax = Integer.MAX_VALUE;
 
     FakeStore put(String key, String value) {
         long revision = revisions.size();
@@ -109,7 +113,13 @@ final class FakeStore implements KvStore {
 
     @Override
     public @Nullable Bytes valueAt(Bytes key, long revision) {
-        for (long each = revision; each > 1 && each >= compacted; each--) {
+        return revision < compacted ? null : valueEverAt(key, revision);
+    }
+
+    /** Ignores compactions. */
+    @Nullable
+    Bytes valueEverAt(Bytes key, long revision) {
+        for (long each = revision; each > 1; each--) {
             for (var event : revisions.get((int) each)) {
                 if (event.key().equals(key)) {
                     return event.delete() ? null : event.keyValue();
@@ -144,9 +154,43 @@ final class FakeStore implements KvStore {
         var events = new ArrayList<KvEvent>();
         long revision = fromRevision;
         while (revision <= toRevision && events.size() < eventsMax) {
+            if (revisions.get((int) revision).size() > revisionEventsMax) {
+                break;
+            }
             events.addAll(revisions.get((int) revision++));
         }
         return new History(events, revision - 1);
+    }
+
+    @Override
+    public StoredRevision openRevision(long revision) {
+        long compactedBefore = compacted;
+        if (revision < compacted) {
+            throw new CompactedException(compacted);
+        }
+        return new StoredRevision() {
+            @Override
+            public int read(int from, int to, Visitor visitor) {
+                if (compacted != compactedBefore && revision <= compacted) {
+                    throw new CompactedException(compacted);
+                }
+                var events = eventsOf(revision);
+                for (int at = from; at < Math.min(to, events.size()); at++) {
+                    if (!visitor.visit(at, events.get(at))) {
+                        return at;
+                    }
+                }
+                return to;
+            }
+
+            @Override
+            public @Nullable Bytes previous(Bytes key) {
+                return valueAt(key, revision - 1);
+            }
+
+            @Override
+            public void close() {}
+        };
     }
 
     @Override

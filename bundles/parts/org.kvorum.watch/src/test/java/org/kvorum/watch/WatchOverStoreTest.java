@@ -55,7 +55,7 @@ final class WatchOverStoreTest {
                     new WatchOptions(Duration.ofMinutes(10), 1 << 20, (caller, keys) -> ""),
                     new Random(3),
                     loop,
-                    new HubLimits(200, 1 << 20, 50, 1 << 20));
+                    new HubLimits(200, 1 << 20, 50, 1 << 20, 1 << 20));
             var clients = new ArrayList<Client>();
             for (int i = 0; i < STREAMS; i++) {
                 clients.add(new Client(hub, i));

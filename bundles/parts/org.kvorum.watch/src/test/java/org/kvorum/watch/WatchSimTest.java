@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.auth.Caller;
+import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.api.kv.KvEvent;
 import org.kvorum.api.watch.WatchCreate;
 import org.kvorum.api.watch.WatchMessage;
@@ -54,7 +55,9 @@ final class WatchSimTest {
             random = new Random(seed);
             keys = 1 + random.nextInt(12);
             // With small limits, the feed overflows and the hub must read from the store.
-            var limits = new HubLimits(1 + random.nextInt(50), 10_000, 2 + random.nextInt(20), 10_000);
+            var limits = new HubLimits(
+                    1 + random.nextInt(50), 10_000, 2 + random.nextInt(20), 10_000, 100L << random.nextInt(14));
+            store.revisionEventsMax = 1 + random.nextInt(4);
             hub = LoopWatchHub.open(
                     store,
                     new WatchOptions(Duration.ofMillis(100), 600, (caller, keys) -> ""),
@@ -161,6 +164,7 @@ final class WatchSimTest {
             private final Map<Long, Expected> watchers = new HashMap<>();
             private final List<WatchCreate> asked = new ArrayList<>();
             private int room = Integer.MAX_VALUE;
+            private boolean failed;
 
             void create() {
                 var from = Bytes.utf8("k" + random.nextInt(keys));
@@ -237,7 +241,18 @@ final class WatchSimTest {
                 }
             }
 
+            @Override
+            public void failed(RpcException reason) {
+                assertThat(reason).hasMessageContaining("compacted");
+                assertThat(watchers.values())
+                        .anyMatch(watcher -> !watcher.parts.isEmpty() && watcher.next <= store.compactRevision());
+                failed = true;
+            }
+
             void checkComplete() {
+                if (failed) {
+                    return;
+                }
                 assertThat(asked).isEmpty();
                 watchers.values().forEach(Expected::complete);
             }
@@ -268,7 +283,7 @@ final class WatchSimTest {
                         .isEqualTo(wanted(last));
                 for (var part : parts) {
                     var event = part.event();
-                    var before = request.prevKv() ? store.valueAt(event.key(), event.modRevision() - 1) : null;
+                    var before = request.prevKv() ? store.valueEverAt(event.key(), event.modRevision() - 1) : null;
                     if (part.prevKv() != null || event.modRevision() - 1 >= store.compactRevision()) {
                         assertThat(part.prevKv()).isEqualTo(event.created() ? null : before);
                     }

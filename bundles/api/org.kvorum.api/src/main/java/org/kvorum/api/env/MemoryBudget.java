@@ -102,6 +102,11 @@ public final class MemoryBudget {
         return Math.min(heapBytes / 4, 2048 * MIB) / Math.max(1, tenants.size());
     }
 
+    /** Returns the size of the largest response for a receiver in this process, which gets it in one piece. */
+    public long wholeResponseBytes() {
+        return bytes(Share.CONNECTIONS) / 2;
+    }
+
     /** Counts one more member, until the result is closed. */
     public Tenant join() {
         var tenant = new Tenant();

@@ -17,13 +17,15 @@ import org.kvorum.bytes.WireWriter;
 public record KvEvent(boolean delete, Bytes key, long modRevision, boolean created, Bytes keyValue, Bytes encoded) {
     /** Returns the event of a put. */
     public static KvEvent put(Bytes key, long modRevision, boolean created, Bytes keyValue) {
-        return new KvEvent(
-                false,
-                key,
-                modRevision,
-                created,
-                keyValue,
-                new WireWriter(keyValue.length() + 8).bytesPresent(2, keyValue).toBytes());
+        var encoded =
+                new WireWriter(keyValue.length() + 8).bytesPresent(2, keyValue).toBytes();
+        var shared = encoded.slice(encoded.length() - keyValue.length(), encoded.length());
+        return new KvEvent(false, key, modRevision, created, shared, encoded);
+    }
+
+    /** Estimates the memory that the event keeps alive. */
+    public long heapBytes() {
+        return 128L + key.length() + encoded.length();
     }
 
     /** Returns the event of a delete. */

@@ -13,7 +13,8 @@ public interface KvListener {
      * block.
      *
      * @param revision the revision
-     * @param events its changes, in order; never empty
+     * @param events its changes, in order; empty only after {@link KvStore#replaceBy}, if they must be read from the
+     *     store
      */
     void changed(long revision, List<KvEvent> events);
 }

@@ -21,6 +21,9 @@ import org.osgi.annotation.versioning.ProviderType;
  * Readers and listeners see them only after {@link #publish()}, which the apply loop calls after each batch of entries
  * and before it responds to any of them. Reads are thread-safe, see the last published state and never wait for a
  * writer; they may read the disk.
+ *
+ * <p>No read loads more than one record or a limited number of bytes. A larger result stays in the store, as
+ * {@link StoredPairs} or as a {@link StoredRevision}.
  */
 @ProviderType
 public interface KvStore extends AutoCloseable {
@@ -100,12 +103,21 @@ public interface KvStore extends AutoCloseable {
 
     /**
      * Returns the changes of the revisions from {@code fromRevision} to {@code toRevision} (inclusive, both published),
-     * oldest first. Returns only complete revisions, and stops after about {@code eventsMax} changes, or earlier if
-     * they are large. Empty if {@code fromRevision} is above {@code toRevision}.
+     * oldest first. Returns only complete revisions, and stops after about {@code eventsMax} changes, or before the
+     * revision that exceeds {@link KvOptions#historyBytesMax}. If that is the first one, and it has several changes, the
+     * result ends before {@code fromRevision}: use {@link #openRevision}. Empty if {@code fromRevision} is above
+     * {@code toRevision}.
      *
      * @throws CompactedException if {@code fromRevision} is below the compact revision
      */
     History history(long fromRevision, long toRevision, int eventsMax);
+
+    /**
+     * Opens the changes of a published revision; reads nothing yet. The caller closes the result.
+     *
+     * @throws CompactedException if the revision is below the compact revision
+     */
+    StoredRevision openRevision(long revision);
 
     /**
      * Computes etcd's HashKV up to the revision; 0 for the current one. Reads all records, which takes seconds for a

@@ -69,6 +69,9 @@ public interface MemberKeys {
     /** See {@link KvStore#hashKv}. Reads all keys, and blocks. */
     KvHash hashKv(long revision);
 
+    /** Returns the size of the largest result or watch message that a client in this process may load. */
+    long wholeResponseBytes();
+
     /** Returns the watch API. */
     WatchHub watches();
 }

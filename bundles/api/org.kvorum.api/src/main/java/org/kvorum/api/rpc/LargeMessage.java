@@ -3,7 +3,9 @@ package org.kvorum.api.rpc;
 
 import java.nio.ByteBuffer;
 import java.util.List;
+import org.kvorum.api.client.StatusCode;
 import org.kvorum.api.client.rpc.ResponseStream;
+import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.bytes.Bytes;
 import org.osgi.annotation.versioning.ConsumerType;
 import org.osgi.annotation.versioning.ProviderType;
@@ -31,6 +33,49 @@ public interface LargeMessage {
 
     /** Called when the message is not read any more, sent or not. Thread-safe and idempotent. */
     void release();
+
+    /** Returns a message that begins with these fields, and continues with this one. */
+    default LargeMessage after(Bytes head) {
+        return new HeadedMessage(head, this);
+    }
+
+    /** A stream that can send a message while it is read, as fast as the client takes it. */
+    @ProviderType
+    interface PacedReceiver {
+        /**
+         * Sends a message when there is memory for its parts, and releases it; ends the stream if that fails. Does not
+         * wait for the client. Send nothing else until the message is released and this call has returned.
+         */
+        void sendPaced(LargeMessage message);
+
+        /** Returns the length of the longest message that can be sent. */
+        default long messageBytesMax() {
+            return Integer.MAX_VALUE;
+        }
+    }
+
+    /** See {@link PacedReceiver#sendPaced}. Any other stream gets the message in one piece. */
+    static void sendPaced(LargeMessage message, ResponseStream stream) {
+        if (stream instanceof PacedReceiver receiver) {
+            receiver.sendPaced(message);
+        } else {
+            sendWhole(message, stream);
+        }
+    }
+
+    /** Reads a message on the caller's thread, and sends it in one piece. Ends the stream if reading fails. */
+    static void sendWhole(LargeMessage message, ResponseStream stream) {
+        try {
+            stream.send(message.gather());
+        } catch (RuntimeException e) {
+            stream.fail(interrupted(RpcException.of(e)));
+        }
+    }
+
+    /** Returns the error for a stream that could not send a message. Its status lets clients resume. */
+    static RpcException interrupted(RpcException cause) {
+        return new RpcException(StatusCode.UNAVAILABLE, "failed to send a large message: " + cause.text());
+    }
 
     /** A stream that can read messages directly into its own buffers. */
     @ProviderType

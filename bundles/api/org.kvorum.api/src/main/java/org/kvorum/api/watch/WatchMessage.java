@@ -4,6 +4,7 @@ package org.kvorum.api.watch;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.kv.KvEvent;
+import org.kvorum.api.rpc.LargeMessage;
 import org.kvorum.bytes.Bytes;
 
 /**
@@ -18,6 +19,8 @@ import org.kvorum.bytes.Bytes;
  * @param fragment whether more parts of the same message follow
  * @param events the changes, in order
  * @param encodedEvents the same changes as fields 11 of the response, encoded once for all watchers that receive them
+ * @param storedEvents fields 11 that are too large for memory, instead of the other two. The sink must release them,
+ *     and gets no further message until then. If it cannot send them completely, it must end its stream
  */
 public record WatchMessage(
         long revision,
@@ -28,7 +31,32 @@ public record WatchMessage(
         String cancelReason,
         boolean fragment,
         List<Event> events,
-        Bytes encodedEvents) {
+        Bytes encodedEvents,
+        @Nullable LargeMessage storedEvents) {
+    /** Creates a message that is completely in memory. */
+    public WatchMessage(
+            long revision,
+            long watchId,
+            boolean created,
+            boolean canceled,
+            long compactRevision,
+            String cancelReason,
+            boolean fragment,
+            List<Event> events,
+            Bytes encodedEvents) {
+        this(
+                revision,
+                watchId,
+                created,
+                canceled,
+                compactRevision,
+                cancelReason,
+                fragment,
+                events,
+                encodedEvents,
+                null);
+    }
+
     /**
      * A change for one watcher.
      *

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.api.watch;
 
+import org.kvorum.api.client.rpc.RpcException;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /** Receives the messages of a stream. Called on the hub's loop only, except {@link #hold}; must not block. */
@@ -33,4 +34,17 @@ public interface WatchSink {
      * a new stream at the next revision.
      */
     default void ended() {}
+
+    /** Like {@link #ended()}, with a reason for the client. A sink that wraps another one must pass this on. */
+    default void failed(RpcException reason) {
+        ended();
+    }
+
+    /**
+     * Returns the length of the longest message that the sink can take. A watcher that needs a longer one is canceled.
+     * A sink that wraps another one must pass this on.
+     */
+    default long messageBytesMax() {
+        return Integer.MAX_VALUE;
+    }
 }

@@ -1,25 +1,31 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc.gateway;
 
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.MethodDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.StatusCode;
 import org.kvorum.api.client.rpc.RequestStream;
 import org.kvorum.api.client.rpc.ResponseStream;
 import org.kvorum.api.client.rpc.RpcException;
+import org.kvorum.api.rpc.LargeMessage;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.http.grpc.Backpressure;
 import org.kvorum.http.grpc.Interceptor;
 import org.kvorum.http.grpc.MountedMethod;
 import org.kvorum.http.web.HttpExchange;
 import org.kvorum.sockets.UnexpectedErrors;
 
 /** A stream over HTTP. The request body contains JSON objects; the response has one line of JSON for each message. */
-final class GatewayStream extends GatewayCall implements ResponseStream, Interceptor.Stream {
+final class GatewayStream extends GatewayCall
+        implements ResponseStream, LargeMessage.PacedReceiver, Interceptor.Stream {
     /** The objects of a request that waits. */
     private static final int EARLY_OVERHEAD_BYTES = 48;
 
@@ -29,6 +35,12 @@ final class GatewayStream extends GatewayCall implements ResponseStream, Interce
 
     /** Requests that have arrived before the stream was open; event loop only. */
     private final List<Bytes> early = new ArrayList<>(0);
+
+    /** Created for the first long message. */
+    private volatile @Nullable Backpressure paced;
+
+    /** Whether only a part of a line is sent. */
+    private boolean inLine;
 
     private int earlyBytes;
     private boolean endedEarly;
@@ -152,6 +164,10 @@ final class GatewayStream extends GatewayCall implements ResponseStream, Interce
 
     @Override
     public void ready() {
+        var waiting = paced;
+        if (waiting != null) {
+            waiting.wake();
+        }
         var open = requests;
         if (open != null) {
             open.ready();
@@ -169,15 +185,45 @@ final class GatewayStream extends GatewayCall implements ResponseStream, Interce
             if (closed) {
                 return;
             }
-            if (!begun) {
-                begun = true;
-                exchange.header("Grpc-Metadata-Content-Type", "application/grpc");
-                exchange.begin(200, "application/json");
-            }
+            begin();
             exchange.part(
                     Bytes.utf8("{\"result\":" + JsonMessages.decode(descriptor.getOutputType(), response) + "}\n"));
             counted().responded(response.length());
             mounted.metrics().sent(response.length());
+        }
+    }
+
+    private void begin() {
+        if (!begun) {
+            begun = true;
+            exchange.header("Grpc-Metadata-Content-Type", "application/grpc");
+            exchange.begin(200, "application/json");
+        }
+    }
+
+    @Override
+    public void sendPaced(LargeMessage message) {
+        var sender = gateway.largeResponses;
+        var backpressure = Objects.requireNonNullElseGet(paced, () -> sender.backpressure(exchange::isReady, this));
+        paced = backpressure;
+        sender.stream(message, this, ready -> write(ready, backpressure), this::abort);
+    }
+
+    private void write(LargeMessage message, Backpressure backpressure) throws IOException {
+        var out = new PacedOutput(backpressure, this::sendPiece);
+        out.write(Bytes.utf8("{\"result\":").toByteArray());
+        new JsonStream(CodedInputStream.newInstance(new PartsInput(message)), out).write(descriptor.getOutputType());
+        out.write(Bytes.utf8("}\n").toByteArray());
+        out.flush();
+    }
+
+    private void sendPiece(Bytes piece) {
+        synchronized (sending) {
+            if (!closed) {
+                begin();
+                inLine = piece.at(piece.length() - 1) != '\n';
+                exchange.part(piece);
+            }
         }
     }
 
@@ -207,7 +253,9 @@ final class GatewayStream extends GatewayCall implements ResponseStream, Interce
             }
             closed = true;
             mounted.metrics().handled(error.code());
-            if (begun) {
+            if (inLine) {
+                exchange.abort();
+            } else if (begun) {
                 exchange.part(Bytes.utf8("{\"error\":" + JsonGateway.status(error) + "}\n"));
                 exchange.end();
             } else {

@@ -12,6 +12,7 @@ import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.api.env.FailPoint;
 import org.kvorum.api.env.FailPoints;
 import org.kvorum.api.member.KvorumMember;
+import org.kvorum.api.rpc.LargeMessage;
 import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.watch.WatchMessage;
@@ -119,6 +120,13 @@ public final class WatchRpcService extends MemberRpcService {
 
         @Override
         public void send(WatchMessage message) {
+            var stored = message.storedEvents();
+            if (stored != null) {
+                flush();
+                failPoints.reach(FailPoint.BEFORE_SEND_WATCH_RESPONSE);
+                LargeMessage.sendPaced(stored.after(head(message)), responses);
+                return;
+            }
             batch.add(message);
             batchBytes +=
                     Headers.BYTES_MAX + FIELDS_BYTES + message.encodedEvents().length();
@@ -158,6 +166,16 @@ public final class WatchRpcService extends MemberRpcService {
         @Override
         public void ended() {
             responses.fail(shortOfMemory ? MemberGate.ERRORS.noMemory() : RpcException.of(ErrorCode.STOPPED));
+        }
+
+        @Override
+        public void failed(RpcException reason) {
+            responses.fail(reason);
+        }
+
+        @Override
+        public long messageBytesMax() {
+            return responses instanceof LargeMessage.PacedReceiver paced ? paced.messageBytesMax() : Integer.MAX_VALUE;
         }
 
         /** Encodes the fields before the events. */

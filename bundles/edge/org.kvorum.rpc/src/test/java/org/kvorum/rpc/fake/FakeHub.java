@@ -1,12 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc.fake;
 
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.kvorum.api.kv.KvEvent;
+import org.kvorum.api.rpc.LargeMessage;
 import org.kvorum.api.watch.WatchCreate;
 import org.kvorum.api.watch.WatchHub;
 import org.kvorum.api.watch.WatchMessage;
@@ -18,6 +20,9 @@ import org.kvorum.command.KeyValue;
 
 /** A watch hub for current events only, without history. */
 public final class FakeHub implements WatchHub {
+    /** The events of this key are sent like those that are too large for memory. */
+    public static final String STORED_KEY = "stored";
+
     private final List<Stream> streams = new CopyOnWriteArrayList<>();
     private final AtomicInteger readies = new AtomicInteger();
 
@@ -86,6 +91,11 @@ public final class FakeHub implements WatchHub {
     }
 
     private static WatchMessage message(long revision, long id, KvEvent event) {
+        if (event.key().equals(Bytes.utf8(STORED_KEY))) {
+            var stored = new StoredFields(
+                    new WireWriter(16).bytesPresent(11, event.encoded()).toBytes());
+            return new WatchMessage(revision, id, false, false, 0, "", false, List.of(), Bytes.EMPTY, stored);
+        }
         return new WatchMessage(
                 revision,
                 id,
@@ -98,6 +108,26 @@ public final class FakeHub implements WatchHub {
                 new WireWriter(event.encoded().length() + 16)
                         .bytesPresent(11, event.encoded())
                         .toBytes());
+    }
+
+    private record StoredFields(Bytes fields) implements LargeMessage {
+        @Override
+        public long length() {
+            return fields.length();
+        }
+
+        @Override
+        public long partBytesMax() {
+            return length();
+        }
+
+        @Override
+        public void read(ByteBuffer target) {
+            target.put(fields.asByteBuffer());
+        }
+
+        @Override
+        public void release() {}
     }
 
     private static WatchMessage control(long revision, long id, boolean created, boolean canceled, String reason) {

@@ -297,6 +297,11 @@ public final class FakeMember
     }
 
     @Override
+    public long wholeResponseBytes() {
+        return Integer.MAX_VALUE;
+    }
+
+    @Override
     public long count() {
         throw new UnsupportedOperationException();
     }

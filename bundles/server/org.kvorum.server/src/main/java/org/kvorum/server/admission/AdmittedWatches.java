@@ -176,5 +176,16 @@ record AdmittedWatches(WatchHub hub, Admission admission, RequestPolicy policy) 
             close();
             next.ended();
         }
+
+        @Override
+        public void failed(RpcException reason) {
+            close();
+            next.failed(reason);
+        }
+
+        @Override
+        public long messageBytesMax() {
+            return next.messageBytesMax();
+        }
     }
 }

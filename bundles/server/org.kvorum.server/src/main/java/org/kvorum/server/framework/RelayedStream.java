@@ -3,6 +3,7 @@ package org.kvorum.server.framework;
 
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
+import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.api.watch.WatchCreate;
 import org.kvorum.api.watch.WatchHub;
 import org.kvorum.api.watch.WatchMessage;
@@ -125,9 +126,28 @@ final class RelayedStream implements WatchStream, WatchSink {
     }
 
     @Override
-    public void ended() {
+    public long messageBytesMax() {
         try {
-            receiver.ended();
+            return receiver.messageBytesMax();
+        } catch (RuntimeException | LinkageError | AssertionError e) {
+            lose(e);
+            return 0;
+        }
+    }
+
+    @Override
+    public void failed(RpcException reason) {
+        notifyEnd(() -> receiver.failed(reason));
+    }
+
+    @Override
+    public void ended() {
+        notifyEnd(receiver::ended);
+    }
+
+    private static void notifyEnd(Runnable notification) {
+        try {
+            notification.run();
         } catch (RuntimeException | LinkageError | AssertionError e) {
             LOG.atWarn().setCause(e).log("a watch stream's listener failed while the stream was closing");
         }

@@ -89,6 +89,11 @@ public record KeyRequests(
     }
 
     @Override
+    public long wholeResponseBytes() {
+        return runtime.environment().memory().wholeResponseBytes();
+    }
+
+    @Override
     public long count() {
         return store.keys();
     }

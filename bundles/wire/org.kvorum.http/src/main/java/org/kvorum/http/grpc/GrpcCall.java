@@ -1,10 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.http.grpc;
 
+import java.io.IOException;
 import java.util.Optional;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.client.StatusCode;
 import org.kvorum.api.client.rpc.RpcException;
+import org.kvorum.api.rpc.LargeMessage;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.http.call.CallEvents;
 import org.kvorum.http.call.CallTransport;
@@ -50,6 +52,17 @@ abstract sealed class GrpcCall extends CallContext implements CallEvents permits
     @Override
     public long decodedBytes(Bytes message) {
         return interceptor.decodedBytes(mounted, message);
+    }
+
+    /** Sends a long message as fast as the client reads it. Blocks; fails like {@link Backpressure#awaitReady}. */
+    final void write(LargeMessage message, Backpressure backpressure) throws IOException {
+        call.begin(Math.toIntExact(message.length()));
+        for (long remaining = message.length(); remaining > 0; ) {
+            backpressure.awaitReady();
+            var piece = methods.largeResponses.buffers.next(message, remaining);
+            remaining -= piece.readableBytes();
+            call.part(piece);
+        }
     }
 
     /** Counts the end of the call. Returns its duration in nanoseconds. */

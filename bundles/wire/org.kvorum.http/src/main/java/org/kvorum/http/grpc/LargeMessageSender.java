@@ -1,11 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.http.grpc;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import org.kvorum.api.client.StatusCode;
 import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.api.rpc.LargeMessage;
@@ -30,6 +32,7 @@ public final class LargeMessageSender implements AutoCloseable {
     private static final int THREADS_MAX = 64;
     private static final int WAITING_MAX = 10_000;
     private static final Duration WAIT_MAX = Duration.ofSeconds(30);
+    private static final Duration STREAM_WAIT_MAX = Duration.ofMinutes(10);
 
     /** The buffers for all long messages, also for those of streams. */
     final ResponseBuffers buffers;
@@ -64,6 +67,13 @@ public final class LargeMessageSender implements AutoCloseable {
 
         /** Ends the call with an error. */
         void fail(RpcException error);
+    }
+
+    /** Writes one long message of a stream. */
+    @ConsumerType
+    public interface Writer {
+        /** Blocks until the whole message is sent, with {@linkplain #backpressure backpressure}. */
+        void write(LargeMessage message) throws IOException;
     }
 
     /** Creates the budget. */
@@ -105,6 +115,50 @@ public final class LargeMessageSender implements AutoCloseable {
 
     /** Sends a message of any length while it is produced, on another thread. */
     public void stream(LargeMessage message, Sink sink) {
+        stream(message, sink, waitMax);
+    }
+
+    /**
+     * Sends one message of a stream; see {@link LargeMessage.PacedReceiver}. It waits for its turn longer than a
+     * response, because its client would only request it again.
+     *
+     * @param abort ends the stream
+     */
+    public void stream(LargeMessage message, CallContext call, Writer writer, Consumer<RpcException> abort) {
+        stream(message, new StreamSink(call, writer, abort), STREAM_WAIT_MAX);
+    }
+
+    private record StreamSink(CallContext call, Writer writer, Consumer<RpcException> abort) implements Sink {
+        @Override
+        public String owner() {
+            // A client's reads do not wait behind its watches.
+            return "streams of " + call.counted.owner();
+        }
+
+        @Override
+        public boolean isCancelled() {
+            return call.isCancelled();
+        }
+
+        @Override
+        public void stream(LargeMessage message) {
+            try {
+                writer.write(message);
+                call.counted.responded(message.length());
+                call.mounted.metrics().sent(Math.toIntExact(message.length()));
+            } catch (IOException | RuntimeException | LinkageError e) {
+                fail(RpcException.of(e));
+            }
+        }
+
+        @Override
+        public void fail(RpcException error) {
+            CallContext.logDefect(error);
+            abort.accept(LargeMessage.interrupted(error));
+        }
+    }
+
+    private void stream(LargeMessage message, Sink sink, Duration turnTimeout) {
         if (message.length() > Integer.MAX_VALUE) {
             message.release();
             sink.fail(new RpcException(
@@ -122,7 +176,7 @@ public final class LargeMessageSender implements AutoCloseable {
             }
         }));
         if (threads.execute(sink.owner(), () -> streamWithinBudget(message, sink, begun))) {
-            begun.orTimeout(waitMax.toNanos(), TimeUnit.NANOSECONDS);
+            begun.orTimeout(turnTimeout.toNanos(), TimeUnit.NANOSECONDS);
         } else {
             begun.completeExceptionally(errors.noMemoryForLargeResponses());
         }

@@ -3,6 +3,7 @@ package org.kvorum.http.grpc;
 
 import io.netty.buffer.ByteBuf;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.StatusCode;
 import org.kvorum.api.client.rpc.RequestStream;
@@ -19,7 +20,8 @@ import org.kvorum.sockets.UnexpectedErrors;
  * A streaming call. Requests arrive on the event loop of the connection. Any thread may send responses; the lock
  * serializes them.
  */
-final class StreamCall extends GrpcCall implements ResponseStream, LargeMessage.Receiver, Interceptor.Stream {
+final class StreamCall extends GrpcCall
+        implements ResponseStream, LargeMessage.Receiver, LargeMessage.PacedReceiver, Interceptor.Stream {
     /** A stream is not ready while more bytes than this wait in the transport. */
     private static final int READY_BYTES = 256 * 1024;
 
@@ -37,6 +39,9 @@ final class StreamCall extends GrpcCall implements ResponseStream, LargeMessage.
 
     /** The only request, if it is large and not answered yet: the handler may keep it after the client has left. */
     private volatile @Nullable Bytes largeRequest;
+
+    /** Created for the first long message. */
+    private volatile @Nullable Backpressure paced;
 
     private final Object sending = new Object();
     private boolean closed;
@@ -146,6 +151,10 @@ final class StreamCall extends GrpcCall implements ResponseStream, LargeMessage.
 
     @Override
     public void onReady() {
+        var waiting = paced;
+        if (waiting != null) {
+            waiting.wake();
+        }
         var opened = requests;
         if (opened != null) {
             opened.ready();
@@ -195,6 +204,23 @@ final class StreamCall extends GrpcCall implements ResponseStream, LargeMessage.
                 }
             }
         }
+    }
+
+    @Override
+    public void sendPaced(LargeMessage message) {
+        if (call.isInProcess()) {
+            LargeMessage.sendWhole(message, this);
+            return;
+        }
+        var sender = methods.largeResponses;
+        var backpressure = Objects.requireNonNullElseGet(paced, () -> sender.backpressure(call::isReady, this));
+        paced = backpressure;
+        sender.stream(message, this, ready -> write(ready, backpressure), this::abort);
+    }
+
+    @Override
+    public long messageBytesMax() {
+        return Math.min(Integer.MAX_VALUE, call.responseBytesMax());
     }
 
     @Override

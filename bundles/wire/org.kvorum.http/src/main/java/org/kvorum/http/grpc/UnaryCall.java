@@ -174,13 +174,7 @@ final class UnaryCall extends GrpcCall implements UnaryReply, LargeMessageSender
         int length = Math.toIntExact(response.length());
         RpcException error = null;
         try {
-            call.begin(length);
-            for (long remaining = length; remaining > 0; ) {
-                backpressure.awaitReady();
-                var piece = methods.largeResponses.buffers.next(response, remaining);
-                remaining -= piece.readableBytes();
-                call.part(piece);
-            }
+            write(response, backpressure);
             call.end(StatusCode.OK, "");
             mounted.metrics().sent(length);
         } catch (IOException | RuntimeException e) {

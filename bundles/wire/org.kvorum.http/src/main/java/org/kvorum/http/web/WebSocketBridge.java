@@ -22,6 +22,7 @@ import io.netty.handler.codec.http.HttpVersion;
 import io.netty.handler.codec.http.LastHttpContent;
 import io.netty.handler.codec.http.cookie.ServerCookieDecoder;
 import io.netty.handler.codec.http.websocketx.CloseWebSocketFrame;
+import io.netty.handler.codec.http.websocketx.ContinuationWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.PingWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.PongWebSocketFrame;
 import io.netty.handler.codec.http.websocketx.TextWebSocketFrame;
@@ -50,6 +51,9 @@ final class WebSocketBridge extends ChannelDuplexHandler {
     private static final String GUID = "258EAFA5-E914-47DA-95CA-C5AB0DC85B11";
 
     private static final Pattern KEY = Pattern.compile("[A-Za-z0-9+/]{22}==");
+
+    /** Whether only a part of a line is written. A long line is one message in several frames. */
+    private boolean inLine;
 
     private WebSocketBridge() {}
 
@@ -177,8 +181,12 @@ final class WebSocketBridge extends ChannelDuplexHandler {
             var line = content.content();
             boolean last = message instanceof LastHttpContent;
             if (line.isReadable()) {
-                var unused =
-                        ctx.write(new TextWebSocketFrame(withoutLineEnd(line)), last ? ctx.voidPromise() : promise);
+                boolean ends = last || line.getByte(line.writerIndex() - 1) == '\n';
+                var frame = inLine
+                        ? new ContinuationWebSocketFrame(ends, 0, withoutLineEnd(line))
+                        : new TextWebSocketFrame(ends, 0, withoutLineEnd(line));
+                inLine = !ends;
+                var unused = ctx.write(frame, last ? ctx.voidPromise() : promise);
             } else {
                 line.release();
             }
