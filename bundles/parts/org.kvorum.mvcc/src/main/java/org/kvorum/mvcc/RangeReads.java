@@ -2,8 +2,11 @@
 package org.kvorum.mvcc;
 
 import java.util.ArrayList;
-import java.util.Comparator;
+import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
+import java.util.function.IntBinaryOperator;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -32,6 +35,12 @@ final class RangeReads {
     /** The number of bytes of each value that are in memory while keys are sorted by value. */
     private static final int VALUE_HEAD_BYTES = 32;
 
+    /** Fewer bytes of each value are used if all together would exceed this size. */
+    private static final int VALUE_HEADS_BYTES = 8 << 20;
+
+    private static final int VALUE_HEAD_BYTES_MIN = 7;
+
+    private final RangeCounts counts = new RangeCounts();
     private final Records records;
 
     RangeReads(Records records) {
@@ -62,12 +71,16 @@ final class RangeReads {
                 : Long.MAX_VALUE;
         var entries = new ArrayList<KeyEntry>();
         long count = collect(snapshot, at, range, cut, entries);
-        var states = new RowsAt(entries, at);
-        var rows = filtered(open ? List.copyOf(states) : states, request);
-        boolean more = limit > 0 && rows.size() > limit;
-        var kvs = request.sortTarget() == BY_VALUE
-                ? sortedByValue(rows, kept, limit, request)
-                : sortedByIndex(rows, kept, limit, request);
+        if (filters(request)) {
+            entries.removeIf(entry -> !passes(Objects.requireNonNull(entry.at(at)), request));
+        }
+        if (open) {
+            // All other keys are as they were before the open revision, whatever it does to them later.
+            entries.replaceAll(entry -> entry.last().mod() == at ? entry.last() : entry);
+        }
+        boolean more = limit > 0 && entries.size() > limit;
+        var shown = new RowsAt(first(more ? (int) limit : entries.size(), entries, kept, request), kept);
+        var kvs = request.keysOnly() ? records.pairsWithoutValue(shown, kept) : records.pairs(shown, kept);
         return new RangeResult.Rows(snapshot.revision(), kvs, more, count);
     }
 
@@ -173,32 +186,22 @@ final class RangeReads {
     }
 
     /** Collects up to {@code cut} rows; returns the total number of rows. */
-    private static long collect(PublishedState snapshot, long at, KeyRange range, long cut, List<KeyEntry> rows) {
-        if (at >= snapshot.revision()) {
-            boolean all = walkEntries(snapshot, at, range, entry -> {
-                rows.add(entry);
-                return rows.size() < cut;
-            });
-            return all ? rows.size() : countLive(snapshot.root(), range);
-        }
-        var count = new long[1];
-        walkEntries(snapshot, at, range, entry -> {
-            if (count[0]++ < cut) {
-                rows.add(entry);
-            }
-            return true;
+    private long collect(PublishedState snapshot, long at, KeyRange range, long cut, List<KeyEntry> rows) {
+        boolean all = walkEntries(snapshot, at, range, entry -> {
+            rows.add(entry);
+            return rows.size() < cut;
         });
-        return count[0];
+        if (all) {
+            return rows.size();
+        }
+        return at >= snapshot.revision()
+                ? countLive(snapshot.root(), range)
+                : counts.count(at, range, part -> count(snapshot, at, part));
     }
 
-    private static List<KeyState> filtered(List<KeyState> rows, RangeRequest request) {
-        if (!filters(request)) {
-            return rows;
-        }
-        return rows.stream()
-                .filter(row -> within(row.mod(), request.minModRevision(), request.maxModRevision())
-                        && within(row.create(), request.minCreateRevision(), request.maxCreateRevision()))
-                .toList();
+    private static boolean passes(KeyState row, RangeRequest request) {
+        return within(row.mod(), request.minModRevision(), request.maxModRevision())
+                && within(row.create(), request.minCreateRevision(), request.maxCreateRevision());
     }
 
     /** Returns whether the revision is between the bounds; a bound of 0 is no limit. */
@@ -206,66 +209,62 @@ final class RangeReads {
         return (max == 0 || revision <= max) && (min == 0 || min <= revision);
     }
 
-    private List<Bytes> sortedByIndex(List<KeyState> rows, long kept, long limit, RangeRequest request) {
-        var order = order(request);
-        var shown = cut(order == null ? rows : rows.stream().sorted(order).toList(), limit);
-        return pairs(shown, kept, request);
+    /**
+     * Returns the first entries in the requested order, in a list that keeps no others alive. Creates no object for
+     * each entry, because there may be millions.
+     */
+    private List<KeyEntry> first(int count, List<KeyEntry> entries, long kept, RangeRequest request) {
+        boolean descending = request.sortOrder() == DESCENDING;
+        if (request.sortTarget() == BY_KEY) {
+            if (descending) {
+                Collections.reverse(entries);
+            }
+            return Arrays.asList(entries.subList(0, count).toArray(new KeyEntry[0]));
+        }
+        var rows = new RowsAt(entries, kept);
+        var ascending =
+                switch (request.sortTarget()) {
+                    case BY_VERSION -> byNumber(rows, KeyState::version);
+                    case BY_CREATE -> byNumber(rows, KeyState::create);
+                    case BY_MOD -> byNumber(rows, KeyState::mod);
+                    case BY_VALUE -> byValue(rows, kept);
+                    default -> byNumber(rows, row -> 0);
+                };
+        var order = RowOrder.of(rows.size(), descending ? (one, other) -> ascending.applyAsInt(other, one) : ascending);
+        var first = new KeyEntry[count];
+        Arrays.setAll(first, i -> entries.get(order[i]));
+        return Arrays.asList(first);
     }
 
-    /** Sorts by the first bytes of the values, which fit into memory. Reads whole values only if those are equal. */
-    private List<Bytes> sortedByValue(List<KeyState> rows, long kept, long limit, RangeRequest request) {
-        record Headed(KeyState row, Bytes head, boolean whole) {}
-        var headed = new ArrayList<Headed>(rows.size());
-        var records = this.records.pairs(rows, kept).iterator();
-        for (var row : rows) {
-            var value = RecordCodec.value(records.next());
-            boolean whole = value.length() <= VALUE_HEAD_BYTES;
-            headed.add(new Headed(
-                    row,
-                    whole ? value.compact() : value.slice(0, VALUE_HEAD_BYTES).compact(),
-                    whole));
+    private static IntBinaryOperator byNumber(List<KeyState> rows, ToLongFunction<KeyState> number) {
+        var numbers = rows.stream().mapToLong(number).toArray();
+        return (one, other) -> Long.compare(numbers[one], numbers[other]);
+    }
+
+    /** Compares the first bytes of the values, which fit into memory. Reads whole values only if those are equal. */
+    private IntBinaryOperator byValue(List<KeyState> rows, long kept) {
+        int head = Math.max(VALUE_HEAD_BYTES_MIN, Math.min(VALUE_HEAD_BYTES, VALUE_HEADS_BYTES / (rows.size() + 1)));
+        // For each row: the head, padded with zeros, and the length of the value, or the width if it is longer.
+        int width = head + 1;
+        var heads = new byte[Math.multiplyExact(rows.size(), width)];
+        int at = 0;
+        for (var pair : records.pairs(rows, kept)) {
+            var value = RecordCodec.value(pair);
+            value.slice(0, Math.min(head, value.length())).copyTo(heads, at);
+            heads[at + head] = (byte) Math.min(width, value.length());
+            at += width;
         }
-        Comparator<Headed> ascending = (one, other) -> {
-            int order = one.head.compareTo(other.head);
-            return order != 0 || (one.whole && other.whole)
+        return (one, other) -> {
+            int order = Arrays.compareUnsigned(
+                    heads, one * width, (one + 1) * width, heads, other * width, (other + 1) * width);
+            return order != 0 || heads[one * width + head] < width
                     ? order
-                    : value(one.row).compareTo(value(other.row));
+                    : value(rows.get(one)).compareTo(value(rows.get(other)));
         };
-        headed.sort(request.sortOrder() == DESCENDING ? ascending.reversed() : ascending);
-        var shown = new ArrayList<KeyState>();
-        cut(headed, limit).forEach(entry -> shown.add(entry.row));
-        return pairs(shown, kept, request);
     }
 
     private Bytes value(KeyState row) {
         return RecordCodec.value(records.read(row));
-    }
-
-    private List<Bytes> pairs(List<KeyState> shown, long kept, RangeRequest request) {
-        return request.keysOnly() ? records.pairsWithoutValue(shown, kept) : records.pairs(shown, kept);
-    }
-
-    private static <T> List<T> cut(List<T> rows, long limit) {
-        return limit > 0 && rows.size() > limit ? rows.subList(0, (int) limit) : rows;
-    }
-
-    /**
-     * Returns the sort order for rows that are already sorted by key; {@code null} if that order is the requested one.
-     */
-    private static @Nullable Comparator<KeyState> order(RangeRequest request) {
-        boolean descending = request.sortOrder() == DESCENDING;
-        ToLongFunction<KeyState> number =
-                switch (request.sortTarget()) {
-                    case BY_VERSION -> KeyState::version;
-                    case BY_CREATE -> KeyState::create;
-                    case BY_MOD -> KeyState::mod;
-                    default -> row -> 0;
-                };
-        if (request.sortTarget() == BY_KEY) {
-            return descending ? Comparator.comparing(KeyState::keyBytes).reversed() : null;
-        }
-        Comparator<KeyState> ascending = Comparator.comparingLong(number);
-        return descending ? ascending.reversed() : ascending;
     }
 
     /**

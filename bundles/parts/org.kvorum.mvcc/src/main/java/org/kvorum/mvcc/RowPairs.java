@@ -63,6 +63,15 @@ final class RowPairs extends AbstractList<Bytes> implements StoredPairs {
     }
 
     @Override
+    public StoredPairs first(long bytesMax) {
+        int count = 1;
+        for (long bytes = lengths[0]; count < size() && bytes + lengths[count] <= bytesMax; count++) {
+            bytes += lengths[count];
+        }
+        return count == size() ? this : new RowPairs(rows.subList(0, count), lengths, reader, hold);
+    }
+
+    @Override
     public void release() {
         hold.release();
     }

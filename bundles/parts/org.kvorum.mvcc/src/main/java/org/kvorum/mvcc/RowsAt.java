@@ -15,7 +15,10 @@ final class RowsAt extends AbstractList<KeyState> implements RandomAccess {
     private final List<KeyEntry> entries;
     private final long revision;
 
-    /** Creates a view of entries that existed at the revision. */
+    /**
+     * Creates a view of entries that existed at the revision. A {@link KeyState} stands for itself, even if it is
+     * newer.
+     */
     RowsAt(List<KeyEntry> entries, long revision) {
         this.entries = entries;
         this.revision = revision;
@@ -23,7 +26,8 @@ final class RowsAt extends AbstractList<KeyState> implements RandomAccess {
 
     @Override
     public KeyState get(int index) {
-        return Objects.requireNonNull(entries.get(index).at(revision));
+        var entry = entries.get(index);
+        return entry instanceof KeyState state ? state : Objects.requireNonNull(entry.at(revision));
     }
 
     @Override

@@ -31,6 +31,12 @@ public interface StoredPairs extends List<Bytes> {
      */
     void copyTo(int from, int to, ByteBuffer target, int[] positions);
 
+    /**
+     * Returns the first pairs that fit into a number of bytes, and at least one. Reads nothing. Releasing either list
+     * releases both.
+     */
+    StoredPairs first(long bytesMax);
+
     /** Allows compactions to delete the pairs. Thread-safe and idempotent. */
     void release();
 }

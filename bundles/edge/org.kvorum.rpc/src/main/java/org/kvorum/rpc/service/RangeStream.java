@@ -11,6 +11,7 @@ import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.api.env.FailPoint;
 import org.kvorum.api.env.FailPoints;
 import org.kvorum.api.kv.RangeResult;
+import org.kvorum.api.kv.StoredPairs;
 import org.kvorum.api.member.AdmissionRequest;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.rpc.LargeMessage;
@@ -25,10 +26,16 @@ import org.kvorum.support.RequestChecks;
  * One call of {@code KV.RangeStream}: a large read in chunks. All have the revision of the first one. Each is read only
  * when the transport has space for it.
  *
- * <p>The chunks grow and shrink so that each is about as large as the largest request.
+ * <p>As in etcd, the number of keys grows and shrinks so that each chunk is about as large as the largest request. The
+ * next values may be much larger than the last ones, so a chunk also ends at the memory that is reserved for it.
  */
 final class RangeStream implements RequestStream {
     private static final long FIRST_KEYS = 10;
+    private static final long CHUNK_BYTES_MAX = 3 << 20;
+
+    /** The size of a chunk if the memory for connections is short. */
+    private static final long CHUNK_BYTES_MIN = 64 << 10;
+
     private static final int ASCEND = 1;
     private static final Bytes ZERO = Bytes.of((byte) 0);
 
@@ -57,7 +64,7 @@ final class RangeStream implements RequestStream {
         this.failPoints = failPoints;
         this.member = member;
         this.responses = responses;
-        this.chunkBytes = chunkBytes;
+        this.chunkBytes = Math.min(chunkBytes, CHUNK_BYTES_MAX / 2);
         this.context = context;
         this.out = out;
     }
@@ -121,6 +128,26 @@ final class RangeStream implements RequestStream {
 
     private void chunk(RangeRequest request, RangeResult.Rows rows) {
         failPoints.reach(FailPoint.BEFORE_RANGE_STREAM_CHUNK);
+        if (!(rows.kvs() instanceof StoredPairs stored)) {
+            send(request, rows);
+            return;
+        }
+        // Until the connection counts the chunk as unread.
+        boolean reserved = context.hold(CHUNK_BYTES_MAX);
+        try {
+            var pairs = stored.first(reserved ? CHUNK_BYTES_MAX : CHUNK_BYTES_MIN);
+            chunkKeys = pairs.size();
+            send(
+                    request,
+                    new RangeResult.Rows(
+                            rows.revision(), pairs, rows.more() || pairs.size() < stored.size(), rows.count()));
+        } finally {
+            stored.release();
+            context.hold(reserved ? -CHUNK_BYTES_MAX : 0);
+        }
+    }
+
+    private void send(RangeRequest request, RangeResult.Rows rows) {
         if (revision == 0) {
             revision = rows.revision();
         }

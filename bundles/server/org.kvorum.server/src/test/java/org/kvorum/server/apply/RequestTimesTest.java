@@ -134,6 +134,11 @@ final class RequestTimesTest {
         }
 
         @Override
+        public StoredPairs first(long bytesMax) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
         public void release() {
             throw new AssertionError("released");
         }
