@@ -53,7 +53,8 @@ final class SimEdge {
                         gate,
                         new LargeMessageSender(Integer.MAX_VALUE, MemberGate.ERRORS),
                         environment.ticker()),
-                loop);
+                loop,
+                Long.MAX_VALUE);
     }
 
     boolean isRunning() {

@@ -47,8 +47,10 @@ public final class LocalKeyValue implements KvClient {
         if (refusal != null) {
             return ClientExceptions.refused(refusal);
         }
-        return ClientExceptions.convert(
-                member.keys().range(request, caller.get()).thenApply(Results::get));
+        return ClientExceptions.convert(member.keys()
+                .range(request, caller.get())
+                .thenApply(this::limited)
+                .thenApply(Results::get));
     }
 
     @Override
@@ -76,7 +78,10 @@ public final class LocalKeyValue implements KvClient {
         if (refusal != null) {
             return ClientExceptions.refused(refusal);
         }
-        return ClientExceptions.convert(member.keys().txn(request, caller.get()).thenApply(Results::txn));
+        return ClientExceptions.convert(member.keys()
+                .txn(request, caller.get())
+                .thenApply(this::limited)
+                .thenApply(Results::txn));
     }
 
     @Override
@@ -90,7 +95,11 @@ public final class LocalKeyValue implements KvClient {
     }
 
     private CompletableFuture<WriteResult> write(Command command) {
-        return propose(command).thenApply(Results::written);
+        return propose(command).thenApply(Results::written).thenApply(this::limited);
+    }
+
+    private <T> T limited(T result) {
+        return Results.limited(result, member.keys().wholeResponseBytes());
     }
 
     private CompletableFuture<ApplyResult> propose(Command command) {

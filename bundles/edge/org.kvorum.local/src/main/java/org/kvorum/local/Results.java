@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.local;
 
+import java.util.ArrayList;
 import java.util.List;
 import org.kvorum.api.client.DeleteResult;
 import org.kvorum.api.client.ErrorCode;
@@ -9,8 +10,10 @@ import org.kvorum.api.client.KvEntry;
 import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.client.OpResult;
 import org.kvorum.api.client.PutResult;
+import org.kvorum.api.client.StatusCode;
 import org.kvorum.api.client.TxnResult;
 import org.kvorum.api.kv.RangeResult;
+import org.kvorum.api.kv.StoredPairs;
 import org.kvorum.api.kv.WriteResult;
 import org.kvorum.api.member.ApplyResult;
 import org.kvorum.bytes.Bytes;
@@ -18,7 +21,44 @@ import org.kvorum.client.rpc.Messages;
 
 /** Converts responses of the member to results of the client API. */
 final class Results {
+    /** The objects of an entry, approximately. */
+    private static final int ENTRY_BYTES = 128;
+
     private Results() {}
+
+    /**
+     * Returns a {@link RangeResult} or a {@link WriteResult}, if its pairs may be loaded. Reads none of them.
+     *
+     * @throws KvorumException if they need more memory than the limit
+     */
+    static <T> T limited(T result, long bytesMax) {
+        var stored = new ArrayList<StoredPairs>(0);
+        findStored(result, stored);
+        long bytes = 0;
+        for (var pairs : stored) {
+            for (int i = 0; i < pairs.size(); i++) {
+                bytes += ENTRY_BYTES + pairs.length(i);
+            }
+        }
+        if (bytes > bytesMax) {
+            stored.forEach(StoredPairs::release);
+            throw new KvorumException(
+                    StatusCode.RESOURCE_EXHAUSTED,
+                    "the result needs " + bytes + " bytes, but the member's heap allows " + bytesMax
+                            + "; writes of the request, if any, were applied: read fewer keys at a time");
+        }
+        return result;
+    }
+
+    private static void findStored(Object result, List<StoredPairs> found) {
+        if (result instanceof RangeResult.Rows rows && rows.kvs() instanceof StoredPairs pairs) {
+            found.add(pairs);
+        } else if (result instanceof WriteResult.Deleted deleted && deleted.prevKvs() instanceof StoredPairs pairs) {
+            found.add(pairs);
+        } else if (result instanceof WriteResult.Txn txn) {
+            txn.responses().forEach(response -> findStored(response, found));
+        }
+    }
 
     static GetResult get(RangeResult result) {
         if (result instanceof RangeResult.Rows rows) {

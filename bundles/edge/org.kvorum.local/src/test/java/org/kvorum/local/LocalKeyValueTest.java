@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.stream.IntStream;
@@ -12,6 +13,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.kvorum.api.auth.Caller;
 import org.kvorum.api.client.Delete;
 import org.kvorum.api.client.DeleteResult;
 import org.kvorum.api.client.ErrorCode;
@@ -24,7 +26,10 @@ import org.kvorum.api.client.Op;
 import org.kvorum.api.client.Put;
 import org.kvorum.api.client.Txn;
 import org.kvorum.api.client.TxnCondition;
+import org.kvorum.api.kv.RangeResult;
+import org.kvorum.api.kv.WriteResult;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.command.RangeRequest;
 
 final class LocalKeyValueTest {
     @TempDir
@@ -62,6 +67,18 @@ final class LocalKeyValueTest {
                 .contains("hello");
         assertThat(kv.delete("greeting").join()).isTrue();
         assertThat(kv.delete("greeting").join()).isFalse();
+    }
+
+    @Test
+    void theResultsOfATransactionShareOneLimit() {
+        kv.put("a", "v".repeat(100_000)).join();
+        var rows = (RangeResult.Rows) node.member
+                .keys()
+                .range(RangeRequest.of(Bytes.utf8("a"), Bytes.EMPTY), Caller.process())
+                .join();
+        assertThat(Results.limited(rows, 150_000)).isSameAs(rows);
+        var twice = new WriteResult.Txn(2, true, List.of(rows, new WriteResult.Deleted(2, 1, rows.kvs())));
+        assertThatThrownBy(() -> Results.limited(twice, 150_000)).hasMessageContaining("read fewer keys");
     }
 
     @Test

@@ -93,7 +93,7 @@ final class ClientEdge implements ClientEdgeFactory.Edge {
         this.gate = new MemberGate(
                 member, metrics, slowCalls, loop, Duration.ofMillis(settings.get(Setting.ELECTION_TIMEOUT)));
         this.methods = new GrpcMethods(mounts, gate, largeResponses, environment.ticker());
-        this.localChannel = new LocalChannel(methods, loop);
+        this.localChannel = new LocalChannel(methods, loop, environment.memory().wholeResponseBytes());
         if (settings.get(Setting.METRICS).equals("extensive")) {
             mounts.timeCalls();
         }

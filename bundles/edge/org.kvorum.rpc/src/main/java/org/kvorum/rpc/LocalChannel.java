@@ -33,6 +33,7 @@ import org.kvorum.http.call.InboundMessage;
 public final class LocalChannel implements RpcChannel, CallerChannels, AutoCloseable {
     private final CallHandler methods;
     private final Executor loop;
+    private final long wholeResponseBytes;
     private final Set<Call> calls = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
@@ -40,15 +41,17 @@ public final class LocalChannel implements RpcChannel, CallerChannels, AutoClose
      * Creates a channel.
      *
      * @param loop passes the requests to the methods, in order
+     * @param wholeResponseBytes the size of the largest response
      */
-    public LocalChannel(CallHandler methods, Executor loop) {
+    public LocalChannel(CallHandler methods, Executor loop, long wholeResponseBytes) {
+        this.wholeResponseBytes = wholeResponseBytes;
         this.methods = methods;
         this.loop = loop;
     }
 
     @Override
     public RequestStream open(String method, Map<String, String> metadata, ResponseStream responses) {
-        return start(new Call(method, metadata, responses, null, Long.MAX_VALUE));
+        return start(new Call(method, metadata, responses, null, wholeResponseBytes));
     }
 
     @Override

@@ -14,7 +14,8 @@ final class LocalChannelTest {
                 call -> {
                     throw new AssertionError("no call arrives");
                 },
-                Runnable::run);
+                Runnable::run,
+                Long.MAX_VALUE);
 
         local.close();
 
