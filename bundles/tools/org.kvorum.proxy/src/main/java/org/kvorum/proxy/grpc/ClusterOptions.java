@@ -52,10 +52,11 @@ record ClusterOptions(Values flags) {
     /**
      * Returns the settings. Blocks while it looks for SRV records.
      *
+     * @param responseBytesMax the largest response that the heap can hold
      * @throws IllegalArgumentException if a flag is not valid, or there are no records
      * @throws IOException if the certificate cannot be read
      */
-    Proxy.Cluster settings(SrvOptions discovery) throws IOException {
+    Proxy.Cluster settings(SrvOptions discovery, long responseBytesMax) throws IOException {
         if (flags.text("cert").isEmpty() != flags.text("key").isEmpty()) {
             throw new IllegalArgumentException("--cert and --key must be used together");
         }
@@ -72,9 +73,9 @@ record ClusterOptions(Values flags) {
                 flags.duration("dial-keepalive-time"),
                 flags.duration("dial-keepalive-timeout"),
                 flags.is("permit-without-stream"),
-                flags.number("max-recv-bytes") > 0
-                        ? (int) Math.min(flags.number("max-recv-bytes"), Integer.MAX_VALUE)
-                        : Integer.MAX_VALUE);
+                (int) Math.min(
+                        Math.min(responseBytesMax, Integer.MAX_VALUE),
+                        flags.number("max-recv-bytes") > 0 ? flags.number("max-recv-bytes") : Long.MAX_VALUE));
         var members = discovery.domain().isEmpty()
                 ? flags.list("endpoints").stream().map(String::strip)
                 : discovery.find().stream().map(NameServer.ClientEndpoint::url);

@@ -102,6 +102,8 @@ final class ClusterWatches {
         @Override
         public boolean retry(RequestStream ended, RpcException reason, int failures, Runnable reopen) {
             boolean over = !((SharedStream.Share) ended).lost
+                    // The same message would come again.
+                    || reason.text().contains("message larger than max")
                     || switch (reason.code()) {
                         case UNAUTHENTICATED, PERMISSION_DENIED, INVALID_ARGUMENT -> true;
                         default ->

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.Stream;
 import org.kvorum.api.env.Environment;
+import org.kvorum.api.env.MemoryBudget.Share;
 import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.Values;
 import org.kvorum.cli.command.Manual;
@@ -59,9 +60,11 @@ public final class GrpcProxyCommand {
     Proxy open() throws IOException {
         try {
             var keys = new ServiceOptions(flags).settings();
-            var members = new ClusterOptions(flags).settings(new SrvOptions(flags));
-            var proxy = new Proxy(
-                    members, keys, new ListenOptions(flags).settings(), ClassPathServices.load(Environment.class));
+            var environment = ClassPathServices.load(Environment.class);
+            // The memory for connections could not take a larger response either.
+            var members = new ClusterOptions(flags)
+                    .settings(new SrvOptions(flags), environment.memory().bytes(Share.CONNECTIONS));
+            var proxy = new Proxy(members, keys, new ListenOptions(flags).settings(), environment);
             LOG.atInfo()
                     .addKeyValue("address", proxy.addresses().toString())
                     .addKeyValue("endpoints", members.endpoints())

@@ -235,7 +235,7 @@ final class WatchProxy {
         }
 
         void send(Bytes response) {
-            stream.responses.send(response.concat(encodedId));
+            stream.responses.send(encodedId, response);
         }
 
         void created(ResponseHeader header) {
