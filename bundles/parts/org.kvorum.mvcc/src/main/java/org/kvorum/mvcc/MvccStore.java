@@ -282,6 +282,11 @@ final class MvccStore implements KvStore {
     }
 
     @Override
+    public long unpublishedBytes() {
+        return writer.unannouncedBytes();
+    }
+
+    @Override
     public boolean isCompactingIndex() {
         return !compactor.idle() || indexCompaction.isBehind(compactor.indexFloor());
     }

@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.kv.CompactedException;
+import org.kvorum.api.kv.StoredPairs;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.Bucket;
 import org.kvorum.bytes.Bytes;
@@ -57,6 +58,18 @@ final class Records {
     /** Returns whether pairs of this total size are read only when the response is sent. */
     boolean isLarge(long bytes) {
         return bytes > pairsBytesMax;
+    }
+
+    /** Estimates the memory of a result of {@link #pairs}; reads nothing. */
+    static long heapBytes(List<Bytes> pairs) {
+        if (pairs instanceof StoredPairs) {
+            return (long) StoredPairs.ROW_BYTES * pairs.size();
+        }
+        long bytes = 0;
+        for (int i = 0; i < pairs.size(); i++) {
+            bytes += pairs.get(i).length();
+        }
+        return bytes;
     }
 
     /** Returns about the size of all records that this object has written. Apply loop. */

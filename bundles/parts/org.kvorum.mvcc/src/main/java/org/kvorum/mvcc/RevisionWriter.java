@@ -24,6 +24,7 @@ final class RevisionWriter {
     private final List<KvEvent> events = new ArrayList<>();
     private long revision;
     private int changes;
+    private long unannouncedBytes;
     /** The number of operations since the last revision was closed, including reads. */
     private int operations;
 
@@ -74,6 +75,21 @@ final class RevisionWriter {
         return changes == 0 && unannounced.isEmpty();
     }
 
+    /** Estimates the memory of the events and results since the last {@link #announce()}. */
+    long unannouncedBytes() {
+        return unannouncedBytes;
+    }
+
+    /** Counts the memory of a result. */
+    void count(List<Bytes> pairs) {
+        unannouncedBytes += Records.heapBytes(pairs);
+    }
+
+    private void add(KvEvent event) {
+        events.add(event);
+        unannouncedBytes += event.heapBytes();
+    }
+
     WriteResult.Put put(PutRequest request) {
         var prior = tree.root().find(request.key());
         boolean wanted = request.prevKv() || request.ignoreValue() || request.ignoreLease();
@@ -99,7 +115,8 @@ final class RevisionWriter {
         records.writePut(state, encoded.keyValue());
         var key = state.keyBytes();
         attach(key, lease);
-        events.add(new KvEvent(false, key, main, state.create() == main, encoded.keyValue(), encoded.event()));
+        unannouncedBytes += before == null ? 0 : before.length();
+        add(new KvEvent(false, key, main, state.create() == main, encoded.keyValue(), encoded.event()));
         return new WriteResult.Put(main, request.prevKv() ? before : null);
     }
 
@@ -111,6 +128,7 @@ final class RevisionWriter {
             ranged();
         }
         var before = prevKv ? records.pairs(new RowsAt(doomed, now.revision()), revision) : List.<Bytes>of();
+        count(before);
         deleted();
         doomed.forEach(this::delete);
         return new WriteResult.Deleted(revisionSoFar(), doomed.size(), before);
@@ -156,6 +174,7 @@ final class RevisionWriter {
             listeners.tell(made.revision, made.events);
         }
         unannounced.clear();
+        unannouncedBytes = 0;
     }
 
     private void delete(KeyEntry entry) {
@@ -165,7 +184,7 @@ final class RevisionWriter {
         records.writeTombstone(deleted);
         var key = deleted.keyBytes();
         attach(key, 0);
-        events.add(KvEvent.delete(key, main));
+        add(KvEvent.delete(key, main));
     }
 
     private void attach(Bytes key, long lease) {

@@ -257,12 +257,8 @@ final class TxnRun {
     private void count(List<Bytes> pairs) {
         if (pairs instanceof StoredPairs later) {
             stored.add(later);
-            responseBytesLeft -= (long) StoredPairs.ROW_BYTES * later.size();
-        } else {
-            for (int i = 0; i < pairs.size(); i++) {
-                responseBytesLeft -= pairs.get(i).length();
-            }
         }
+        responseBytesLeft -= Records.heapBytes(pairs);
     }
 
     private void ranged() {
@@ -280,7 +276,11 @@ final class TxnRun {
                 ? before
                 : new PublishedState(writer.root(), writer.revisionSoFar(), before.compactRevision());
         long at = request.revision() <= 0 ? now.revision() : request.revision();
-        return reads.read(now, at, at > before.revision(), request);
+        var rows = reads.read(now, at, at > before.revision(), request);
+        if (writer != null) {
+            writer.count(rows.kvs());
+        }
+        return rows;
     }
 
     private TxnOpResult write(RequestOp op) {

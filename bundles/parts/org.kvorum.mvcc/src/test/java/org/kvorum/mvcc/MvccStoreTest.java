@@ -287,6 +287,21 @@ final class MvccStoreTest {
     }
 
     @Test
+    void shortRequestsCountWithWhatTheyRead() {
+        List<RequestOp> requests = List.of(
+                Bench.op(new PutRequest(bytes("a"), Bytes.EMPTY, 0, true, false, false)),
+                Bench.op(new PutRequest(bytes("a"), Bytes.EMPTY, 0, false, true, false)),
+                Bench.op(new DeleteRangeRequest(bytes("a"), Bytes.EMPTY, true)),
+                Bench.op(Bench.rangeOf("a", "b")));
+        for (var request : requests) {
+            bench.put("a", "v".repeat(50_000));
+            assertThat(bench.store.unpublishedBytes()).isZero();
+            bench.store.txn(Bench.txnOf(List.of(), List.of(request), List.of()), true);
+            assertThat(bench.store.unpublishedBytes()).as("%s", request).isGreaterThan(50_000);
+        }
+    }
+
+    @Test
     void historyReturnsWholeRevisions() {
         bench.put("a", "1");
         bench.put("b", "1");

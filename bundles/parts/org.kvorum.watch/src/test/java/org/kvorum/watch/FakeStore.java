@@ -274,6 +274,11 @@ final class FakeStore implements KvStore {
     }
 
     @Override
+    public long unpublishedBytes() {
+        return 0;
+    }
+
+    @Override
     public boolean isCompactingIndex() {
         return false;
     }

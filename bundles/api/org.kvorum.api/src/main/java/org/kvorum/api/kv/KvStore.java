@@ -85,6 +85,12 @@ public interface KvStore extends AutoCloseable {
     void publish();
 
     /**
+     * Estimates the memory of the events and results since the last {@link #publish()}. A short request can cause large
+     * ones, as with {@code prev_kv} or {@code ignore_value}. Apply loop only.
+     */
+    long unpublishedBytes();
+
+    /**
      * Returns whether compacted revisions are still in the index. Every {@link #publish()} removes a few of them; if
      * there are no writes, the apply loop calls it just for that.
      */
@@ -104,8 +110,8 @@ public interface KvStore extends AutoCloseable {
     /**
      * Returns the changes of the revisions from {@code fromRevision} to {@code toRevision} (inclusive, both published),
      * oldest first. Returns only complete revisions, and stops after about {@code eventsMax} changes, or before the
-     * revision that exceeds {@link KvOptions#historyBytesMax}. If that is the first one, and it has several changes, the
-     * result ends before {@code fromRevision}: use {@link #openRevision}. Empty if {@code fromRevision} is above
+     * revision that exceeds {@link KvOptions#historyBytesMax}. If that is the first one, and it has several changes,
+     * the result ends before {@code fromRevision}: use {@link #openRevision}. Empty if {@code fromRevision} is above
      * {@code toRevision}.
      *
      * @throws CompactedException if {@code fromRevision} is below the compact revision

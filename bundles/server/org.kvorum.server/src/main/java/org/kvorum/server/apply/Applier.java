@@ -54,6 +54,9 @@ public final class Applier {
     /** The most entries that become visible together. More would delay the responses to the first ones. */
     private static final int BATCH_MAX = 1024;
 
+    /** A batch also ends when its events and results need this much memory. */
+    private static final long BATCH_BYTES = 4L << 20;
+
     /**
      * Each publish compacts a piece of the index. Without writes, the applier publishes at this interval until the
      * compaction is complete.
@@ -184,7 +187,7 @@ public final class Applier {
             latency.begin(work.sinceNanos());
             for (var entry : work.entries()) {
                 applyEntry(entry);
-                if (++count % BATCH_MAX == 0) {
+                if (++count % BATCH_MAX == 0 || BATCH_BYTES <= store.unpublishedBytes()) {
                     publish();
                 }
             }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.nio.file.Path;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,6 +18,8 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.command.DeleteRangeRequest;
 import org.kvorum.command.LeaseGrantRequest;
 import org.kvorum.command.PutRequest;
+import org.kvorum.command.RequestOp;
+import org.kvorum.command.TxnRequest;
 import org.kvorum.server.LocalCluster;
 
 /** A member accepts no keys that it cannot delete again, and no deletion that its heap cannot hold. */
@@ -63,6 +66,28 @@ final class DeletionsTest {
 
             assertThat(((KeyRequests) member.keys()).store().indexBytes()).isBetween(399_000L, 401_000L);
             assertThat(((Lessor) member.leases().lessor()).heapBytes()).isGreaterThan(KvStore.DELETION_BYTES);
+        }
+    }
+
+    @Test
+    void aTransactionCannotCopyMoreValuesThanTheHeapHolds() throws Exception {
+        try (var cluster = new LocalCluster(directory)) {
+            var member = cluster.found("m").member("m");
+            var store = ((KeyRequests) member.keys()).store();
+            var memory = new MemoryBudget(100_000);
+            var done = CompletableFuture.completedFuture("done");
+            var nested = new TxnRequest(List.of(), List.of(), List.of());
+            for (int i = 0; i < 2; i++) {
+                assertThat(new Deletions().propose(nested, store, memory, () -> done))
+                        .isCompleted();
+                LocalCluster.put(member, "k" + i, "v".repeat(10_000));
+                var copy = new PutRequest(Bytes.utf8("k" + i), Bytes.EMPTY, 0, false, true, false);
+                nested = new TxnRequest(
+                        List.of(), List.of(), List.of(new RequestOp.Put(copy), new RequestOp.Txn(nested)));
+            }
+            var both = nested;
+            assertThatThrownBy(() -> new Deletions().propose(both, store, memory, () -> done))
+                    .hasMessageContaining("ignore_value");
         }
     }
 
