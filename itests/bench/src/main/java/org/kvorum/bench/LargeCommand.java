@@ -50,12 +50,18 @@ final class LargeCommand extends PodCommand {
             description = "The measurements after each fill; without a name, none. Default: ${DEFAULT-VALUE}")
     private List<Large.Part> parts = List.of();
 
+    @Option(
+            names = "--small-keys",
+            description = "At the end, add a million keys with values of 100 B, and read them with RangeStream during"
+                    + " writes. Cold is the first stream, warm the mean of streams 6 to 10")
+    private boolean smallKeys;
+
     @Override
     Measurements measure(Comparison comparison) throws IOException, InterruptedException {
         if (members() != 1 || gigabytes.stream().anyMatch(size -> size < GIGABYTES_MIN)) {
             throw new IllegalArgumentException("large measures one member with at least " + GIGABYTES_MIN + " GB");
         }
         return comparison.large(
-                new Large(contents(), gigabytes.stream().sorted().toList(), Set.copyOf(parts)));
+                new Large(contents(), gigabytes.stream().sorted().toList(), Set.copyOf(parts), smallKeys));
     }
 }

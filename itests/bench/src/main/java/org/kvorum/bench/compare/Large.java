@@ -9,14 +9,17 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 import org.kvorum.bench.kubernetes.Contents;
 import org.kvorum.bench.kubernetes.PodStore;
+import org.kvorum.bench.kubernetes.SmallKeys;
 
 /**
  * The costs of one member with much data, at several sizes of one growing store.
  *
  * @param gigabytes the sizes of the values of all stored versions, in units of 10^9 bytes, ascending
  * @param parts the measurements at each size, after the fill
+ * @param smallKeys whether to add a million small keys at the end, and to stream them
  */
-public record Large(Contents contents, List<Double> gigabytes, Set<Part> parts) {
+public record Large(Contents contents, List<Double> gigabytes, Set<Part> parts, boolean smallKeys) {
+    private static final int WARM_STREAMS = 5;
 
     /** A measurement. They run in this order, because the start leaves a cold process, and the compaction less data. */
     public enum Part {
@@ -54,6 +57,14 @@ public record Large(Contents contents, List<Double> gigabytes, Set<Part> parts) 
                 for (Part part : parts.stream().sorted().toList()) {
                     report.accept(part.title, measure(part, member));
                 }
+            }
+            if (smallKeys) {
+                SmallKeys keys = new SmallKeys(store.link());
+                keys.fill();
+                String kind = cluster.kind().name();
+                measurements.add("a million keys: RangeStream, cold", kind, member.streams(keys, 1));
+                member.streams(keys, WARM_STREAMS - 1);
+                measurements.add("a million keys: RangeStream, warm", kind, member.streams(keys, WARM_STREAMS));
             }
         }
         cluster.kill();

@@ -14,6 +14,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.kvorum.bench.h2.Method;
 import org.kvorum.bench.kubernetes.Churn;
 import org.kvorum.bench.kubernetes.PodStore;
+import org.kvorum.bench.kubernetes.SmallKeys;
 import org.kvorum.bench.load.Exchange;
 import org.kvorum.bench.load.ProcessUsage;
 import org.kvorum.bench.load.Ticks;
@@ -86,6 +87,17 @@ final class LargeMember {
         Mark before = mark();
         read.from(store);
         return since(before);
+    }
+
+    /** Returns the means of some streams of the small keys. Their CPU includes that of the writes. */
+    Map<Metric, Double> streams(SmallKeys keys, int count) throws IOException, InterruptedException {
+        Mark before = mark();
+        for (int i = 0; i < count; i++) {
+            keys.streamDuringWrites();
+        }
+        Map<Metric, Double> values = since(before);
+        values.replaceAll((metric, total) -> total / count);
+        return values;
     }
 
     private void readPages() throws IOException, InterruptedException {
