@@ -23,6 +23,7 @@ import org.kvorum.api.storage.StoreOptions;
 import org.kvorum.api.storage.StoreView;
 import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.storage.bbolt.TreeUpdate.Moved;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -80,6 +81,9 @@ final class BboltStore implements Store {
 
     /** Whether this run of reclaiming has copied the data to the end of the file. */
     private boolean copied;
+
+    /** The pages that are still to be copied to the end of the file. */
+    private Moved uncopied = Moved.NONE;
 
     private int vainPieces;
 
@@ -164,7 +168,7 @@ final class BboltStore implements Store {
             keysSize = null;
         }
         if (!changes.isEmpty()) {
-            commit(changes, TreeUpdate.NOWHERE);
+            commit(changes, Moved.NONE);
         }
     }
 
@@ -218,13 +222,21 @@ final class BboltStore implements Store {
 
     /**
      * Moves the last pages of the file into free space, and truncates the file when no view needs them any more. If the
-     * gaps are too small for the large values at the end, it first joins them by copying all data behind the end.
+     * gaps are too small for the large values at the end, it first joins them by copying all data behind the end, also
+     * in steps.
      */
     @Override
     public boolean reclaim() {
         space.free(views.oldest());
+        if (!uncopied.isEmpty()) {
+            long to = Math.min(uncopied.to(), space.afterUsed((int) uncopied.from(), PIECE_PAGES));
+            space.allocateOnlyFrom((int) uncopied.to());
+            move(new Moved(uncopied.from(), to));
+            uncopied = new Moved(to, uncopied.to());
+            return true;
+        }
         if (space.end() - space.usedPages() > space.end() / FREE_DIVISOR) {
-            moveFrom(Math.max(Layout.FIRST_PAGE, space.tail(PIECE_PAGES)));
+            move(new Moved(Math.max(Layout.FIRST_PAGE, space.tail(PIECE_PAGES)), Long.MAX_VALUE));
         }
         truncate();
         // The lowest end counts, and not the previous one: otherwise, a file that grows and shrinks in turn would never
@@ -239,13 +251,12 @@ final class BboltStore implements Store {
         lowestEnd = Integer.MAX_VALUE;
         copied = !done && !copied && space.freePages() > space.end() / GAPS_DIVISOR;
         if (copied) {
-            moveFrom(space.allocateOnlyAtTheEnd());
+            uncopied = new Moved(space.firstFree(), space.end());
         }
         return copied;
     }
 
-    /** Writes all pages from this one on again. */
-    private void moveFrom(long first) {
+    private void move(Moved moved) {
         var buckets = new TreeMap<Bytes, TreeChanges>();
         try {
             new PageTreeCursor(state, state.read(state.root()), Bytes.EMPTY, Bytes.EMPTY)
@@ -253,14 +264,14 @@ final class BboltStore implements Store {
         } catch (IOException e) {
             throw failure("read", e);
         }
-        commit(buckets, first);
+        commit(buckets, moved);
     }
 
     /** Removes the free pages at the end, first from both meta pages, then from the file. */
     private void truncate() {
         for (int meta = 0; meta < Layout.FIRST_PAGE; meta++) {
             end = 0;
-            commit(new TreeMap<>(), TreeUpdate.NOWHERE);
+            commit(new TreeMap<>(), Moved.NONE);
         }
         try {
             file.truncate(end * state.meta().pageSize());
@@ -293,9 +304,8 @@ final class BboltStore implements Store {
      * Writes the next state.
      *
      * @param changes the changes by the name of their bucket
-     * @param moveFrom see {@link TreeUpdate}
      */
-    private void commit(SortedMap<Bytes, TreeChanges> changes, long moveFrom) {
+    private void commit(SortedMap<Bytes, TreeChanges> changes, Moved moved) {
         if (failed) {
             throw new StorageException(
                     "the database " + path + " rejects writes, because an earlier write failed: restart the member");
@@ -307,10 +317,10 @@ final class BboltStore implements Store {
                 finish(state.root());
             }
             space.free(views.oldest());
-            long root = changes.isEmpty() ? state.root() : update(changes, moveFrom);
+            long root = changes.isEmpty() ? state.root() : update(changes, moved);
             writer.flush();
             sync();
-            sealing |= moveFrom == TreeUpdate.NOWHERE && !changes.isEmpty();
+            sealing |= moved.isEmpty() && !changes.isEmpty();
             finish(root);
             failed = false;
             saveHintIfDue();
@@ -320,15 +330,15 @@ final class BboltStore implements Store {
     }
 
     /** Writes the changed trees, and returns the root of the next state. */
-    private long update(SortedMap<Bytes, TreeChanges> changes, long moveFrom) throws IOException {
+    private long update(SortedMap<Bytes, TreeChanges> changes, Moved moved) throws IOException {
         var values = new TreeChanges();
         for (var change : changes.entrySet()) {
             values.add(
                     change.getKey(),
-                    TreeUpdate.bucket(state, change.getKey(), change.getValue(), writer, space::remove, moveFrom));
+                    TreeUpdate.bucket(state, change.getKey(), change.getValue(), writer, space::remove, moved));
         }
         var builder = new TreeBuilder(writer);
-        new TreeUpdate(state, space::remove, builder, values, Layout.BUCKET, moveFrom).apply(state.root());
+        new TreeUpdate(state, space::remove, builder, values, Layout.BUCKET, moved).apply(state.root());
         return builder.finish();
     }
 

@@ -13,6 +13,7 @@ import org.kvorum.api.storage.Bucket;
 import org.kvorum.api.storage.StorageException;
 import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.storage.bbolt.TreeUpdate.Moved;
 
 /**
  * A snapshot that copies the pages of one state in a single pass, in the order of the file, and verifies each of them.
@@ -60,7 +61,7 @@ final class PageExport implements SnapshotContent {
                     byBucket.getOrDefault(name, new TreeChanges()),
                     output,
                     page -> copied.clear((int) page.id()),
-                    TreeUpdate.NOWHERE);
+                    Moved.NONE);
             root.add(name, value, Layout.BUCKET);
         }
         long rootPage = root.finish();

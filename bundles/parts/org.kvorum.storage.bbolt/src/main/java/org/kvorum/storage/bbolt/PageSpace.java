@@ -116,10 +116,25 @@ final class PageSpace {
         return sums.total();
     }
 
-    /** Leaves all free pages free until the end of the transaction. Returns the first of them. */
-    int allocateOnlyAtTheEnd() {
-        floor = end();
+    /** Leaves the free pages before this one free until the end of the transaction. */
+    void allocateOnlyFrom(int first) {
+        floor = first;
+    }
+
+    int firstFree() {
         return taken.nextClearBit(0);
+    }
+
+    /** Returns the id after a number of used pages from the first one on; the largest id if there are fewer. */
+    int afterUsed(int first, int pages) {
+        int next = first;
+        for (int i = 0; i < pages; i++) {
+            next = used.nextSetBit(next) + 1;
+            if (next == 0) {
+                return Integer.MAX_VALUE;
+            }
+        }
+        return next;
     }
 
     /** Removes a page with its overflow pages from the newest state. */

@@ -10,15 +10,25 @@ import org.kvorum.bytes.Bytes;
  * written again.
  */
 final class TreeUpdate {
-    /** No page is moved. */
-    static final long NOWHERE = Long.MAX_VALUE;
+    /** The ids of the pages that are written again although they have no changes; {@code to} is exclusive. */
+    record Moved(long from, long to) {
+        static final Moved NONE = new Moved(0, 0);
+
+        boolean isEmpty() {
+            return to <= from;
+        }
+
+        boolean contains(long id) {
+            return from <= id && id < to;
+        }
+    }
 
     private final PageFile pages;
     private final Consumer<TreePage> removed;
     private final TreeBuilder target;
     private final TreeChanges changes;
     private final int flags;
-    private final long moveFrom;
+    private final Moved moved;
 
     /**
      * Creates an update.
@@ -26,7 +36,6 @@ final class TreeUpdate {
      * @param pages the current state of the file
      * @param removed receives the pages that the next state does not use
      * @param flags the flags of new records
-     * @param moveFrom all pages with this id or a higher one are written again, to free the end of the file
      */
     TreeUpdate(
             PageFile pages,
@@ -34,13 +43,13 @@ final class TreeUpdate {
             TreeBuilder target,
             TreeChanges changes,
             int flags,
-            long moveFrom) {
+            Moved moved) {
         this.pages = pages;
         this.removed = removed;
         this.target = target;
         this.changes = changes;
         this.flags = flags;
-        this.moveFrom = moveFrom;
+        this.moved = moved;
     }
 
     /** Adds the records of a tree with their changes to the target. */
@@ -52,11 +61,11 @@ final class TreeUpdate {
 
     /** Writes the next state of a bucket, which need not exist, and returns its value for the root tree. */
     static Bytes bucket(
-            PageFile pages, Bytes name, TreeChanges changes, PageSink output, Consumer<TreePage> removed, long moveFrom)
+            PageFile pages, Bytes name, TreeChanges changes, PageSink output, Consumer<TreePage> removed, Moved moved)
             throws IOException {
         var old = pages.bucket(name);
         var builder = new TreeBuilder(output);
-        var update = new TreeUpdate(pages, removed, builder, changes, 0, moveFrom);
+        var update = new TreeUpdate(pages, removed, builder, changes, 0, moved);
         if (old == null) {
             update.mergeRest(Bytes.EMPTY);
         } else if (old.inline() != null) {
@@ -108,7 +117,7 @@ final class TreeUpdate {
      * large values before them.
      */
     private boolean canStay(TreePage leaf) {
-        if (leaf.count() == 0 || leaf.id() >= moveFrom) {
+        if (leaf.count() == 0 || moved.contains(leaf.id())) {
             return false;
         }
         boolean full = leaf.usedBytes() >= pages.meta().pageSize() * 3 / 4;
@@ -119,10 +128,10 @@ final class TreeUpdate {
 
     /** Returns whether the page or one below it must be moved. */
     private boolean moves(long id, int height) throws IOException {
-        if (moveFrom == NOWHERE) {
+        if (moved.isEmpty()) {
             return false;
         }
-        if (id >= moveFrom) {
+        if (moved.contains(id)) {
             return true;
         }
         if (height > 0) {

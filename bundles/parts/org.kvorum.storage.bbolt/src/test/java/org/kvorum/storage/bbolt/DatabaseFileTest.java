@@ -14,10 +14,13 @@ import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Random;
 import java.util.SplittableRandom;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.api.storage.Bucket;
 import org.kvorum.api.storage.CorruptStoreException;
 import org.kvorum.api.storage.Store;
@@ -178,6 +181,35 @@ final class DatabaseFileTest {
 
             var size = store.databaseSize().orElseThrow();
             assertThat(size.bytes()).isEqualTo(Files.size(file())).isLessThan(size.inUseBytes() * 5 / 4);
+            assertThat(records(store).equals(expected)).isTrue();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(ints = {30_000, 300_000, 1_000_000})
+    void aStepOfReclaimingCopiesOnlyAPartOfTheData(int valueBytes) throws IOException {
+        var random = new Random(valueBytes);
+        try (var store = open()) {
+            var puts = new WriteBatch();
+            var deletions = new WriteBatch();
+            var value = Bytes.wrap(new byte[valueBytes]);
+            for (int i = 0; i < 30_000_000 / valueBytes; i++) {
+                puts.put(Bucket.KEY, key(2 * i), value);
+                puts.put(
+                        Bucket.KEY, key(2 * i + 1), value.slice(0, random.nextInt(valueBytes / 2, valueBytes * 3 / 4)));
+                deletions.delete(Bucket.KEY, key(2 * i + 1));
+            }
+            store.write(puts);
+            store.write(deletions);
+            var expected = records(store);
+
+            for (long before = store.diskBytes(); store.reclaim(); before = store.diskBytes()) {
+                assertThat(store.diskBytes() - before).isLessThan(12 << 20);
+                store.write(new WriteBatch().put(Bucket.KEY, key(2 * random.nextInt(30)), value));
+            }
+
+            assertThat(store.diskBytes())
+                    .isLessThan(store.databaseSize().orElseThrow().inUseBytes() * 5 / 4);
             assertThat(records(store).equals(expected)).isTrue();
         }
     }
