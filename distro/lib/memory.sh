@@ -39,6 +39,8 @@ if [ "$memory_kib" -gt 0 ]; then
     [ "$memory_kib" -le 65011712 ] || memory_kib=65011712
     memory_options="$memory_options -XX:MaxRAM=${memory_kib}k -XX:MaxDirectMemorySize=$((memory_kib / 8 + 131072))k
  -Dio.netty.maxDirectMemory=$((memory_kib / 8 * 1024)) -Djdk.nio.maxCachedBufferSize=1048576"
+    # On a large host, the threads of the collector would use much of a small container.
+    [ "$memory_kib" -gt 524288 ] || memory_options="$memory_options -XX:ParallelGCThreads=2"
 fi
 
 # The JVM runs this command when the heap is full, and then exits. A semicolon would end the command; %% is a percent

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.tls;
 
+import io.netty.util.NettyRuntime;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -14,7 +15,8 @@ final class Workers {
     private Workers() {}
 
     static ExecutorService start() {
-        int threads = Runtime.getRuntime().availableProcessors();
+        // The launcher limits this number by the memory.
+        int threads = NettyRuntime.availableProcessors();
         var workers = new ThreadPoolExecutor(
                 threads,
                 threads,

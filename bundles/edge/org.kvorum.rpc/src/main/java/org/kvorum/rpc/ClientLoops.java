@@ -26,7 +26,7 @@ public final class ClientLoops {
     public ClientLoops(@Reference Environment environment) {
         maker = environment.newEventLoop("kvorum-rpc-start", loops::completeExceptionally);
         maker.execute(() -> {
-            var started = EventLoops.start(Runtime.getRuntime().availableProcessors());
+            var started = EventLoops.start(environment.processors());
             loops.complete(started);
             started.startThreads();
         });

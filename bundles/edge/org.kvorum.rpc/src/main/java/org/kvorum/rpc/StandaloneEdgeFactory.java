@@ -30,7 +30,7 @@ public final class StandaloneEdgeFactory implements ClientEdgeFactory {
         further.stream()
                 .flatMap(factory -> factory.create(member, environment).stream())
                 .forEach(mounts::mount);
-        var loops = EventLoops.start(Runtime.getRuntime().availableProcessors());
+        var loops = EventLoops.start(environment.processors());
         try {
             var edge = new ClientEdge(
                     member,

@@ -12,6 +12,7 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.kvorum.api.env.MemoryBudget;
 import org.kvorum.api.env.UnsupportedFormatException;
 import org.kvorum.config.CommandLineAction;
 import org.kvorum.config.HelpText;
@@ -54,6 +55,7 @@ public final class Main {
             return;
         }
         StopSignal.raiseAfterShutdown();
+        limitProcessors();
         if (Boolean.getBoolean("kvorum.proxy")) {
             runMain("org.kvorum.proxy.Proxies", Main.class.getClassLoader(), args);
             return;
@@ -69,6 +71,15 @@ public final class Main {
             start(reader, reader.read(trainingRun.arguments(), Map.of()), trainingRun);
         } else {
             start(reader, reader.read(List.of(args), System.getenv()), new NormalRun());
+        }
+    }
+
+    /** By default, the buffer pools of Netty and the threads of Felix depend only on the number of processors. */
+    private static void limitProcessors() {
+        var runtime = Runtime.getRuntime();
+        int usable = new MemoryBudget(runtime.maxMemory()).usableProcessors(runtime.availableProcessors());
+        for (var property : List.of("io.netty.availableProcessors", "felix.resolver.parallelism")) {
+            System.getProperties().putIfAbsent(property, Integer.toString(usable));
         }
     }
 

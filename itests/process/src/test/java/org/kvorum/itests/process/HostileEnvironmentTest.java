@@ -175,6 +175,21 @@ class HostileEnvironmentTest {
     }
 
     @Test
+    void aSmallMemberOnALargeHostServesManyConnections() throws Exception {
+        startAfter(
+                "export KVORUM_JAVA_OPTS='-Xmx128m -Dio.netty.maxDirectMemory=33554432 -XX:ActiveProcessorCount=256'");
+        var preface = "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n\0\0\0\4\0\0\0\0\0".getBytes(StandardCharsets.US_ASCII);
+        // The event loops take the connections in turn, and each keeps its buffers.
+        for (int i = 0; i < 256; i++) {
+            try (var socket = new Socket(InetAddress.getLoopbackAddress(), ports[0])) {
+                socket.getOutputStream().write(preface);
+                assertThat(socket.getInputStream().read()).isNotNegative();
+            }
+        }
+        put("small");
+    }
+
+    @Test
     void answersLargerThanTheHeapAreSentWhileOthersWrite() throws Exception {
         startAfter("export KVORUM_JAVA_OPTS=-Xmx128m");
         for (int i = 0; i < LARGE_KEYS; i++) {

@@ -33,7 +33,7 @@ public interface Environment {
      */
     boolean admits(Origin origin);
 
-    /** Returns the number of processors that this process may use. */
+    /** Returns the number of processors that this process may use, and has enough memory for. */
     default int processors() {
         return 1;
     }

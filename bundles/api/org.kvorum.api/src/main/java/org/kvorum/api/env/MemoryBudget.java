@@ -15,6 +15,7 @@ import java.util.function.LongSupplier;
  */
 public final class MemoryBudget {
     private static final long MIB = 1L << 20;
+    private static final long BYTES_PER_PROCESSOR = 32 * MIB;
 
     /** The shares. Each is a fraction of the heap, up to a size from which more would not help. */
     public enum Share {
@@ -105,6 +106,14 @@ public final class MemoryBudget {
     /** Returns the size of the largest response for a receiver in this process, which gets it in one piece. */
     public long wholeResponseBytes() {
         return bytes(Share.CONNECTIONS) / 2;
+    }
+
+    /**
+     * Returns for how many of the available processors threads may be started. Each has a stack and buffers outside of
+     * the heap, and the memory for those grows with the heap.
+     */
+    public int usableProcessors(int available) {
+        return (int) Math.min(available, Math.max(2, heapBytes / BYTES_PER_PROCESSOR));
     }
 
     /** Counts one more member, until the result is closed. */

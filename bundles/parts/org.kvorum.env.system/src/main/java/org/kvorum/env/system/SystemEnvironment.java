@@ -94,7 +94,7 @@ public final class SystemEnvironment implements Environment {
 
     @Override
     public int processors() {
-        return Runtime.getRuntime().availableProcessors();
+        return HEAP.usableProcessors(Runtime.getRuntime().availableProcessors());
     }
 
     @Override

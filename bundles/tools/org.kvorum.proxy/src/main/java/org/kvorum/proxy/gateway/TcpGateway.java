@@ -10,6 +10,7 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import io.netty.channel.ChannelOption;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
+import io.netty.util.NettyRuntime;
 import io.netty.util.concurrent.DefaultThreadFactory;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -44,9 +45,7 @@ final class TcpGateway implements AutoCloseable {
     TcpGateway(InetSocketAddress address, EndpointSelector targets) throws IOException {
         this.targets = targets;
         this.loops = new MultiThreadIoEventLoopGroup(
-                Runtime.getRuntime().availableProcessors(),
-                new DefaultThreadFactory("gateway", true),
-                sockets.handlers());
+                NettyRuntime.availableProcessors(), new DefaultThreadFactory("gateway", true), sockets.handlers());
         var bound = new ServerBootstrap()
                 .group(loops)
                 .channelFactory(sockets.server())
