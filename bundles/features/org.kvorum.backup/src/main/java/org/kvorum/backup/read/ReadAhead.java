@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import org.kvorum.api.env.Environment;
+import org.kvorum.api.env.MemoryBudget.Share;
 import org.kvorum.backup.format.Chunk;
 import org.kvorum.backup.format.ChunkName;
 import org.kvorum.concurrent.EventLoop;
@@ -41,7 +42,8 @@ final class ReadAhead implements AutoCloseable {
     }
 
     Chunk next() throws IOException {
-        for (int i = taken + ahead.size(); i < names.size() && ahead.size() < THREADS && bytesAhead < BYTES_MAX; i++) {
+        long bytesMax = Math.min(BYTES_MAX, environment.memory().bytes(Share.LARGE_RESPONSES));
+        for (int i = taken + ahead.size(); i < names.size() && ahead.size() < THREADS && bytesAhead < bytesMax; i++) {
             var name = names.get(i);
             var task = new FutureTask<>(() -> reader.read(name));
             if (loops.size() < THREADS) {

@@ -6,8 +6,6 @@ import io.netty.handler.codec.http.DefaultFullHttpRequest;
 import io.netty.handler.codec.http.HttpHeaderNames;
 import io.netty.handler.codec.http.HttpMethod;
 import io.netty.handler.codec.http.HttpVersion;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import org.kvorum.api.transport.SendFailure;
 import org.kvorum.raft.Message;
 import org.kvorum.raft.RaftCodec;
@@ -31,7 +29,7 @@ final class Pipeline {
     private final TransportContext local;
     private final PeerUrls urls;
     private final Activity activity;
-    private final Deque<Message> queue = new ArrayDeque<>();
+    private final MessageQueue queue;
     private int inFlight;
     private String loggedClusterId = "";
     private boolean closed;
@@ -41,6 +39,7 @@ final class Pipeline {
         this.local = local;
         this.urls = urls;
         this.activity = activity;
+        this.queue = new MessageQueue(QUEUED_MAX, local.environment().memory());
     }
 
     /** Sends or enqueues a message. Returns {@code false} if the queue is full. */
@@ -49,11 +48,7 @@ final class Pipeline {
             post(message);
             return true;
         }
-        if (queue.size() < QUEUED_MAX) {
-            queue.addLast(message);
-            return true;
-        }
-        return false;
+        return queue.offer(message);
     }
 
     void close() {
@@ -123,9 +118,8 @@ final class Pipeline {
     }
 
     private void next() {
-        var message = queue.pollFirst();
-        if (message != null && !closed) {
-            post(message);
+        if (!queue.isEmpty() && !closed) {
+            post(queue.remove());
         }
     }
 }

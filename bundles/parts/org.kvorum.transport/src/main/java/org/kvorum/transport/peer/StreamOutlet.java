@@ -6,11 +6,8 @@ import io.netty.channel.Channel;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.channel.ChannelInboundHandlerAdapter;
-import java.util.ArrayDeque;
-import java.util.Deque;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.transport.SendFailure;
-import org.kvorum.raft.Entry;
 import org.kvorum.raft.Message;
 import org.kvorum.transport.codec.StreamEncoder;
 import org.kvorum.transport.codec.StreamKind;
@@ -28,7 +25,6 @@ import org.slf4j.spi.LoggingEventBuilder;
 @SuppressWarnings("FutureReturnValueIgnored") // a failure closes the connection, and the close is handled
 public final class StreamOutlet {
     static final int QUEUED_MESSAGES_MAX = 4096;
-    static final long QUEUED_BYTES_MAX = 64 << 20;
 
     private static final Logger LOG = LoggerFactory.getLogger(StreamOutlet.class);
     private static final int CHUNK_BYTES = 64 << 10;
@@ -53,8 +49,7 @@ public final class StreamOutlet {
     private final StreamKind kind;
     private final TransportContext local;
     private final Activity activity;
-    private final Deque<Message> queue = new ArrayDeque<>();
-    private long queuedBytes;
+    private final MessageQueue queue;
     private @Nullable Attachment attachment;
 
     StreamOutlet(long peerId, StreamKind kind, TransportContext local, Activity activity) {
@@ -62,6 +57,7 @@ public final class StreamOutlet {
         this.kind = kind;
         this.local = local;
         this.activity = activity;
+        this.queue = new MessageQueue(QUEUED_MESSAGES_MAX, local.environment().memory());
     }
 
     /**
@@ -101,9 +97,7 @@ public final class StreamOutlet {
             return;
         }
         while (!queue.isEmpty() && attached.hasSpace()) {
-            var message = queue.removeFirst();
-            queuedBytes -= bytes(message);
-            attached.write(message);
+            attached.write(queue.remove());
         }
         attached.flush();
     }
@@ -117,13 +111,7 @@ public final class StreamOutlet {
             attached.write(message);
             return Offer.TAKEN;
         }
-        long bytes = bytes(message);
-        if (QUEUED_MESSAGES_MAX <= queue.size() || (!queue.isEmpty() && QUEUED_BYTES_MAX < queuedBytes + bytes)) {
-            return Offer.FULL;
-        }
-        queue.addLast(message);
-        queuedBytes += bytes;
-        return Offer.TAKEN;
+        return queue.offer(message) ? Offer.TAKEN : Offer.FULL;
     }
 
     /** Flushes the messages that are still buffered. */
@@ -145,7 +133,6 @@ public final class StreamOutlet {
         var attached = attachment;
         attachment = null;
         queue.clear();
-        queuedBytes = 0;
         if (attached != null) {
             attached.close();
         }
@@ -158,7 +145,6 @@ public final class StreamOutlet {
         }
         attachment = null;
         queue.clear();
-        queuedBytes = 0;
         logged(LOG.atWarn(), "lost TCP streaming connection with remote peer");
         activity.writerLost(
                 "failed to write " + Long.toHexString(peerId) + " on " + kind.label() + " (connection closed)");
@@ -171,22 +157,6 @@ public final class StreamOutlet {
                 .addKeyValue("local-member-id", local.headers().localId())
                 .addKeyValue("remote-peer-id", Long.toHexString(peerId))
                 .log(message);
-    }
-
-    /** Estimates the size of the message in memory and on the network. */
-    private static long bytes(Message message) {
-        if (message instanceof Message.Append append) {
-            return bytes(append.entries());
-        }
-        return message instanceof Message.Propose propose ? bytes(propose.entries()) : 128;
-    }
-
-    private static long bytes(Iterable<Entry> entries) {
-        long bytes = 128;
-        for (var entry : entries) {
-            bytes += 32 + entry.data().length();
-        }
-        return bytes;
     }
 
     /** Returns the eight hexadecimal digits of a number, as ASCII in big-endian order. */
@@ -217,7 +187,7 @@ public final class StreamOutlet {
         }
 
         void write(Message message) {
-            encoder.encode(message, chunk((int) Math.min(bytes(message), Integer.MAX_VALUE)));
+            encoder.encode(message, chunk((int) Math.min(MessageQueue.bytes(message), Integer.MAX_VALUE)));
             if (chunk != null && CHUNK_BYTES <= chunk.readableBytes()) {
                 push();
             }
