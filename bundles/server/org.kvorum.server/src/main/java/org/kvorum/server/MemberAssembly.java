@@ -484,6 +484,7 @@ final class MemberAssembly {
                         loops.smallReads(),
                         () -> loops.reads().forEach(EventLoop::close),
                         state.machine.store(),
+                        loops.jobs(),
                         loops.background(),
                         state.machine.backend(),
                         loops.commit(),

@@ -23,7 +23,7 @@ public interface MemberMaintenance {
 
     /**
      * Returns a snapshot of the whole database in etcd's file format, without the digest at the end of a backup. The
-     * caller must close it. Reading it blocks.
+     * caller must close it. Reading it blocks, and fails after a pause of more than a minute.
      */
     CompletableFuture<SnapshotContent> snapshot(Caller caller);
 

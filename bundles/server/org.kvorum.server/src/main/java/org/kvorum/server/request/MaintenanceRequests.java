@@ -49,9 +49,10 @@ public record MaintenanceRequests(
     @Override
     public CompletableFuture<SnapshotContent> snapshot(Caller caller) {
         return dispatcher.admit(
-                new AdmissionRequest(ApiMethod.SNAPSHOT, Dispatcher.ALL_KEYS, () -> ""),
-                caller,
-                () -> databaseSnapshots.take().thenApply(DatabaseSnapshots.Snapshot::snapshot));
+                new AdmissionRequest(ApiMethod.SNAPSHOT, Dispatcher.ALL_KEYS, () -> ""), caller, () -> databaseSnapshots
+                        .take()
+                        .thenApply(taken -> ExpiringSnapshot.of(
+                                taken.snapshot(), runtime.loops().jobs())));
     }
 
     @Override

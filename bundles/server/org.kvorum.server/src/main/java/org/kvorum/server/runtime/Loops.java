@@ -16,8 +16,9 @@ import org.kvorum.concurrent.EventLoop;
  * @param apply applies committed entries
  * @param commit writes to the storage engine
  * @param watch distributes events
- * @param background runs what may block or take long: compactions, hashes, snapshots, the scrub
+ * @param background runs what may block or take long: compactions, snapshots, the scrub
  * @param smallReads runs the small reads that have waited for the consensus, and have no connection
+ * @param jobs runs the long jobs of requests, such as hashes, which must not delay a snapshot installation
  * @param reads run large reads
  */
 public record Loops(
@@ -28,6 +29,7 @@ public record Loops(
         EventLoop watch,
         EventLoop background,
         EventLoop smallReads,
+        EventLoop jobs,
         List<EventLoop> reads) {
     private static final int READS_MAX = 8;
 
@@ -46,6 +48,7 @@ public record Loops(
                 environment.newEventLoop("kvorum-watch", failure),
                 environment.newEventLoop("kvorum-background", failure),
                 environment.newEventLoop("kvorum-read", failure),
+                environment.newEventLoop("kvorum-jobs", failure),
                 readLoops(environment, failure));
     }
 

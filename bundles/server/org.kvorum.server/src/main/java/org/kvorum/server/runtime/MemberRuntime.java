@@ -42,7 +42,7 @@ public record MemberRuntime(
     /** Runs a job that may block or take long. */
     public <T> CompletableFuture<T> offload(Callable<T> job) {
         var result = new CompletableFuture<T>();
-        loops.background().execute(() -> Futures.complete(result, job));
+        loops.jobs().execute(() -> Futures.complete(result, job));
         return lifecycle.track(result);
     }
 }
