@@ -123,6 +123,10 @@ final class Elections {
         var log = consensus.log();
         // The changes in a snapshot are applied already.
         long next = Math.max(log.applied() + 1, log.firstIndex());
+        if (next <= log.committed() && next < log.firstInMemory()) {
+            // Unknown until they are applied.
+            return true;
+        }
         while (next <= log.committed()) {
             var page = log.entriesFrom(next, consensus.config().flow().maxMessageBytes());
             for (var entry : page) {

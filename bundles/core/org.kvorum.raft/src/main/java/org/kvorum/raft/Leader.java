@@ -324,6 +324,14 @@ final class Leader extends RoleBehavior {
 
     // ------------------------------------------------------------ replication
 
+    void entriesFetched() {
+        for (long id : consensus.tracker().ids()) {
+            if (id != consensus.id()) {
+                replicator.fill(id);
+            }
+        }
+    }
+
     @Override
     void stable() {
         var self = consensus.tracker().progress(consensus.id());

@@ -1,12 +1,17 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.raft;
 
+import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Set;
 import org.kvorum.bytes.Bytes;
 
 /**
  * The durable log, kept in memory in addition to the one on disk. The member fills it from disk at startup, and then
  * with every entry that has become durable.
+ *
+ * <p>Above a limit in bytes, the oldest entries are evicted: they still belong to the log, but are only on disk. The
+ * member reads those that Raft {@linkplain #wanted wants}, and {@linkplain #lend lends} them to this log.
  *
  * <p>Belongs to the consensus thread.
  */
@@ -19,6 +24,25 @@ public final class MemoryLog implements RaftStorage {
     private long compactedTerm;
 
     private final EntryDeque entries = new EntryDeque(1);
+    private final EvictedEntries evicted = new EvictedEntries();
+    private final long bytesMax;
+    private long bytes;
+    private long firstIndex = 1;
+
+    /** The indexes that {@link #fetch} has missed, oldest request first. */
+    private final Set<Long> wanted = new LinkedHashSet<>();
+
+    private final EntryDeque lent = new EntryDeque(0);
+
+    /** Creates a log that evicts nothing. */
+    public MemoryLog() {
+        this(Long.MAX_VALUE);
+    }
+
+    /** Creates a log that keeps one entry more than fit in this positive number of bytes. */
+    public MemoryLog(long bytesMax) {
+        this.bytesMax = bytesMax;
+    }
 
     /**
      * Stores everything that a {@link Ready} asked to save. Call it when that is durable, just before
@@ -55,8 +79,84 @@ public final class MemoryLog implements RaftStorage {
             throw new IllegalArgumentException("entry " + from + " does not follow " + lastIndex());
         }
         int skipped = (int) Math.max(0, firstIndex() - from);
-        entries.truncateFrom(from + skipped);
-        entries.addAll(appended.subList(skipped, appended.size()));
+        truncateFrom(from + skipped);
+        for (int i = skipped; i < appended.size(); i++) {
+            var entry = appended.get(i);
+            entries.add(entry);
+            bytes += entry.heapBytes();
+            while (bytesMax < bytes
+                    && bytesMax <= bytes - entries.get(firstInMemory()).heapBytes()) {
+                evicted.add(entries.get(firstInMemory()));
+                dropBefore(firstInMemory() + 1);
+            }
+        }
+    }
+
+    private void truncateFrom(long index) {
+        if (index < firstInMemory()) {
+            evicted.truncateFrom(index);
+            entries.restartAt(index);
+            bytes = 0;
+        } else {
+            bytes -= bytesOf(index, entries.endIndex());
+            entries.truncateFrom(index);
+        }
+    }
+
+    private void dropBefore(long index) {
+        bytes -= bytesOf(firstInMemory(), index);
+        entries.dropBefore(index);
+    }
+
+    private long bytesOf(long low, long high) {
+        long sum = 0;
+        for (long index = low; index < high; index++) {
+            sum += entries.get(index).heapBytes();
+        }
+        return sum;
+    }
+
+    /** Estimates the size of the evicted entries after the index. */
+    public long evictedBytesAfter(long index) {
+        long from = Math.max(index + 1, firstIndex);
+        return from < firstInMemory() ? evicted.bytesFrom(from) : 0;
+    }
+
+    /** Returns the index of the evicted entry for which Raft has waited longest; 0 if there is none. */
+    public long wanted() {
+        if (!wanted.isEmpty()) {
+            wanted.removeIf(index -> index < firstIndex || firstInMemory() <= index);
+        }
+        return wanted.isEmpty() ? 0 : wanted.iterator().next();
+    }
+
+    /**
+     * Ends the request for an index, and lets Raft see evicted entries during a task. Ignores those that the log has
+     * replaced since they were read.
+     *
+     * @param read consecutive entries from the index on
+     * @param task calls {@link Raft#entriesFetched}, and takes all Readies
+     */
+    public void lend(long index, List<Entry> read, Runnable task) {
+        wanted.remove(index);
+        lent.restartAt(index);
+        for (var entry : read) {
+            if (entry.index() < firstIndex || lastIndex() < entry.index() || term(entry.index()) != entry.term()) {
+                break;
+            }
+            lent.add(entry);
+        }
+        task.run();
+        lent.restartAt(0);
+    }
+
+    @Override
+    public boolean fetch(long index) {
+        if (firstInMemory() <= index || (lent.firstIndex() <= index && index < lent.endIndex())) {
+            return true;
+        }
+        wanted.add(index);
+        return false;
     }
 
     /** Replaces the whole log by a snapshot from the leader; ignores a snapshot older than the current one. */
@@ -65,7 +165,10 @@ public final class MemoryLog implements RaftStorage {
             snapshot = newer;
             confState = newer.confState();
             compactedTerm = newer.term();
-            entries.restartAt(newer.index() + 1);
+            firstIndex = newer.index() + 1;
+            entries.restartAt(firstIndex);
+            evicted.truncateFrom(0);
+            bytes = 0;
         }
     }
 
@@ -97,7 +200,9 @@ public final class MemoryLog implements RaftStorage {
         }
         if (firstIndex() <= index) {
             compactedTerm = term(index);
-            entries.dropBefore(index + 1);
+            firstIndex = index + 1;
+            evicted.dropBefore(firstIndex);
+            dropBefore(Math.max(firstIndex, firstInMemory()));
         }
     }
 
@@ -113,6 +218,11 @@ public final class MemoryLog implements RaftStorage {
 
     @Override
     public long firstIndex() {
+        return firstIndex;
+    }
+
+    @Override
+    public long firstInMemory() {
         return entries.firstIndex();
     }
 
@@ -123,12 +233,17 @@ public final class MemoryLog implements RaftStorage {
 
     @Override
     public long term(long index) {
-        return index == firstIndex() - 1 ? compactedTerm : entries.get(index).term();
+        if (firstInMemory() <= index) {
+            return entries.get(index).term();
+        }
+        return index == firstIndex - 1 ? compactedTerm : evicted.term(index);
     }
 
     @Override
     public List<Entry> entries(long low, long high, long maxBytes) {
-        return entries.slice(low, high, maxBytes);
+        return firstInMemory() <= low
+                ? entries.slice(low, high, maxBytes)
+                : lent.slice(low, Math.min(high, lent.endIndex()), maxBytes);
     }
 
     @Override

@@ -120,6 +120,13 @@ public final class Raft {
         return consensus.role().forgetLeader();
     }
 
+    /** Reports that the storage has entries for which {@link RaftStorage#fetch} has returned false. */
+    public void entriesFetched() {
+        if (consensus.role() instanceof Leader leader) {
+            leader.entriesFetched();
+        }
+    }
+
     /** Reports that the last message to the member could not be delivered. */
     public void reportUnreachable(long id) {
         consensus.role().unreachable(id);

@@ -57,6 +57,11 @@ final class RaftLog {
         return snapshot.isEmpty() ? storage.firstIndex() : snapshot.index() + 1;
     }
 
+    /** Returns the index from which {@link #entriesFrom} never waits for the disk. */
+    long firstInMemory() {
+        return Math.max(firstIndex(), Math.min(storage.firstInMemory(), unstable.offset()));
+    }
+
     long lastIndex() {
         return unstable.end() - 1;
     }
@@ -107,7 +112,10 @@ final class RaftLog {
         return ownTerm < otherLastTerm || (ownTerm == otherLastTerm && lastIndex() <= otherLastIndex);
     }
 
-    /** Returns the entries from {@code low} on, limited to {@code maxBytes} but at least one, if there are any. */
+    /**
+     * Returns the entries from {@code low} on, limited to {@code maxBytes} but at least one, if there are any. Returns
+     * none while the storage fetches them.
+     */
     List<Entry> entriesFrom(long low, long maxBytes) {
         long end = unstable.end();
         long offset = unstable.offset();
@@ -116,6 +124,9 @@ final class RaftLog {
         }
         if (offset <= low) {
             return unstable.slice(low, end, maxBytes);
+        }
+        if (!storage.fetch(low)) {
+            return List.of();
         }
         var stable = storage.entries(low, offset, maxBytes);
         if (stable.size() < offset - low || end == offset) {
@@ -169,7 +180,7 @@ final class RaftLog {
         requireNoConflict(entry.index(), entry.term());
         // Each initial member encodes the entries of the first term by itself.
         if (matches(entry.index(), entry.term())
-                && firstIndex() <= entry.index()
+                && firstInMemory() <= entry.index()
                 && 1 < entry.term()
                 && !entriesFrom(entry.index(), 0).get(0).data().equals(entry.data())) {
             throw new DivergedLogError(entry.index());
@@ -239,7 +250,7 @@ final class RaftLog {
     }
 
     private boolean hasCommitted() {
-        return !applyingPaused && !hasPendingSnapshot() && applying < appliable();
+        return !applyingPaused && !hasPendingSnapshot() && applying < appliable() && storage.fetch(applying + 1);
     }
 
     private List<Entry> takeCommitted() {

@@ -28,9 +28,23 @@ public interface RaftStorage {
     /** Returns the term of the entry; {@code firstIndex() - 1 <= index <= lastIndex()}. */
     long term(long index);
 
+    /** Returns the index from which all entries are in memory. Of earlier ones, only the terms are. */
+    default long firstInMemory() {
+        return firstIndex();
+    }
+
+    /**
+     * Returns whether {@link #entries} can begin at this index now. If not, the storage has the entry read in the
+     * background, and {@link Raft#entriesFetched} follows.
+     */
+    default boolean fetch(long index) {
+        return true;
+    }
+
     /**
      * Returns the entries from {@code low} (inclusive) to {@code high} (exclusive), limited to {@code maxBytes} as
      * counted by {@link RaftCodec#entrySize}, but at least one; {@code firstIndex() <= low < high <= lastIndex() + 1}.
+     * Before {@link #firstInMemory}, {@link #fetch} must have returned true, and the result may end early.
      */
     List<Entry> entries(long low, long high, long maxBytes);
 

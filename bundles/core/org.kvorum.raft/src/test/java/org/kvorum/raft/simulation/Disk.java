@@ -83,8 +83,8 @@ final class Disk {
         return state;
     }
 
-    MemoryLog restartLog(StateMachine state) {
-        var log = new MemoryLog();
+    MemoryLog restartLog(StateMachine state, long bytesMax) {
+        var log = new MemoryLog(bytesMax);
         log.applySnapshot(base);
         log.append(entries);
         log.setHardState(hardState);

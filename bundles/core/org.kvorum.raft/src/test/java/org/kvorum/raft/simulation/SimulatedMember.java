@@ -42,6 +42,9 @@ final class SimulatedMember {
     /** The log according to all Readies, including parts that are not durable yet. */
     private final TreeMap<Long, Entry> view = new TreeMap<>();
 
+    /** Evicted entries on their way from the disk. They may be obsolete when they arrive. */
+    private List<Entry> fetching = List.of();
+
     private long viewBaseIndex;
     private long viewBaseTerm;
     private long commit;
@@ -69,7 +72,8 @@ final class SimulatedMember {
         running = true;
         invariants.voted(id, disk.hardState());
         state = disk.restartState();
-        log = disk.restartLog(state);
+        log = disk.restartLog(state, random.nextBoolean() ? Long.MAX_VALUE : 1 + random.nextInt(1000));
+        fetching = List.of();
         raft = new Raft(config.withApplied(state.applied()), log);
         view.clear();
         viewBaseIndex = disk.base().index();
@@ -106,10 +110,27 @@ final class SimulatedMember {
         act(consensus -> consensus.readIndex(context));
     }
 
+    /** Begins or ends a read of evicted entries; returns whether there was one. */
+    private boolean fetch() {
+        var read = fetching;
+        long wanted = log.wanted();
+        if (!read.isEmpty()) {
+            fetching = List.of();
+            log.lend(read.get(0).index(), read, () -> act(Raft::entriesFetched));
+        } else if (wanted != 0) {
+            fetching = disk.entries().stream()
+                    .filter(entry -> wanted <= entry.index())
+                    .limit(1 + random.nextInt(8))
+                    .toList();
+        }
+        return !read.isEmpty() || !fetching.isEmpty();
+    }
+
     boolean finishWrite() {
+        boolean fetched = fetch();
         var ready = writing.poll();
         if (ready == null) {
-            return false;
+            return fetched;
         }
         disk.write(ready);
         ready.hardState().ifPresent(durable -> invariants.voted(id, durable));
