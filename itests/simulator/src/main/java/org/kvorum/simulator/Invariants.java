@@ -4,6 +4,7 @@ package org.kvorum.simulator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.function.Consumer;
+import org.kvorum.api.env.MemoryBudget.Share;
 import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.member.KvorumMember;
@@ -12,6 +13,9 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.command.KeyRange;
 import org.kvorum.command.RangeRequest;
 import org.kvorum.env.sim.PowerFailure;
+import org.kvorum.raft.Entry;
+import org.kvorum.raft.MemoryLog;
+import org.kvorum.server.request.DiagnosticRequests;
 
 /** The conditions that must hold between the members at any time. */
 final class Invariants {
@@ -22,6 +26,7 @@ final class Invariants {
     private final Map<Long, Long> revisions = new HashMap<>();
 
     private final Map<String, Progress> progress = new HashMap<>();
+    private final Map<String, Long> checkedIndexes = new HashMap<>();
     private final Map<Hashed, Integer> hashes = new HashMap<>();
 
     private record Progress(int incarnation, long applied, long committed, long revision, long term) {}
@@ -48,6 +53,7 @@ final class Invariants {
             violated.accept(machine.name() + " has corrupt its own data: "
                     + member.get().fault());
         }
+        checkLogMemory(machine, member.get());
         var status = member.get().status();
         if (status.leader() == status.memberId()) {
             var other = leaders.putIfAbsent(status.term(), status.memberId());
@@ -73,6 +79,24 @@ final class Invariants {
                         status.committedIndex(),
                         status.revision(),
                         status.term()));
+    }
+
+    static MemoryLog logOf(KvorumMember member) {
+        return ((DiagnosticRequests) Interception.unwrap(member.diagnostics()))
+                .consensus()
+                .log();
+    }
+
+    /** All entries in memory except the oldest one fit in the budget. */
+    private void checkLogMemory(Machine machine, KvorumMember member) {
+        var log = logOf(member);
+        var checked = checkedIndexes.put(machine.name(), log.lastIndex());
+        if (log.firstInMemory() < log.lastIndex() && (checked == null || checked != log.lastIndex())) {
+            long bytes = Entry.heapBytes(log.entries(log.firstInMemory() + 1, log.lastIndex() + 1, Long.MAX_VALUE));
+            if (machine.environment().memory().bytes(Share.LOG) < bytes) {
+                violated.accept(machine.name() + " holds " + bytes + " bytes of its log in memory");
+            }
+        }
     }
 
     private void checkProgress(Machine machine, Progress now) {

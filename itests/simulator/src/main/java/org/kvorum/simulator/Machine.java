@@ -21,6 +21,7 @@ import org.kvorum.api.backup.BackupRepository;
 import org.kvorum.api.backup.Position;
 import org.kvorum.api.backup.store.BackupTarget;
 import org.kvorum.api.discovery.DiscoveredCluster;
+import org.kvorum.api.env.MemoryBudget.Share;
 import org.kvorum.api.env.UnsupportedFormatException;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.kv.KvStoreFactory;
@@ -748,8 +749,9 @@ final class Machine {
     }
 
     private long pendingBytes(Backend backend) {
-        long bytes = backend.pendingBytes() * PENDING_FACTOR;
-        if (PENDING_BYTES_MAX < bytes) {
+        long bytesMax = environment.memory().part(Share.LOG);
+        long bytes = backend.pendingBytes() * PENDING_FACTOR * bytesMax / PENDING_BYTES_MAX;
+        if (bytesMax < bytes) {
             trace.count("pauses of an applier");
         }
         return bytes;

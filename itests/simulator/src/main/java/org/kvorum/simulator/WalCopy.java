@@ -47,7 +47,7 @@ record WalCopy(WalMetadata identity, WalSnapshot start, List<Entry> entries, lon
                     : Optional.of(new WalCopy(
                             WalMetadata.decode(content.metadata()),
                             start,
-                            content.entries(),
+                            List.copyOf(content.entries()),
                             commit,
                             hasMembers(wals, disk, start)));
         } catch (IOException corrupt) {

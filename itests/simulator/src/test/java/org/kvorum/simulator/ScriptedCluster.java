@@ -82,6 +82,14 @@ final class ScriptedCluster {
         return Machine.alone(run, network, number, arguments.toArray(String[]::new));
     }
 
+    /** Checks the invariants of all members. */
+    void check() {
+        var invariants = new Invariants(run.trace, violation -> {
+            throw new AssertionError(violation);
+        });
+        machines.forEach(invariants::check);
+    }
+
     List<Machine> machines() {
         return machines;
     }

@@ -27,6 +27,9 @@ final class FileWal implements Wal {
     /** A batch is written in parts of about this size, so that a large one needs no second copy in memory. */
     private static final int WRITE_BYTES = 1 << 20;
 
+    /** Retained segments leave as much free space as they use, and space for this many segments. */
+    private static final int FREE_SEGMENTS_MIN = 4;
+
     /** The name of a new segment until its first records are durable. */
     static final String TEMPORARY = "0.tmp";
 
@@ -36,19 +39,21 @@ final class FileWal implements Wal {
     private final DeletedSegments deleted;
     private final SnapshotFiles snapshots;
     private final FrameEncoder encoder;
+    private final EntryIndex positions;
     private final Bytes metadata;
     private final WalSeries series;
     private final FailPoints failPoints;
     private Segment tail;
     private SyncWindow unsynced = new SyncWindow();
     private volatile Newest newest;
+    private volatile long retained = Long.MAX_VALUE;
     private HardState hardState;
     private long lastIndex;
     private boolean failed;
     private boolean closed;
 
     /** The end of an existing log, from which appending continues. */
-    record End(SegmentName segment, int crc, HardState hardState, long lastIndex) {}
+    record End(SegmentName segment, int crc, HardState hardState, long lastIndex, EntryIndex positions) {}
 
     /** The last segment that has its final name. */
     record Newest(SegmentName name, Segment segment) {}
@@ -70,6 +75,7 @@ final class FileWal implements Wal {
         this.deleted = new DeletedSegments(disk, options);
         this.snapshots = new SnapshotFiles(disk, options.snapDirectory(), options.fsync(), series);
         this.encoder = new FrameEncoder(end.crc());
+        this.positions = end.positions();
         this.metadata = metadata;
         this.tail = tail;
         this.newest = new Newest(end.segment(), tail);
@@ -78,18 +84,29 @@ final class FileWal implements Wal {
     }
 
     /** Writes the first records of a log and makes them durable; returns the checksum to continue from. */
-    static int writeHead(Segment segment, Bytes metadata, List<Entry> entries, HardState hardState) throws IOException {
+    static int writeHead(
+            Segment segment, EntryIndex positions, Bytes metadata, List<Entry> entries, HardState hardState)
+            throws IOException {
         var encoder = new FrameEncoder(0);
         encoder.crcRecord();
         encoder.record(RecordType.METADATA, metadata);
         encoder.record(RecordType.SNAPSHOT, SnapshotRecord.encode(WalSnapshot.START));
-        entries.forEach(encoder::entry);
+        entries.forEach(entry -> encode(entry, encoder, new Newest(SegmentName.FIRST, segment), positions));
         if (!hardState.equals(HardState.EMPTY)) {
             encoder.record(RecordType.HARD_STATE, RaftCodec.encode(hardState));
         }
         segment.write(encoder);
         segment.sync();
+        positions.written();
         return encoder.crc();
+    }
+
+    private static void encode(Entry entry, FrameEncoder encoder, Newest target, EntryIndex positions) {
+        long position = target.segment().position();
+        long start = position + encoder.length();
+        int crc = encoder.crc();
+        encoder.entry(entry);
+        positions.add(entry.index(), target.name(), start, position + encoder.length(), crc);
     }
 
     @Override
@@ -97,7 +114,7 @@ final class FileWal implements Wal {
         guard(() -> {
             beginWrite();
             for (var entry : entries) {
-                encoder.entry(entry);
+                encode(entry, encoder, newest, positions);
                 unsynced.add(RecordType.ENTRY);
                 lastIndex = entry.index();
                 if (encoder.length() >= WRITE_BYTES) {
@@ -110,6 +127,7 @@ final class FileWal implements Wal {
                 hardState = newState;
             }
             tail.write(encoder);
+            positions.written();
             if (tail.isFull()) {
                 cut();
             }
@@ -151,6 +169,16 @@ final class FileWal implements Wal {
     }
 
     @Override
+    public List<Entry> read(long index) throws IOException {
+        return positions.read(index);
+    }
+
+    @Override
+    public void retain(long index) {
+        retained = index;
+    }
+
+    @Override
     public void release(long index) throws IOException {
         guard(() -> locks.release(index));
     }
@@ -166,12 +194,20 @@ final class FileWal implements Wal {
         int surplus = options.walsMax() == 0 ? 0 : names.size() - options.walsMax();
         int purged = 0;
         while (purged < surplus && names.get(purged).sequence() < locks.oldest().sequence()) {
-            if (!deleteUnlocked(path(names.get(purged)))) {
+            var name = names.get(purged);
+            if (isRetained(name, surplus - purged) || !deleteUnlocked(path(name))) {
                 break;
             }
+            positions.remove(name);
             purged++;
         }
         return purged;
+    }
+
+    private boolean isRetained(SegmentName name, int surplus) {
+        return positions.hasFrom(retained, name)
+                && (surplus + FREE_SEGMENTS_MIN) * options.segmentBytes()
+                        <= disk.freeBytes(options.walDirectory()).orElse(Long.MAX_VALUE);
     }
 
     /** Deletes a segment unless another process, such as a backup, has locked it; returns whether it was deleted. */

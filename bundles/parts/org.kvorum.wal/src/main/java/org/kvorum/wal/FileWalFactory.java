@@ -12,6 +12,7 @@ import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.DiskFile;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.FailPoints;
+import org.kvorum.api.env.MemoryBudget.Share;
 import org.kvorum.api.env.UnsupportedFormatException;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.wal.CorruptWalException;
@@ -34,20 +35,26 @@ import org.slf4j.LoggerFactory;
 public final class FileWalFactory implements WalFactory {
     private static final Logger LOG = LoggerFactory.getLogger(FileWalFactory.class);
     private static final int COPY_BYTES = 1 << 20;
+    private static final long LOADED_BYTES_DEFAULT = 4 << 20;
 
     private final WalSeries series;
     private final FailPoints failPoints;
+
+    /** The most bytes of entries that {@link #open} keeps in memory. */
+    private final long loadedBytesMax;
 
     /** Creates a factory whose logs record no metrics. */
     public FileWalFactory() {
         series = WalSeries.none();
         failPoints = FailPoints.NONE;
+        loadedBytesMax = LOADED_BYTES_DEFAULT;
     }
 
     /** Creates a factory whose logs record metrics. */
     public FileWalFactory(Metrics metrics, Environment environment) {
         series = new WalSeries(metrics, environment.ticker());
         failPoints = environment.failPoints();
+        loadedBytesMax = environment.memory().part(Share.LOG);
     }
 
     @Override
@@ -76,7 +83,8 @@ public final class FileWalFactory implements WalFactory {
         Segment segment = null;
         try {
             segment = Segment.create(disk, file, options, series);
-            int crc = FileWal.writeHead(segment, metadata, entries, hardState);
+            var positions = new EntryIndex(disk, options);
+            int crc = FileWal.writeHead(segment, positions, metadata, entries, hardState);
             var named = directory.resolve(SegmentName.FIRST.toString());
             disk.rename(file, named);
             if (options.fsync()) {
@@ -86,7 +94,7 @@ public final class FileWalFactory implements WalFactory {
                 }
             }
             segment.renamed(named);
-            var end = new FileWal.End(SegmentName.FIRST, crc, hardState, entries.size());
+            var end = new FileWal.End(SegmentName.FIRST, crc, hardState, entries.size(), positions);
             return new FileWal(disk, options, locks, segment, metadata, end, series, failPoints);
         } catch (IOException e) {
             giveUp(segment, locks, e);
@@ -115,7 +123,7 @@ public final class FileWalFactory implements WalFactory {
     static List<WalSnapshot> committedSnapshots(Disk disk, Path directory, List<SegmentName> names) throws IOException {
         try (var reader = new LogReader(disk, directory, names)) {
             var content = new LogContent(reader, WalSnapshot.START);
-            content.readAll(false);
+            content.readWithoutEntries();
             long commit = content.hardState().commit();
             return content.snapshots().stream()
                     .filter(snapshot -> snapshot.index() <= commit)
@@ -156,13 +164,15 @@ public final class FileWalFactory implements WalFactory {
             }
             var last = names.get(names.size() - 1);
             var path = directory.resolve(last.toString());
+            var positions = new EntryIndex(disk, options);
+            List<Entry> entries;
             LogContent content;
             long offset;
             int crc;
             boolean torn;
             try (var reader = new LogReader(disk, directory, names)) {
                 content = new LogContent(reader, start);
-                content.readAll(true);
+                entries = content.readEntries(positions, loadedBytesMax);
                 reader.checkRest();
                 checkStart(content, start, directory);
                 torn = reader.torn();
@@ -174,10 +184,9 @@ public final class FileWalFactory implements WalFactory {
                     keepBroken(disk, options, path, offset);
                 }
             });
-            var end = new FileWal.End(last, crc, content.hardState(), content.lastIndex());
+            var end = new FileWal.End(last, crc, content.hardState(), content.lastIndex(), positions);
             var wal = new FileWal(disk, options, locks, segment, content.metadata(), end, series, failPoints);
-            return new WalRecovery(
-                    wal, content.metadata(), content.hardState(), content.entries(), content.snapshots());
+            return new WalRecovery(wal, content.metadata(), content.hardState(), entries, content.snapshots());
         } catch (IOException e) {
             giveUp(segment, locks, e);
             throw e;

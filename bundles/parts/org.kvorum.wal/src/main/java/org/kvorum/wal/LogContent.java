@@ -34,7 +34,12 @@ final class LogContent {
 
     private @Nullable Bytes metadata;
     private HardState hardState = HardState.EMPTY;
+
+    /** The entries after the start; empty after {@link #bytesLeft} is used up. */
     private final List<Entry> entries = new ArrayList<>();
+
+    private long bytesLeft;
+    private int count;
     private final List<WalSnapshot> snapshots = new ArrayList<>();
     private long lastIndex;
 
@@ -48,10 +53,22 @@ final class LogContent {
         this.termAtStart = start.term();
     }
 
-    void readAll(boolean keepEntries) throws IOException {
+    /** Reads all records, and returns the entries. They stay on disk if they need more than this memory. */
+    List<Entry> readEntries(EntryIndex positions, long bytesMax) throws IOException {
+        bytesLeft = bytesMax;
+        readAll(positions);
+        positions.written();
+        return bytesLeft < 0 ? positions.list(start + 1, count) : entries;
+    }
+
+    void readWithoutEntries() throws IOException {
+        readAll(null);
+    }
+
+    private void readAll(@Nullable EntryIndex positions) throws IOException {
         while (reader.next()) {
-            if (keepEntries || reader.type() != RecordType.ENTRY) {
-                read(true);
+            if (positions != null || reader.type() != RecordType.ENTRY) {
+                read(positions);
             }
         }
         if (metadata == null) {
@@ -62,18 +79,21 @@ final class LogContent {
     /** Checks the current record of a log with this metadata, without the entries before it. */
     void check(Bytes known) throws IOException {
         metadata = known;
-        read(false);
+        read(null);
     }
 
-    private void read(boolean keepEntry) throws IOException {
+    private void read(@Nullable EntryIndex positions) throws IOException {
         try {
             switch (reader.type()) {
                 case METADATA -> metadata(reader.data());
                 case ENTRY -> {
                     var entry = RaftCodec.decodeEntry(reader.data());
                     checkTerm(entry.term());
-                    if (keepEntry) {
+                    if (positions != null) {
                         entry(entry);
+                        if (start < entry.index()) {
+                            reader.addTo(positions, entry.index());
+                        }
                     }
                 }
                 case HARD_STATE -> hardState(reader.data());
@@ -98,17 +118,24 @@ final class LogContent {
         if (entry.index() <= start) {
             // It replaces all later entries that were written before it.
             entries.clear();
+            count = 0;
             lastIndex = start;
             termAtStart = entry.index() == start ? entry.term() : termAtStart;
             return;
         }
         long place = entry.index() - start - 1;
-        if (place > entries.size()) {
-            throw reader.corrupt("entry " + entry.index() + " follows entry " + (start + entries.size()));
+        if (place > count) {
+            throw reader.corrupt("entry " + entry.index() + " follows entry " + (start + count));
         }
         // Entries of a new leader replace uncommitted ones.
-        entries.subList((int) place, entries.size()).clear();
-        entries.add(entry);
+        count = Math.toIntExact(place + 1);
+        bytesLeft -= entry.heapBytes();
+        if (bytesLeft < 0) {
+            entries.clear();
+        } else {
+            entries.subList((int) place, entries.size()).clear();
+            entries.add(entry);
+        }
         lastIndex = entry.index();
     }
 
@@ -138,6 +165,7 @@ final class LogContent {
         if (snapshot.index() == start && snapshot.term() != termAtStart) {
             // The leader's snapshot has replaced entries of another term, and with them all that follow.
             entries.clear();
+            count = 0;
             lastIndex = start;
             termAtStart = snapshot.term();
         }
@@ -151,10 +179,6 @@ final class LogContent {
 
     HardState hardState() {
         return hardState;
-    }
-
-    List<Entry> entries() {
-        return entries;
     }
 
     List<WalSnapshot> snapshots() {

@@ -53,6 +53,8 @@ final class LogReader implements Closeable {
     /** The start of the record being read. */
     private long recordStart;
 
+    private int crcBeforeRecord;
+
     private final CrcChain crc = new CrcChain();
     private boolean torn;
 
@@ -108,6 +110,11 @@ final class LogReader implements Closeable {
     /** Returns a copy of the data of the current record. */
     Bytes data() {
         return Bytes.wrap(Arrays.copyOfRange(window, header.dataOffset, header.dataOffset + header.dataLength));
+    }
+
+    /** Records the position of the current record, which is the entry with this index. */
+    void addTo(EntryIndex positions, long index) {
+        positions.add(index, segments.get(segment), recordStart, offset, crcBeforeRecord);
     }
 
     /** Returns the checksum of all data so far. */
@@ -251,6 +258,7 @@ final class LogReader implements Closeable {
 
     private boolean readRecordOnce(DiskFile in) throws IOException {
         recordStart = offset;
+        crcBeforeRecord = crc.value();
         long rest = fileBytes - offset;
         if (rest == 0) {
             return false;
@@ -371,7 +379,7 @@ final class LogReader implements Closeable {
     private int fill(DiskFile in, long position, int bytes) throws IOException {
         if (position < windowStart || windowStart + windowLength < position + bytes) {
             if (window.length < bytes) {
-                window = new byte[(int) Math.max(bytes, Math.min(WINDOW_BYTES, fileBytes))];
+                window = new byte[(int) Math.max(bytes, Math.min(WINDOW_BYTES, fileBytes - position))];
             }
             windowStart = position;
             windowLength = (int) Math.min(window.length, fileBytes - position);

@@ -344,6 +344,7 @@ final class MemberAssembly {
                 effects,
                 raft.applied,
                 raft.applying,
+                runtime.environment().memory(),
                 runtime.failPoints(),
                 runtime.tracer());
     }
@@ -385,7 +386,7 @@ final class MemberAssembly {
         state.space.start();
         if (extensions.recovery().isPresent()) {
             raft.peers.filterBy(history::filter);
-            history.start(data.log(), raft.applied::get);
+            history.start(data.log(), data::forEachEntry, raft.applied::get);
         }
         raft.peers.connect(data.remotes());
         runtime.lifecycle().participate();
@@ -406,10 +407,10 @@ final class MemberAssembly {
         var log = data.log();
         long applied = raft.applied.get();
         if (extensions.followLog() && log.firstIndex() <= applied && applied <= log.lastIndex()) {
-            for (var entry : log.entries(log.firstIndex(), applied + 1, Long.MAX_VALUE)) {
+            data.forEachEntry(applied, entry -> {
                 long revision = entry.index() == applied ? state.machine.store().revision() : 0;
                 extensions.applied(runtime.options().skippedEntries().asApplied(entry), revision);
-            }
+            });
         }
         for (var each : extensions.all()) {
             each.extension()
@@ -471,6 +472,7 @@ final class MemberAssembly {
                         raft.consensus::stop,
                         loops.raft(),
                         raft.peers::close,
+                        loops.logReads(),
                         raft.logWriter::flush,
                         loops.log(),
                         loops.apply(),

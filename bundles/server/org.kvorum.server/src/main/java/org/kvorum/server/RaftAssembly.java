@@ -10,6 +10,7 @@ import org.kvorum.server.cluster.Peers;
 import org.kvorum.server.lease.PendingRevokes;
 import org.kvorum.server.log.ConsensusLoop;
 import org.kvorum.server.log.Leadership;
+import org.kvorum.server.log.LogReads;
 import org.kvorum.server.log.LogWriter;
 import org.kvorum.server.log.Proposals;
 import org.kvorum.server.log.ReadIndexes;
@@ -49,6 +50,8 @@ final class RaftAssembly {
                 loops.raft(),
                 new Raft(options.raft(data.memberId(), runtime.environment()).withApplied(applied.get()), data.log()),
                 data.log(),
+                new LogReads(data.log(), data.wal(), loops.logReads(), runtime::fail),
+                runtime.environment().memory(),
                 options.heartbeat(),
                 runtime.failPoints());
         peers = new Peers(

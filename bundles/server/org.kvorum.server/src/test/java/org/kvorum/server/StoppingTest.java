@@ -389,6 +389,16 @@ final class StoppingTest {
     /** A log that fails when it is closed. */
     private record UnclosableWal(Wal wal) implements Wal {
         @Override
+        public List<Entry> read(long index) throws IOException {
+            return wal.read(index);
+        }
+
+        @Override
+        public void retain(long index) {
+            wal.retain(index);
+        }
+
+        @Override
         public ScrubPass scrub(Consumer<CorruptWalException> obsolete) throws IOException {
             return wal.scrub(obsolete);
         }

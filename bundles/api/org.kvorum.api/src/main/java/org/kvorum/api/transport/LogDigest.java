@@ -48,6 +48,16 @@ public record LogDigest(long clusterId, long memberId, long commit, long firstIn
                 clusterId, memberId, Math.min(commit, first + entries.size() - 1), first, Bytes.wrap(out.array()));
     }
 
+    /** Returns a small entry with the same fingerprint. */
+    public static Entry shortened(Entry entry) {
+        var data = entry.data();
+        if (data.length() <= 2 * END_BYTES) {
+            return entry;
+        }
+        var ends = data.slice(0, END_BYTES).concat(data.slice(data.length() - END_BYTES, data.length()));
+        return new Entry(entry.term(), entry.index(), entry.type(), ends);
+    }
+
     /** Returns the last index of the log. */
     public long lastIndex() {
         return firstIndex + fingerprints.length() / Long.BYTES - 1;

@@ -33,6 +33,21 @@ public interface Wal extends Closeable {
     /** Writes the {@code .snap} file, then the snapshot record in the log, and makes each durable in that order. */
     void saveSnapshot(Snapshot snapshot) throws IOException;
 
+    /**
+     * Reads consecutive entries from the index on: at most a 128th of a segment and one more entry. Returns none if the
+     * entry is purged, is being replaced, or is not after the snapshot at which the log was opened. Any thread may call
+     * this method, also during other calls. The log stays usable after a failure.
+     */
+    List<Entry> read(long index) throws IOException;
+
+    /**
+     * Lets {@link #purge} keep the entries from the index on, while the disk has enough free space. Any thread may call
+     * this method, also during other calls.
+     *
+     * @param index {@link Long#MAX_VALUE} for none, which is the default
+     */
+    void retain(long index);
+
     /** Unlocks the segments that hold only entries up to the index. */
     void release(long index) throws IOException;
 

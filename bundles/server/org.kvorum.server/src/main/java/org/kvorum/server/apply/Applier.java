@@ -16,6 +16,8 @@ import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.cluster.Membership;
 import org.kvorum.api.env.FailPoint;
 import org.kvorum.api.env.FailPoints;
+import org.kvorum.api.env.MemoryBudget;
+import org.kvorum.api.env.MemoryBudget.Share;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.member.RequestException;
@@ -46,10 +48,8 @@ import org.slf4j.LoggerFactory;
 public final class Applier {
     private static final Logger LOG = LoggerFactory.getLogger(Applier.class);
 
-    /** Applying pauses while more writes or bytes than this wait for the engine. */
+    /** Applying pauses while more writes than this, or than fit in {@link #pendingBytesMax}, wait for the engine. */
     private static final int PENDING_WRITES_MAX = 200_000;
-
-    private static final long PENDING_BYTES_MAX = 64L << 20;
 
     /** The most entries that become visible together. More would delay the responses to the first ones. */
     private static final int BATCH_MAX = 1024;
@@ -93,6 +93,7 @@ public final class Applier {
     private final Proposals<ApplyResult> proposals;
     private final Effects effects;
     private final LatencyMeter latency;
+    private final long pendingBytesMax;
     private final FailPoints failPoints;
     private final Supplier<@Nullable Tracer> tracer;
 
@@ -116,6 +117,9 @@ public final class Applier {
     /** Whether a snapshot is being installed; entries wait until it is done. Loop only. */
     private boolean installing;
 
+    /** The rest of the work during which the engine has fallen behind. Loop only. */
+    private @Nullable Work interrupted;
+
     /** Either entries or a snapshot, and when it was enqueued. The queue keeps their order. */
     private record Work(List<Entry> entries, @Nullable Snapshot snapshot, long sinceNanos) {}
 
@@ -132,6 +136,7 @@ public final class Applier {
             Effects effects,
             AtomicLong appliedIndex,
             LatencyMeter latency,
+            MemoryBudget memory,
             FailPoints failPoints,
             Supplier<@Nullable Tracer> tracer) {
         this.failPoints = failPoints;
@@ -145,6 +150,7 @@ public final class Applier {
         this.proposals = proposals;
         this.effects = effects;
         this.latency = latency;
+        this.pendingBytesMax = memory.part(Share.LOG);
         this.appliedIndex = appliedIndex;
         this.lastIndex = appliedIndex.get();
         this.lastTerm = backend.consistentTerm();
@@ -185,10 +191,15 @@ public final class Applier {
                 return;
             }
             latency.begin(work.sinceNanos());
-            for (var entry : work.entries()) {
-                applyEntry(entry);
+            var entries = work.entries();
+            for (int i = 0; i < entries.size() && interrupted == null; i++) {
+                applyEntry(entries.get(i));
                 if (++count % BATCH_MAX == 0 || BATCH_BYTES <= store.unpublishedBytes()) {
                     publish();
+                }
+                // A small entry can write much: a put with ignore_value stores the old value again.
+                if (i + 1 < entries.size() && engineIsBehind()) {
+                    interrupted = new Work(entries.subList(i + 1, entries.size()), null, work.sinceNanos());
                 }
             }
             // Under constant load, the other tasks of the loop must get their turn, too.
@@ -203,11 +214,13 @@ public final class Applier {
     }
 
     private boolean engineIsBehind() {
-        return PENDING_WRITES_MAX < backend.pendingWrites() || PENDING_BYTES_MAX < backend.pendingBytes();
+        return PENDING_WRITES_MAX < backend.pendingWrites() || pendingBytesMax < backend.pendingBytes();
     }
 
     private @Nullable Work next() {
-        return installing ? null : incoming.poll();
+        var rest = interrupted;
+        interrupted = null;
+        return rest != null || installing ? rest : incoming.poll();
     }
 
     private void begin(Snapshot snapshot) {

@@ -6,7 +6,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.cluster.Membership;
@@ -15,6 +17,7 @@ import org.kvorum.api.member.RestartException;
 import org.kvorum.api.transport.LogDigest;
 import org.kvorum.api.transport.PeerUnavailableException;
 import org.kvorum.concurrent.Futures;
+import org.kvorum.raft.Entry;
 import org.kvorum.raft.EntryType;
 import org.kvorum.raft.MemoryLog;
 import org.kvorum.raft.Message;
@@ -75,18 +78,21 @@ public final class HistoryGuard {
         this.patienceNanos = ELECTIONS * runtime.options().electionTimeout().toNanos();
     }
 
-    /** Begins the comparisons. Call it before the member connects to its peers. */
-    public void start(MemoryLog log, LongSupplier applied) {
+    /**
+     * Begins the comparisons. Call it before the member connects to its peers.
+     *
+     * @param entries passes the entries of the log up to an index to a consumer
+     */
+    public void start(MemoryLog log, BiConsumer<Long, Consumer<Entry>> entries, LongSupplier applied) {
         long commit = log.hardState().commit();
         var ids = new TreeSet<Long>();
         membership.members().forEach(member -> ids.add(member.id()));
         // The store may be behind the log, or empty.
-        if (log.firstIndex() <= log.lastIndex()) {
-            log.entries(log.firstIndex(), log.lastIndex() + 1, Long.MAX_VALUE).stream()
-                    .filter(entry -> entry.type() == EntryType.CONF_CHANGE && entry.index() <= commit)
-                    .forEach(entry ->
-                            ids.add(RaftCodec.decodeConfChange(entry.data()).nodeId()));
-        }
+        entries.accept(Math.min(commit, log.lastIndex()), entry -> {
+            if (entry.type() == EntryType.CONF_CHANGE) {
+                ids.add(RaftCodec.decodeConfChange(entry.data()).nodeId());
+            }
+        });
         ids.remove(memberId);
         startNanos = runtime.ticker().nanos();
         for (long id : ids) {

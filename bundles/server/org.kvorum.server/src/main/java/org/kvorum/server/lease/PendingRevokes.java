@@ -31,7 +31,7 @@ public final class PendingRevokes {
         checked = Math.max(checked, appliedIndex.getAsLong());
         // The durable commit index is the limit: later entries of the durable log may have been replaced in memory.
         long last = Math.min(log.hardState().commit(), log.lastIndex());
-        if (log.firstIndex() <= checked + 1 && checked < last) {
+        if (log.firstInMemory() <= checked + 1 && checked < last) {
             for (var entry : log.entries(checked + 1, last + 1, STEP_BYTES_MAX)) {
                 if (mayRevoke(entry)) {
                     break;

@@ -15,6 +15,7 @@ import org.kvorum.raft.Raft;
  */
 final class AppliedIndex {
     private final Raft raft;
+    private final long atStart;
     private final LongConsumer advanced;
 
     /** The last index that the applier has reported. */
@@ -31,7 +32,13 @@ final class AppliedIndex {
     /** Creates the object; {@code advanced} is called on the raft loop with each index that Raft has learned. */
     AppliedIndex(Raft raft, LongConsumer advanced) {
         this.raft = raft;
+        this.atStart = raft.status().applied();
         this.advanced = advanced;
+    }
+
+    /** Returns the last index that Raft knows. Raft loop. */
+    long known() {
+        return Math.max(atStart, known);
     }
 
     /** Records the index. Returns whether the raft loop must be woken. Apply loop. */

@@ -8,6 +8,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.kvorum.api.env.FailPoint;
 import org.kvorum.api.env.FailPoints;
+import org.kvorum.api.env.MemoryBudget;
+import org.kvorum.api.env.MemoryBudget.Share;
 import org.kvorum.api.transport.LogDigest;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.concurrent.EventLoop;
@@ -50,6 +52,10 @@ public final class ConsensusLoop {
     private final Campaigns campaigns;
     private final LogRetention retention;
     private final AppliedIndex applied;
+    private final LogReads reads;
+    private final Runnable useFetched = this::useFetched;
+    private final long unwrittenBytesMax;
+    private final long unappliedBytesMax;
 
     /** Set once, before the first input. */
     @SuppressWarnings("NullAway.Init")
@@ -60,12 +66,23 @@ public final class ConsensusLoop {
     private boolean stopped;
 
     public ConsensusLoop(
-            long memberId, EventLoop loop, Raft raft, MemoryLog log, Duration tickInterval, FailPoints failPoints) {
+            long memberId,
+            EventLoop loop,
+            Raft raft,
+            MemoryLog log,
+            LogReads reads,
+            MemoryBudget memory,
+            Duration tickInterval,
+            FailPoints failPoints) {
         this.failPoints = failPoints;
         this.loop = loop;
         this.raft = raft;
         this.log = log;
-        this.intake = new ProposalIntake(memberId, raft);
+        this.reads = reads;
+        // Twice as much as a leader with the same heap sends without a response.
+        this.unwrittenBytesMax = 2 * Math.max(ProposalIntake.MESSAGE_BYTES, memory.bytes(Share.REPLICATION));
+        this.unappliedBytesMax = memory.heapBytes();
+        this.intake = new ProposalIntake(memberId, raft, 2 * memory.bytes(Share.PROPOSALS));
         this.writes = new PendingWrites(raft);
         this.campaigns = new Campaigns(memberId, raft, loop, tickInterval, this::campaign);
         this.retention = new LogRetention(raft, log);
@@ -110,6 +127,11 @@ public final class ConsensusLoop {
 
     public ConsensusView view() {
         return view;
+    }
+
+    /** Returns the log, for tests of invariants. It belongs to the loop. */
+    public MemoryLog log() {
+        return log;
     }
 
     /** Proposes the data of an entry; any thread. */
@@ -170,7 +192,7 @@ public final class ConsensusLoop {
         return entries;
     }
 
-    /** The end of the durable log, and its durable commit index. The first entry has only its term and index. */
+    /** The end of the durable log, and its durable commit index. The first entry and evicted ones have no data. */
     public record Tail(List<Entry> entries, long commit) {
         /** Computes the checksums, which takes a few milliseconds. */
         public LogDigest digest(long clusterId, long memberId) {
@@ -291,6 +313,10 @@ public final class ConsensusLoop {
             handle(() -> {
                 raft.tick();
                 writes.tick();
+                reads.tick();
+                if (writes.isDiskStuck()) {
+                    intake.dropUnwanted();
+                }
                 if (intake.isStranded() || intake.isDue()) {
                     propose();
                 }
@@ -300,10 +326,23 @@ public final class ConsensusLoop {
     }
 
     private void readInbox() {
-        inbox.drain(intake, raft);
+        inbox.drain(intake, raft, acceptsEntries());
         if (intake.isDue()) {
             propose();
         }
+    }
+
+    /**
+     * Returns whether the disk and the state machine keep up. If not, appends are dropped, as a network may do it.
+     * Heartbeats still pass, so the leader stays, and sends the entries again.
+     */
+    private boolean acceptsEntries() {
+        long unapplied = log.evictedBytesAfter(applied.known()) - log.evictedBytesAfter(view.commit());
+        return writes.bytes() <= unwrittenBytesMax && unapplied <= unappliedBytesMax;
+    }
+
+    private void useFetched() {
+        handle(raft::entriesFetched);
     }
 
     /** Passes on all output of Raft. */
@@ -312,6 +351,7 @@ public final class ConsensusLoop {
             passReadies();
             publish();
         } while (applied.deliverIfAwaited());
+        reads.poll(loop, useFetched);
     }
 
     private void passReadies() {

@@ -38,15 +38,15 @@ final class Inbox {
         return true;
     }
 
-    /** Passes proposals to the intake, and all other messages to Raft. */
-    void drain(ProposalIntake intake, Raft raft) {
+    /** Passes proposals to the intake, and all other messages to Raft; appends only if they are accepted. */
+    void drain(ProposalIntake intake, Raft raft, boolean acceptsEntries) {
         // Clear before reading the queue: later messages are either seen below or schedule the next run.
         due.set(false);
         for (var message = messages.poll(); message != null; message = messages.poll()) {
             size.decrementAndGet();
             if (message instanceof Message.Propose proposal) {
                 intake.add(proposal);
-            } else {
+            } else if (acceptsEntries || !(message instanceof Message.Append)) {
                 raft.step(message);
             }
         }

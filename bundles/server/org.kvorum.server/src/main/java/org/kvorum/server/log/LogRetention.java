@@ -11,10 +11,10 @@ import org.kvorum.raft.PeerStatus;
 import org.kvorum.raft.Raft;
 import org.kvorum.raft.Snapshot;
 
-/** Decides which entries stay in the log in memory. Raft loop. */
+/** Decides which entries stay in the log. Raft loop. */
 record LogRetention(Raft raft, MemoryLog log) {
-    /** The most bytes of entries that are kept for slow followers, in addition to the usual ones. */
-    private static final long SPARED_BYTES_MAX = 64 << 20;
+    /** The most bytes of evicted entries that the WAL keeps for slow followers and receivers of snapshots. */
+    private static final long SPARED_BYTES_MAX = 4L << 30;
 
     /** The most bytes of entries that {@link #entries} returns. */
     private static final long SHOWN_BYTES_MAX = 8L << 20;
@@ -22,18 +22,22 @@ record LogRetention(Raft raft, MemoryLog log) {
     /** The most applied entries that the only member of a cluster keeps in memory. */
     private static final int LONE_ENTRIES_MAX = 1000;
 
-    /** Returns the entries that are still there, from an index on. */
+    /** Returns the entries that are still in memory, from an index on. */
     List<Entry> entries(long fromIndex, int countMax) {
-        long from = Math.max(fromIndex, log.firstIndex());
+        long from = Math.max(fromIndex, log.firstInMemory());
         long end = Math.min(log.lastIndex(), from + countMax - 1) + 1;
         return from < end ? log.entries(from, end, SHOWN_BYTES_MAX) : List.of();
     }
 
     ConsensusLoop.Tail tail(int countMax) {
         long before = Math.max(log.firstIndex() - 1, log.lastIndex() - countMax);
-        var entries = new ArrayList<>(List.of(Entry.normal(log.term(before), before, Bytes.EMPTY)));
-        if (before < log.lastIndex()) {
-            entries.addAll(log.entries(before + 1, log.lastIndex() + 1, Long.MAX_VALUE));
+        long whole = Math.max(before + 1, log.firstInMemory());
+        var entries = new ArrayList<Entry>();
+        for (long index = before; index < whole; index++) {
+            entries.add(Entry.normal(log.term(index), index, Bytes.EMPTY));
+        }
+        if (whole <= log.lastIndex()) {
+            entries.addAll(log.entries(whole, log.lastIndex() + 1, Long.MAX_VALUE));
         }
         return new ConsensusLoop.Tail(entries, log.hardState().commit());
     }
@@ -57,7 +61,12 @@ record LogRetention(Raft raft, MemoryLog log) {
     /** Records a snapshot, and removes entries up to the compact index, except those that slow followers need. */
     void snapshotTaken(Snapshot snapshot, long compactIndex) {
         recordSnapshot(snapshot.index(), snapshot.confState(), snapshot.data());
-        log.compact(sparingFollowers(Math.min(compactIndex, log.snapshot().index())));
+        long covered = log.snapshot().index();
+        log.compact(sparingFollowers(canSpare(compactIndex) ? Math.min(compactIndex, covered) : covered));
+    }
+
+    private boolean canSpare(long after) {
+        return log.evictedBytesAfter(after) <= SPARED_BYTES_MAX;
     }
 
     /** Records a snapshot in the log in memory, unless that has a later one already. */
@@ -74,13 +83,10 @@ record LogRetention(Raft raft, MemoryLog log) {
     private long sparingFollowers(long compactIndex) {
         long spared = compactIndex;
         for (var peer : raft.status().peers().values()) {
-            long from = Math.max(peer.match() + 1, log.firstIndex());
             // A follower that was silent since the last quorum check may still be receiving entries.
             boolean takes = peer.mode() == PeerStatus.Mode.REPLICATE || peer.recentlyActive();
-            if (takes && peer.match() != 0 && from <= spared) {
-                long kept =
-                        log.entries(from, compactIndex + 1, SPARED_BYTES_MAX).size();
-                spared = from + kept == compactIndex + 1 ? from - 1 : spared;
+            if (takes && peer.match() != 0 && canSpare(peer.match())) {
+                spared = Math.min(spared, peer.match());
             }
         }
         return spared;

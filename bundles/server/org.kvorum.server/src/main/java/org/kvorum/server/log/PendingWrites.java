@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server.log;
 
+import org.kvorum.raft.Entry;
 import org.kvorum.raft.Raft;
 import org.kvorum.raft.RaftRole;
 import org.kvorum.raft.Ready;
@@ -24,8 +25,15 @@ final class PendingWrites {
     /** For how many ticks the log writer has been writing entries without acknowledging anything. */
     private int writeTicks;
 
+    private long bytes;
+
     PendingWrites(Raft raft) {
         this.raft = raft;
+    }
+
+    /** Returns the memory of the entries that are not durable yet. */
+    long bytes() {
+        return bytes;
     }
 
     boolean isEmpty() {
@@ -35,12 +43,14 @@ final class PendingWrites {
     /** Counts a Ready that goes to the log writer. */
     void add(Ready ready) {
         unacknowledged++;
+        bytes += Entry.heapBytes(ready.entries());
         writing += ready.entries().isEmpty() ? 0 : 1;
     }
 
     /** Subtracts a Ready that is durable. */
     void remove(Ready ready) {
         unacknowledged--;
+        bytes -= Entry.heapBytes(ready.entries());
         writing -= ready.entries().isEmpty() ? 0 : 1;
         writeTicks = 0;
     }
@@ -61,7 +71,7 @@ final class PendingWrites {
         return 0 < writing && (!isDiskStuck() || (raft.softState().role() == RaftRole.LEADER && !raft.isSoleVoter()));
     }
 
-    private boolean isDiskStuck() {
+    boolean isDiskStuck() {
         return WRITE_TICKS_MAX <= writeTicks;
     }
 

@@ -22,6 +22,9 @@ import org.kvorum.raft.RaftRole;
  * <p>All methods except {@link #add(Proposal)} must be called on the loop of the consensus.
  */
 final class ProposalIntake {
+    /** A follower forwards proposals in messages of about this size, because each needs a network buffer. */
+    static final int MESSAGE_BYTES = 1 << 20;
+
     /** The most forwarded proposals that may wait here. */
     private static final int PASSED_ON_MAX = 4096;
 
@@ -35,6 +38,12 @@ final class ProposalIntake {
 
     private final long memberId;
     private final Raft raft;
+    private final long passedOnBytesMax;
+
+    /** The memory of the forwarded proposals that have arrived or were stranded since they were last given to Raft. */
+    private long passedOnBytes;
+
+    private long strandedForOthersBytes;
 
     private final ConcurrentLinkedQueue<Proposal> incoming = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean due = new AtomicBoolean();
@@ -54,7 +63,8 @@ final class ProposalIntake {
 
     private record Postponed(Message.Propose message, int attempts) {}
 
-    ProposalIntake(long memberId, Raft raft) {
+    ProposalIntake(long memberId, Raft raft, long passedOnBytesMax) {
+        this.passedOnBytesMax = passedOnBytesMax;
         this.memberId = memberId;
         this.raft = raft;
     }
@@ -68,11 +78,17 @@ final class ProposalIntake {
         return !due.get() && due.compareAndSet(false, true);
     }
 
-    /** Adds a proposal that another member has forwarded. */
+    /** Adds a proposal that another member has forwarded. Drops it if too many wait. */
     void add(Message.Propose message) {
-        if (passedOn.size() < PASSED_ON_MAX) {
+        if (passedOn.size() < PASSED_ON_MAX && passedOnBytes + strandedForOthersBytes < passedOnBytesMax) {
             passedOn.add(message);
+            passedOnBytes += Entry.heapBytes(message.entries());
         }
+    }
+
+    /** Drops the waiting proposals that have timed out: the memory budget no longer counts them. */
+    void dropUnwanted() {
+        incoming.removeIf(proposal -> proposal instanceof Proposal.Tracked && !proposal.isWanted());
     }
 
     /** Returns whether new proposals have arrived since the last {@link #give}. */
@@ -92,7 +108,9 @@ final class ProposalIntake {
         if (raft.softState().leader() != 0) {
             passedOn.addAll(strandedForOthers);
             strandedForOthers.clear();
+            strandedForOthersBytes = 0;
         }
+        passedOnBytes = 0;
         var own = new ArrayList<Proposal>();
         for (var proposal = stranded.poll(); proposal != null; proposal = stranded.poll()) {
             if (proposal.isWanted()) {
@@ -103,8 +121,24 @@ final class ProposalIntake {
             own.add(proposal);
         }
         var others = takePassedOn();
-        if (!own.isEmpty() || !others.isEmpty()) {
+        long leader = raft.softState().leader();
+        if (leader != 0 && leader != memberId) {
+            forward(own);
+        } else if (!own.isEmpty() || !others.isEmpty()) {
             give(own, others);
+        }
+    }
+
+    private void forward(List<Proposal> own) {
+        int from = 0;
+        long bytes = 0;
+        for (int i = 0; i < own.size(); i++) {
+            bytes += own.get(i).data().length();
+            if (MESSAGE_BYTES <= bytes || i + 1 == own.size()) {
+                give(own.subList(from, i + 1), List.of());
+                from = i + 1;
+                bytes = 0;
+            }
         }
     }
 
@@ -174,6 +208,7 @@ final class ProposalIntake {
     private void strand(Message.Propose message) {
         if (strandedForOthers.size() < PASSED_ON_MAX) {
             strandedForOthers.add(message);
+            strandedForOthersBytes += Entry.heapBytes(message.entries());
         }
     }
 }

@@ -89,6 +89,7 @@ final class OfflineMachine implements AutoCloseable {
                 new NoEffects(),
                 new AtomicLong(index),
                 new LatencyMeter("replay", NO_CLOCK),
+                parts.environment().memory(),
                 FailPoints.NONE,
                 () -> null);
     }

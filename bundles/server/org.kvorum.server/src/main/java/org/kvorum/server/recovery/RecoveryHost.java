@@ -3,10 +3,12 @@ package org.kvorum.server.recovery;
 
 import java.io.Closeable;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -219,9 +221,15 @@ public final class RecoveryHost implements RecoveringMember, RecoveringPeerHandl
                 throw new IOException("no snapshot file contains the membership at log index " + start.index());
             }
             var content = openLog(start);
-            long changes = content.entries().stream()
-                    .filter(entry -> entry.type() == EntryType.CONF_CHANGE)
-                    .count();
+            long changes;
+            try {
+                changes = content.entries().stream()
+                        .filter(entry -> entry.type() == EntryType.CONF_CHANGE)
+                        .count();
+            } catch (UncheckedIOException e) {
+                content.wal().close();
+                throw Objects.requireNonNull(e.getCause());
+            }
             if (membership.members().size() + changes < 2) {
                 content.wal().close();
                 return null;

@@ -2,8 +2,10 @@
 package org.kvorum.server.recovery;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.kvorum.api.env.UnsupportedFormatException;
 import org.kvorum.api.member.Corruption;
 import org.kvorum.api.member.DataSummary;
@@ -92,8 +94,19 @@ record StoredData(boolean hasWal, LogDigest log, DataSummary summary, List<Membe
         content.wal().close();
         var identity = WalMetadata.decode(content.metadata());
         var entries = new ArrayList<>(List.of(Entry.normal(start.term(), start.index(), Bytes.EMPTY)));
-        entries.addAll(content.entries());
-        long bytes = entries.stream().mapToLong(entry -> entry.data().length()).sum();
+        var all = content.entries();
+        if (LogDigest.ENTRIES_MAX <= all.size()) {
+            entries.clear();
+        }
+        long bytes = 0;
+        try {
+            for (var entry : all.subList(Math.max(0, all.size() - LogDigest.ENTRIES_MAX), all.size())) {
+                entries.add(LogDigest.shortened(entry));
+                bytes += entry.data().length();
+            }
+        } catch (UncheckedIOException e) {
+            throw Objects.requireNonNull(e.getCause());
+        }
         return new Read(
                 LogDigest.of(
                         identity.clusterId(),

@@ -44,6 +44,7 @@ import org.kvorum.server.cluster.RaftPeerHandler;
 import org.kvorum.server.cluster.RemovedException;
 import org.kvorum.server.log.ConsensusLoop;
 import org.kvorum.server.log.ConsensusOutput;
+import org.kvorum.server.log.LogReads;
 import org.kvorum.server.log.LogWriter;
 import org.kvorum.server.log.SlowDisk;
 import org.kvorum.server.request.PeerRequests;
@@ -69,7 +70,7 @@ final class Voter implements ConsensusOutput, PeerService, AutoCloseable {
     private final LogWriter writer;
     private final Peers peers;
 
-    /** Without a store there is no snapshot, so all entries stay in memory, and the next start reads them. */
+    /** Without a store there is no snapshot, so all entries stay in the WAL, and the next start reads them. */
     private long bytesLeft;
 
     /**
@@ -105,7 +106,7 @@ final class Voter implements ConsensusOutput, PeerService, AutoCloseable {
         var walLoop = environment.newEventLoop("kvorum-wal", failure);
         this.loops = List.of(raftLoop, walLoop);
         var memory = Bootstrap.log(
-                log.start(), log.content().entries(), log.content().hardState(), 0, membership);
+                log.start(), log.content().entries(), log.content().hardState(), 0, membership, environment.memory());
         this.consensus = new ConsensusLoop(
                 identity.memberId(),
                 raftLoop,
@@ -114,6 +115,8 @@ final class Voter implements ConsensusOutput, PeerService, AutoCloseable {
                                 .withApplied(log.start().index()),
                         memory),
                 memory,
+                new LogReads(memory, wal, walLoop, failure),
+                environment.memory(),
                 options.heartbeat(),
                 environment.failPoints());
         this.writer = new LogWriter(
@@ -207,7 +210,8 @@ final class Voter implements ConsensusOutput, PeerService, AutoCloseable {
         }
         consensus.applied(committed.get(committed.size() - 1).index());
         if (bytesLeft < 0) {
-            failure.accept(new IOException("the entries since the last snapshot fill a quarter of the heap"));
+            failure.accept(
+                    new IOException("the entries since the last snapshot are larger than a quarter of the heap"));
         }
     }
 

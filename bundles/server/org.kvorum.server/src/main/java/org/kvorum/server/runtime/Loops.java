@@ -13,6 +13,7 @@ import org.kvorum.concurrent.EventLoop;
  *
  * @param raft runs the consensus, if possible on the thread of the connections to other members
  * @param log writes the log
+ * @param logReads reads entries that are no longer in memory from the WAL
  * @param apply applies committed entries
  * @param commit writes to the storage engine
  * @param watch distributes events
@@ -24,6 +25,7 @@ import org.kvorum.concurrent.EventLoop;
 public record Loops(
         EventLoop raft,
         EventLoop log,
+        EventLoop logReads,
         EventLoop apply,
         EventLoop commit,
         EventLoop watch,
@@ -43,6 +45,7 @@ public record Loops(
         return new Loops(
                 listener.newEventLoop(environment, "kvorum-raft", failure),
                 environment.newEventLoop("kvorum-wal", failure),
+                environment.newEventLoop("kvorum-wal-read", failure),
                 environment.newEventLoop("kvorum-apply", failure),
                 environment.newEventLoop("kvorum-commit", failure),
                 environment.newEventLoop("kvorum-watch", failure),

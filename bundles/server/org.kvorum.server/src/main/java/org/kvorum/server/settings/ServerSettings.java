@@ -278,6 +278,10 @@ public final class ServerSettings {
         // A follower keeps appends in memory until they are on its disk. Its heap is assumed to be like this one.
         long inflightBytes =
                 Math.max(flow.maxMessageBytes(), environment.memory().part(MemoryBudget.Share.REPLICATION));
-        return raft.withFlow(flow.maxMessageBytes(), flow.maxInflightMessages(), inflightBytes);
+        // The proposals of this member, and twice as many forwarded ones. Those that have timed out count here too.
+        long uncommittedBytes = 3 * environment.memory().bytes(Share.PROPOSALS);
+        return raft.withFlow(flow.maxMessageBytes(), flow.maxInflightMessages(), inflightBytes)
+                .withBacklog(
+                        uncommittedBytes, Math.min(inflightBytes, raft.backlog().maxApplyBytes()));
     }
 }

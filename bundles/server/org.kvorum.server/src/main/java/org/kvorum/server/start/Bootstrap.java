@@ -2,13 +2,17 @@
 package org.kvorum.server.start;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.cluster.Membership;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.DiskLockedException;
+import org.kvorum.api.env.MemoryBudget;
+import org.kvorum.api.env.MemoryBudget.Share;
 import org.kvorum.api.extension.RecoveryOutcome;
 import org.kvorum.api.member.Corruption;
 import org.kvorum.api.member.MemberInfo;
@@ -101,6 +105,8 @@ public final class Bootstrap {
                     : firstStart(lock, choice, recovered);
         } catch (IOException e) {
             throw refusal(e);
+        } catch (UncheckedIOException e) {
+            throw refusal(Objects.requireNonNull(e.getCause()));
         }
     }
 
@@ -246,7 +252,7 @@ public final class Bootstrap {
                 place.clusterId(),
                 lock,
                 wal,
-                log(WalSnapshot.START, bootstrap.entries(), bootstrap.hardState(), 0, membership),
+                log(WalSnapshot.START, bootstrap.entries(), bootstrap.hardState(), 0, membership, resources.memory()),
                 backend,
                 files,
                 hints,
@@ -322,7 +328,7 @@ public final class Bootstrap {
                 identity.clusterId(),
                 lock,
                 content.wal(),
-                log(start, content.entries(), content.hardState(), applied, membership),
+                log(start, content.entries(), content.hardState(), applied, membership, resources.memory()),
                 backend,
                 files,
                 hints,
@@ -336,8 +342,13 @@ public final class Bootstrap {
 
     /** Returns the log in memory with these contents. */
     public static MemoryLog log(
-            WalSnapshot start, List<Entry> entries, HardState hardState, long applied, Membership membership) {
-        var log = new MemoryLog();
+            WalSnapshot start,
+            List<Entry> entries,
+            HardState hardState,
+            long applied,
+            Membership membership,
+            MemoryBudget memory) {
+        var log = new MemoryLog(memory.part(Share.LOG));
         if (start.index() != 0) {
             log.applySnapshot(new Snapshot(start.index(), start.term(), start.confState(), Bytes.EMPTY));
         }

@@ -2,6 +2,7 @@
 package org.kvorum.server.start;
 
 import java.io.IOException;
+import java.util.AbstractList;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeSet;
@@ -45,19 +46,31 @@ final class ForcedCluster {
         this.memberships = memberships;
         this.own = own;
         this.commit = commit;
-        var entries = new ArrayList<>(recovered.entries().stream()
-                .filter(entry -> entry.index() <= commit)
-                .toList());
+        var entries = recovered.entries().subList(0, Math.toIntExact(commit - start.index()));
         this.discarded = recovered.entries().size() - entries.size();
         long term = recovered.hardState().term();
 
         for (var change : changes(start, entries)) {
             forced.add(new Entry(term, commit + forced.size() + 1, EntryType.CONF_CHANGE, RaftCodec.encode(change)));
         }
-        entries.addAll(forced);
         var hardState = new HardState(term, recovered.hardState().vote(), commit + forced.size());
-        this.content =
-                new WalRecovery(recovered.wal(), recovered.metadata(), hardState, entries, recovered.snapshots());
+        this.content = new WalRecovery(
+                recovered.wal(), recovered.metadata(), hardState, joined(entries, forced), recovered.snapshots());
+    }
+
+    /** Returns a view, because the entries may not fit in memory. */
+    private static List<Entry> joined(List<Entry> first, List<Entry> second) {
+        return new AbstractList<>() {
+            @Override
+            public Entry get(int place) {
+                return place < first.size() ? first.get(place) : second.get(place - first.size());
+            }
+
+            @Override
+            public int size() {
+                return first.size() + second.size();
+            }
+        };
     }
 
     /** Rejects a member that was removed. Its id is never accepted again, so the new cluster would have no voter. */

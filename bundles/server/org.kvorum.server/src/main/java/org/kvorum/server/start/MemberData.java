@@ -1,12 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server.start;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
+import java.util.function.Consumer;
 import org.kvorum.api.cluster.Membership;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.Hints;
 import org.kvorum.api.wal.Wal;
+import org.kvorum.raft.Entry;
 import org.kvorum.raft.MemoryLog;
 import org.kvorum.server.state.StateFiles;
 
@@ -44,4 +48,20 @@ public record MemberData(
         long snapshotIndex,
         boolean ofEtcd,
         String versionInLog,
-        Runnable accept) {}
+        Runnable accept) {
+    /**
+     * Passes the entries of the log up to an index to the consumer, including the evicted ones. Blocks; call it after
+     * {@link #accept}, and before Raft runs.
+     */
+    public void forEachEntry(long upTo, Consumer<Entry> consumer) {
+        try {
+            for (long next = log.firstIndex(); next <= upTo; ) {
+                var piece = next < log.firstInMemory() ? wal.read(next) : log.entries(next, upTo + 1, Long.MAX_VALUE);
+                piece.stream().limit(upTo + 1 - next).forEach(consumer);
+                next = piece.get(piece.size() - 1).index() + 1;
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+}

@@ -137,7 +137,7 @@ public final class Snapshots {
         // There may already be a snapshot of this entry that only lacks the backend snapshot.
         boolean known = index == recordedIndex;
         boolean snapshotIsExtra = files.engine().durable();
-        // Large entries are not kept for slow followers: a few thousand of them would fill the heap.
+        // Large entries are not kept for slow followers: a few thousand of them would need many more WAL files.
         long keptFromMax = memory.part(Share.LOG) <= bytes ? lastIndex : 0;
         busy = true;
         bytes = 0;

@@ -90,6 +90,7 @@ final class ApplierTest {
                 Stub.of(Applier.Effects.class, Map.of()),
                 applied,
                 new LatencyMeter("the applier", environment.ticker()),
+                environment.memory(),
                 FailPoints.NONE,
                 () -> null);
     }

@@ -40,7 +40,7 @@ final class CampaignsTest {
             log.setConfState(ConfState.of(List.of(1L, 2L, 3L), List.of()));
             var loop = simulation.newEnvironment("m" + id).newEventLoop("raft", failure -> {});
             var raft = new Raft(RaftConfig.of(id, new Random(id)), log);
-            var member = new ConsensusLoop(id, loop, raft, log, Duration.ofMillis(100), FailPoints.NONE);
+            var member = ConsensusLoops.of(id, loop, raft, log, Duration.ofMillis(100), FailPoints.NONE);
             member.attach(new Output(member, loop, Duration.ofMillis(id == 2 ? 10 : 1), members));
             member.start();
             member.campaignSoon();

@@ -40,7 +40,7 @@ final class ConsensusLoopTest implements ConsensusOutput {
     void lead() {
         log.setConfState(ConfState.of(List.of(1L), List.of()));
         var raft = new Raft(RaftConfig.of(1, new Random(1)), log);
-        loop = new ConsensusLoop(1, new InlineEventLoop(), raft, log, Duration.ofMillis(100), FailPoints.NONE);
+        loop = ConsensusLoops.of(1, new InlineEventLoop(), raft, log, Duration.ofMillis(100), FailPoints.NONE);
         loop.attach(this);
         loop.start();
         for (int i = 0; i < MANY; i++) {
@@ -74,7 +74,7 @@ final class ConsensusLoopTest implements ConsensusOutput {
         var simulation = new Simulation(1);
         var behind = new MemoryLog();
         behind.setConfState(ConfState.of(List.of(1L, 2L), List.of()));
-        loop = new ConsensusLoop(
+        loop = ConsensusLoops.of(
                 1,
                 simulation.newEnvironment("follower").newEventLoop("raft", failure -> {}),
                 new Raft(RaftConfig.of(1, new Random(1)), behind),

@@ -10,7 +10,9 @@ import org.junit.jupiter.api.Test;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.raft.ConfState;
+import org.kvorum.raft.Entry;
 import org.kvorum.raft.MemoryLog;
+import org.kvorum.raft.Message;
 import org.kvorum.raft.Raft;
 import org.kvorum.raft.RaftConfig;
 
@@ -24,7 +26,7 @@ final class ProposalIntakeTest {
     private static ProposalIntake intake() {
         var log = new MemoryLog();
         log.setConfState(ConfState.of(List.of(1L, 2L), List.of()));
-        return new ProposalIntake(1, new Raft(RaftConfig.of(1, new Random(1)), log));
+        return new ProposalIntake(1, new Raft(RaftConfig.of(1, new Random(1)), log), 4 << 20);
     }
 
     @Test
@@ -47,6 +49,37 @@ final class ProposalIntakeTest {
 
         assertThat(dropped).hasSize(36).containsOnly(ErrorCode.TOO_MANY_REQUESTS);
         assertThat(intake.isStranded()).isTrue();
+    }
+
+    @Test
+    void limitsTheBytesOfForwardedProposalsAndOfTheMessagesThatForwardThem() {
+        var random = new Random(1);
+        var log = new MemoryLog();
+        log.setConfState(ConfState.of(List.of(1L, 2L, 3L), List.of()));
+        var raft = new Raft(RaftConfig.of(1, random), log);
+        var follower = new ProposalIntake(1, raft, 4 << 20);
+        for (int i = 0; i < 100; i++) {
+            var data = BIG.slice(0, random.nextInt(BIG.length()));
+            follower.add(new Dropped(data, dropped));
+            follower.add(new Message.Propose(1, 3, List.of(Entry.normal(0, 0, data))));
+            if (random.nextBoolean()) {
+                follower.give();
+            }
+        }
+
+        raft.step(new Message.Heartbeat(1, 2, 1, 0, Bytes.EMPTY));
+        follower.give();
+
+        var own = new ArrayList<Entry>();
+        var others = new ArrayList<Entry>();
+        for (var message : raft.ready().messages()) {
+            if (message instanceof Message.Propose propose) {
+                assertThat(Entry.heapBytes(propose.entries())).isLessThan(2 << 20);
+                (propose.from() == 1 ? own : others).addAll(propose.entries());
+            }
+        }
+        assertThat(own.size()).isEqualTo(100);
+        assertThat(Entry.heapBytes(others)).isBetween(4L << 20, 5L << 20);
     }
 
     private record Dropped(Bytes data, List<ErrorCode> errors) implements Proposal {

@@ -35,7 +35,7 @@ final class StuckDiskTest implements ConsensusOutput {
     private ConsensusLoop start(Long... voters) {
         var log = new MemoryLog();
         log.setConfState(ConfState.of(List.of(voters), List.of()));
-        var loop = new ConsensusLoop(
+        var loop = ConsensusLoops.of(
                 1,
                 simulation.newEnvironment("member").newEventLoop("raft", failure -> {}),
                 new Raft(RaftConfig.of(1, new Random(1)), log),
