@@ -235,7 +235,7 @@ public final class BufferedBackend implements Backend {
         return committed
                 .thenCompose(unused -> {
                     var done = new CompletableFuture<Void>();
-                    commitLoop.execute(() -> reclaim(done));
+                    commitLoop.execute(() -> reclaim(done, /* begun= */ false));
                     return done;
                 })
                 .whenComplete((done, failure) -> series.defragmentationOver(start));
@@ -464,8 +464,11 @@ public final class BufferedBackend implements Backend {
         return failure;
     }
 
-    /** Runs the next step of a defragmentation when no reader holds space that the steps before have freed. */
-    private void reclaim(CompletableFuture<Void> done) {
+    /**
+     * Runs the next step of a defragmentation when no reader holds space that the steps before have freed. One that has
+     * begun continues even after its caller has timed out, because its steps may have grown the file.
+     */
+    private void reclaim(CompletableFuture<Void> done, boolean begun) {
         CompletableFuture<Void> readers;
         engineLock.lock();
         try {
@@ -478,11 +481,12 @@ public final class BufferedBackend implements Backend {
         } finally {
             engineLock.unlock();
         }
-        var timer = commitLoop.schedule(
-                READERS_WAIT,
-                () -> readers.completeExceptionally(new StorageException(
+        var timer = commitLoop.schedule(READERS_WAIT, () -> (begun ? done : readers)
+                .completeExceptionally(new StorageException(
                         "the database was not defragmented: a reader, such as a backup or a snapshot for another member, has held an older state of it for "
-                                + READERS_WAIT.toSeconds() + " s; try again when the reader has finished")));
+                                + READERS_WAIT.toSeconds() + " s; "
+                                + (begun ? "the defragmentation continues" : "try again")
+                                + " when the reader has finished")));
         var unused = readers.whenComplete((closed, timeout) -> commitLoop.execute(() -> {
             timer.cancel();
             reclaimAfterReaders(done, timeout);
@@ -492,26 +496,14 @@ public final class BufferedBackend implements Backend {
     private void reclaimAfterReaders(CompletableFuture<Void> done, @Nullable Throwable timeout) {
         try {
             if (timeout != null) {
-                countWholeFile();
                 done.completeExceptionally(timeout);
             } else if (reclaimPiece()) {
-                commitLoop.execute(() -> reclaim(done));
+                commitLoop.execute(() -> reclaim(done, /* begun= */ true));
             } else {
                 done.complete(null);
             }
         } catch (StorageException e) {
             done.completeExceptionally(e);
-        }
-    }
-
-    private void countWholeFile() {
-        engineLock.lock();
-        try {
-            buffers.checkUsable();
-            temporaryBytes = 0;
-            renewView(false);
-        } finally {
-            engineLock.unlock();
         }
     }
 

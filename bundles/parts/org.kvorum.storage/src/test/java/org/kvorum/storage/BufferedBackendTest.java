@@ -592,6 +592,28 @@ final class BufferedBackendTest {
     }
 
     @Test
+    void aDefragmentationThatHasGrownTheFileFinishesAfterItsTimeout() {
+        store.file = new DatabaseSize(100 << 12, 60 << 12);
+        store.pieces = 3;
+        var readers = new ArrayList<Runnable>();
+        store.beforeReclaim = () -> {
+            store.beforeReclaim = () -> {};
+            store.file = new DatabaseSize(160 << 12, 60 << 12);
+            readers.add(backend.view()::close);
+        };
+        var refused = backend.defragment();
+        loop.runAll();
+        loop.letTimePass();
+        loop.runAll();
+        assertThatThrownBy(() -> refused.getNow(null)).hasMessageContaining("the defragmentation continues");
+        assertThat(backend.sizeBytes()).isEqualTo(100 << 12);
+
+        readers.forEach(Runnable::run);
+        loop.runAll();
+        assertThat(store.pieces).isZero();
+    }
+
+    @Test
     void heldCommitsReachTheStoreOnlyWhenResumed() {
         backend.holdCommits();
         put(1, "one");
@@ -702,6 +724,7 @@ final class BufferedBackendTest {
         private int pieces;
         private Runnable beforeWrite = () -> {};
         private Runnable beforeView = () -> {};
+        private Runnable beforeReclaim = () -> {};
         private Runnable beforeSize = () -> {};
         private long size;
 
@@ -746,6 +769,7 @@ final class BufferedBackendTest {
 
         @Override
         public boolean reclaim() {
+            beforeReclaim.run();
             return pieces > 0 && --pieces > 0;
         }
 
