@@ -197,7 +197,7 @@ final class Leader extends RoleBehavior {
         for (int i = 0; i < payloads.size(); i++) {
             bytes += payloads.get(i).length();
         }
-        var outcome = admit(bytes);
+        var outcome = admit(bytes, /* changesMembers= */ false);
         if (outcome == Outcome.ACCEPTED) {
             for (int i = 0; i < payloads.size(); i++) {
                 append(EntryType.NORMAL, payloads.get(i));
@@ -230,7 +230,7 @@ final class Leader extends RoleBehavior {
             pendingConfIndex = confIndexBefore;
             return Outcome.CONF_CHANGE_REFUSED;
         }
-        var outcome = admit(RaftLog.payloadOf(entries));
+        var outcome = admit(RaftLog.payloadOf(entries), pendingConfIndex != confIndexBefore);
         if (outcome != Outcome.ACCEPTED) {
             pendingConfIndex = confIndexBefore;
             return outcome;
@@ -240,7 +240,7 @@ final class Leader extends RoleBehavior {
         return outcome;
     }
 
-    private Outcome admit(long payloadBytes) {
+    private Outcome admit(long payloadBytes, boolean changesMembers) {
         if (isLeaving() || !consensus.tracker().membership().contains(consensus.id())) {
             // This member leads only until another one takes over.
             return Outcome.NOT_A_VOTER;
@@ -248,7 +248,8 @@ final class Leader extends RoleBehavior {
         if (transferee != 0) {
             return Outcome.LEADER_TRANSFER;
         }
-        long limit = consensus.config().backlog().maxUncommittedBytes();
+        // Writes must not keep a membership change out. Only one can be pending.
+        long limit = changesMembers ? 0 : consensus.config().backlog().maxUncommittedBytes();
         // Always accept a single proposal of any size, and empty entries, which are needed to finish running
         // operations.
         if (0 < limit && 0 < uncommittedBytes && 0 < payloadBytes && limit < uncommittedBytes + payloadBytes) {

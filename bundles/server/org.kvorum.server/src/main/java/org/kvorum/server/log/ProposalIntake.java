@@ -17,7 +17,7 @@ import org.kvorum.raft.RaftRole;
 /**
  * Collects the proposals of this member and those that other members have forwarded, and passes them to Raft in
  * batches. So a busy cluster writes and sends a few large pieces instead of many small ones. Without a leader,
- * proposals wait for the next one, up to a limit.
+ * proposals wait for the next one, up to a limit. They also wait while this leader has too many unapplied entries.
  *
  * <p>All methods except {@link #add(Proposal)} must be called on the loop of the consensus.
  */
@@ -49,7 +49,7 @@ final class ProposalIntake {
     private final AtomicBoolean due = new AtomicBoolean();
     private final ArrayDeque<Message.Propose> passedOn = new ArrayDeque<>();
 
-    /** Proposals that came while there was no leader to take them, oldest first. */
+    /** Proposals that no leader could take yet, oldest first. */
     private final ArrayDeque<Proposal> stranded = new ArrayDeque<>();
 
     /**
@@ -80,10 +80,17 @@ final class ProposalIntake {
 
     /** Adds a proposal that another member has forwarded. Drops it if too many wait. */
     void add(Message.Propose message) {
-        if (passedOn.size() < PASSED_ON_MAX && passedOnBytes + strandedForOthersBytes < passedOnBytesMax) {
+        // Writes must not keep a membership change out.
+        int factor = isPlain(message) ? 1 : 2;
+        if (passedOn.size() < factor * PASSED_ON_MAX
+                && passedOnBytes + strandedForOthersBytes < factor * passedOnBytesMax) {
             passedOn.add(message);
             passedOnBytes += Entry.heapBytes(message.entries());
         }
+    }
+
+    private static boolean isPlain(Message.Propose message) {
+        return message.entries().stream().allMatch(entry -> entry.type() == EntryType.NORMAL);
     }
 
     /** Drops the waiting proposals that have timed out: the memory budget no longer counts them. */
@@ -106,7 +113,7 @@ final class ProposalIntake {
         // Clear before reading the queue: later proposals are either seen below or schedule the next run.
         due.set(false);
         if (raft.softState().leader() != 0) {
-            passedOn.addAll(strandedForOthers);
+            strandedForOthers.descendingIterator().forEachRemaining(passedOn::addFirst);
             strandedForOthers.clear();
             strandedForOthersBytes = 0;
         }
@@ -151,7 +158,7 @@ final class ProposalIntake {
             step(again.message(), again.attempts() + 1, leading);
         }
         for (var message = passedOn.poll(); message != null; message = passedOn.poll()) {
-            if (leading && message.entries().stream().allMatch(entry -> entry.type() == EntryType.NORMAL)) {
+            if (leading && isPlain(message)) {
                 plain.add(message);
             } else {
                 step(message, 1, leading);
@@ -170,7 +177,35 @@ final class ProposalIntake {
         }
     }
 
-    private void give(List<Proposal> own, List<Message.Propose> others) {
+    /**
+     * Passes on as many proposals as Raft accepts. Those of this member come first: their budget is only a part of
+     * Raft's limit, so they cannot keep the others out.
+     */
+    private void give(List<Proposal> allOwn, List<Message.Propose> allOthers) {
+        var own = allOwn;
+        var others = allOthers;
+        int piece = own.size() + others.size();
+        while (!own.isEmpty() || !others.isEmpty()) {
+            int ofOwn = Math.min(piece, own.size());
+            int ofOthers = Math.min(piece - ofOwn, others.size());
+            var outcome = propose(own.subList(0, ofOwn), others.subList(0, ofOthers));
+            if (outcome == Outcome.ACCEPTED) {
+                own = own.subList(ofOwn, own.size());
+                others = others.subList(ofOthers, others.size());
+            } else if (outcome == Outcome.TOO_MUCH_UNCOMMITTED && 1 < piece) {
+                piece /= 2;
+            } else if (outcome == Outcome.TOO_MUCH_UNCOMMITTED || isForAnotherLeader(outcome)) {
+                strand(own);
+                others.forEach(this::strand);
+                return;
+            } else {
+                own.forEach(proposal -> proposal.dropped(ErrorCode.PROPOSAL_DROPPED));
+                return;
+            }
+        }
+    }
+
+    private Outcome propose(List<Proposal> own, List<Message.Propose> others) {
         var entries = new ArrayList<Entry>(own.size());
         own.forEach(proposal -> entries.add(Entry.normal(0, 0, proposal.data())));
         others.forEach(message -> entries.addAll(message.entries()));
@@ -178,14 +213,8 @@ final class ProposalIntake {
         if (outcome == Outcome.ACCEPTED) {
             long term = raft.hardState().term();
             own.forEach(proposal -> proposal.proposed(term));
-        } else if (isForAnotherLeader(outcome)) {
-            strand(own);
-            others.forEach(this::strand);
-        } else {
-            var error =
-                    outcome == Outcome.TOO_MUCH_UNCOMMITTED ? ErrorCode.TOO_MANY_REQUESTS : ErrorCode.PROPOSAL_DROPPED;
-            own.forEach(proposal -> proposal.dropped(error));
         }
+        return outcome;
     }
 
     private static boolean isForAnotherLeader(Outcome outcome) {

@@ -9,14 +9,18 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.raft.ConfChange;
+import org.kvorum.raft.ConfChangeType;
 import org.kvorum.raft.ConfState;
 import org.kvorum.raft.Entry;
+import org.kvorum.raft.EntryType;
 import org.kvorum.raft.MemoryLog;
 import org.kvorum.raft.Message;
 import org.kvorum.raft.Raft;
+import org.kvorum.raft.RaftCodec;
 import org.kvorum.raft.RaftConfig;
 
-/** Proposals without a leader. */
+/** Proposals that must wait. */
 final class ProposalIntakeTest {
     private static final Bytes BIG = Bytes.wrap(new byte[1 << 20]);
 
@@ -80,6 +84,50 @@ final class ProposalIntakeTest {
         }
         assertThat(own.size()).isEqualTo(100);
         assertThat(Entry.heapBytes(others)).isBetween(4L << 20, 5L << 20);
+    }
+
+    @Test
+    void aLeaderAtItsLimitTakesWhatFitsAndLosesNothing() {
+        for (int seed = 0; seed < 20; seed++) {
+            var random = new Random(seed);
+            var log = new MemoryLog();
+            log.setConfState(ConfState.of(List.of(1L), List.of()));
+            var raft = new Raft(RaftConfig.of(1, random).withBacklog(1000, 1 << 20), log);
+            raft.campaign();
+            store(raft, log);
+            raft.applied(log.lastIndex());
+            var leader = new ProposalIntake(1, raft, 4 << 20);
+            var data = BIG.slice(0, 100);
+            for (int i = 0; i < 100; i++) {
+                if (random.nextBoolean()) {
+                    leader.add(new Dropped(data, dropped));
+                } else {
+                    leader.add(new Message.Propose(1, 2, List.of(Entry.normal(0, 0, data))));
+                }
+                if (i == 0 || i == 99 || random.nextInt(20) == 0) {
+                    leader.give();
+                }
+            }
+            var change = RaftCodec.encode(new ConfChange(7, ConfChangeType.ADD_NODE, 4, Bytes.EMPTY));
+            leader.add(new Message.Propose(1, 2, List.of(new Entry(0, 0, EntryType.CONF_CHANGE, change))));
+            leader.give();
+            assertThat(store(raft, log)).isEqualTo(11);
+
+            raft.applied(log.lastIndex());
+            leader.give();
+            assertThat(store(raft, log)).isEqualTo(90);
+            assertThat(dropped).isEmpty();
+        }
+    }
+
+    private static long store(Raft raft, MemoryLog log) {
+        long before = log.lastIndex();
+        while (raft.hasReady()) {
+            var ready = raft.ready();
+            log.store(ready);
+            raft.appended(ready);
+        }
+        return log.lastIndex() - before;
     }
 
     private record Dropped(Bytes data, List<ErrorCode> errors) implements Proposal {
