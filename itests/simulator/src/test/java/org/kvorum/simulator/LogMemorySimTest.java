@@ -12,7 +12,9 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.api.auth.Caller;
+import org.kvorum.env.sim.DiskStep;
 
 /** Replication and restarts with a Raft log that is many times as large as its memory budget. */
 final class LogMemorySimTest {
@@ -92,6 +94,33 @@ final class LogMemorySimTest {
                 .hasSameSizeAs(cluster.machines())
                 .extracting(member -> member.keys().hashKv(0))
                 .containsOnly(leader.keys().hashKv(0));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void theWalShrinksAfterACatchUpWithoutWrites(boolean readable) {
+        var cluster = start(1, 3);
+        var leader = cluster.leader();
+        var machine = cluster.machineOf(leader);
+        followers(cluster).get(0).stallLoop("kvorum-wal", STALL);
+        write(cluster, new Random(1), 2 * HEAP_BYTES);
+        long retained = walFiles(machine);
+        machine.disk().fail(List.of(DiskStep.READ), FaultyDisk.Files.LOG, readable ? 0 : 1);
+
+        cluster.runFor(STALL.multipliedBy(4));
+
+        machine.disk().stopFailing();
+        assertThat(walFiles(machine)).isLessThan(retained / 3);
+        assertThat(cluster.members())
+                .hasSize(3)
+                .extracting(member -> member.status().appliedIndex())
+                .containsOnly(leader.status().appliedIndex());
+    }
+
+    private static long walFiles(Machine machine) {
+        return machine.files().keySet().stream()
+                .filter(path -> path.toString().endsWith(".wal"))
+                .count();
     }
 
     @Test

@@ -2,6 +2,7 @@
 package org.kvorum.raft;
 
 import java.util.List;
+import java.util.zip.CRC32C;
 import org.kvorum.bytes.Bytes;
 
 /**
@@ -15,6 +16,9 @@ import org.kvorum.bytes.Bytes;
 public record Entry(long term, long index, EntryType type, Bytes data) {
     private static final int OBJECT_BYTES = 96;
 
+    /** The checksum covers this much at both ends of the data. The unique ID of a request is at one of them. */
+    private static final int END_BYTES = 128;
+
     public Entry {
         assert 0 <= term && 0 <= index : "term " + term + ", index " + index;
     }
@@ -22,6 +26,16 @@ public record Entry(long term, long index, EntryType type, Bytes data) {
     /** Returns a normal entry. */
     public static Entry normal(long term, long index, Bytes data) {
         return new Entry(term, index, EntryType.NORMAL, data);
+    }
+
+    /** Returns a checksum that distinguishes entries with the same term and index; 0 if they cannot be compared. */
+    public int checksum() {
+        // Each initial member encodes the entries of the first term by itself.
+        int end = term == 1 ? 0 : Math.min(END_BYTES, data.length());
+        var crc = new CRC32C();
+        crc.update(data.backingArray(), data.backingOffset(), end);
+        crc.update(data.backingArray(), data.backingOffset() + data.length() - end, end);
+        return (int) crc.getValue();
     }
 
     /** Estimates the memory that the entry needs. */

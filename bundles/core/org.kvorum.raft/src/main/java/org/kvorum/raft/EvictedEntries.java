@@ -4,7 +4,10 @@ package org.kvorum.raft;
 import java.util.Objects;
 import java.util.TreeMap;
 
-/** The terms and sizes of the entries that are only on disk. Needs one record for each term and each megabyte. */
+/**
+ * The terms and sizes of the entries that are only on disk, and the checksums of the last ones. Needs one record for
+ * each term and each megabyte.
+ */
 final class EvictedEntries {
     private static final long RUN_BYTES = 1 << 20;
 
@@ -13,6 +16,11 @@ final class EvictedEntries {
 
     private final TreeMap<Long, Run> runs = new TreeMap<>();
     private long bytes;
+
+    /** A ring, by index. */
+    private int[] checksums = new int[0];
+
+    private long firstWithChecksum;
 
     /** Adds the entry after the last one. */
     void add(Entry entry) {
@@ -23,6 +31,15 @@ final class EvictedEntries {
             runs.put(entry.index(), new Run(entry.term(), bytes));
         }
         bytes += entry.heapBytes();
+        if (checksums.length == 0) {
+            checksums = new int[MemoryLog.CHECKSUMS_MAX];
+        }
+        checksums[(int) (entry.index() % checksums.length)] = entry.checksum();
+        firstWithChecksum = Math.max(firstWithChecksum, entry.index() + 1 - checksums.length);
+    }
+
+    int checksum(long index) {
+        return index < firstWithChecksum ? 0 : checksums[(int) (index % checksums.length)];
     }
 
     long term(long index) {
@@ -39,6 +56,7 @@ final class EvictedEntries {
     }
 
     void truncateFrom(long index) {
+        firstWithChecksum = Math.min(firstWithChecksum, index);
         var first = runs.ceilingEntry(index);
         if (first != null) {
             bytes = first.getValue().bytesBefore();

@@ -16,6 +16,9 @@ import org.kvorum.bytes.Bytes;
  * <p>Belongs to the consensus thread.
  */
 public final class MemoryLog implements RaftStorage {
+    /** The most evicted entries whose checksums are kept. */
+    public static final int CHECKSUMS_MAX = 20_000;
+
     private HardState hardState = HardState.EMPTY;
     private ConfState confState = ConfState.EMPTY;
     private Snapshot snapshot = Snapshot.EMPTY;
@@ -237,6 +240,11 @@ public final class MemoryLog implements RaftStorage {
             return entries.get(index).term();
         }
         return index == firstIndex - 1 ? compactedTerm : evicted.term(index);
+    }
+
+    @Override
+    public int evictedChecksum(long index) {
+        return firstIndex <= index && index < firstInMemory() ? evicted.checksum(index) : 0;
     }
 
     @Override

@@ -180,11 +180,19 @@ final class RaftLog {
         requireNoConflict(entry.index(), entry.term());
         // Each initial member encodes the entries of the first term by itself.
         if (matches(entry.index(), entry.term())
-                && firstInMemory() <= entry.index()
+                && firstIndex() <= entry.index()
                 && 1 < entry.term()
-                && !entriesFrom(entry.index(), 0).get(0).data().equals(entry.data())) {
+                && hasOtherData(entry)) {
             throw new DivergedLogError(entry.index());
         }
+    }
+
+    private boolean hasOtherData(Entry entry) {
+        if (firstInMemory() <= entry.index()) {
+            return !entriesFrom(entry.index(), 0).get(0).data().equals(entry.data());
+        }
+        int checksum = storage.evictedChecksum(entry.index());
+        return checksum != 0 && checksum != entry.checksum();
     }
 
     /** Adds new entries from the leader after {@code previousIndex}; returns whether the log contains that entry. */

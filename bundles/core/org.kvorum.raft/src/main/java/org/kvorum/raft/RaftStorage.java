@@ -28,9 +28,14 @@ public interface RaftStorage {
     /** Returns the term of the entry; {@code firstIndex() - 1 <= index <= lastIndex()}. */
     long term(long index);
 
-    /** Returns the index from which all entries are in memory. Of earlier ones, only the terms are. */
+    /** Returns the index from which all entries are in memory. Of earlier ones, only terms and checksums are. */
     default long firstInMemory() {
         return firstIndex();
+    }
+
+    /** Returns the {@link Entry#checksum} of an entry before {@link #firstInMemory}; 0 if it is unknown. */
+    default int evictedChecksum(long index) {
+        return 0;
     }
 
     /**

@@ -362,6 +362,7 @@ final class MemberAssembly {
                 data.memberId(),
                 raft.logWriter,
                 applier,
+                storage.persistence.snapshots(),
                 raft.peers,
                 this::sendSnapshot,
                 raft.readIndexes,

@@ -19,6 +19,7 @@ import org.kvorum.server.log.Leadership;
 import org.kvorum.server.log.LogWriter;
 import org.kvorum.server.log.ReadIndexes;
 import org.kvorum.server.log.SlowDisk;
+import org.kvorum.server.state.Snapshots;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,6 +28,7 @@ record RaftOutput(
         long memberId,
         LogWriter logWriter,
         Applier applier,
+        Snapshots ownSnapshots,
         Peers peers,
         Consumer<Message.InstallSnapshot> snapshots,
         ReadIndexes readIndexes,
@@ -46,6 +48,19 @@ record RaftOutput(
     @Override
     public void flush() {
         logWriter.flush();
+    }
+
+    @Override
+    public void purge() {
+        logWriter.purge();
+    }
+
+    @Override
+    public boolean takeSnapshot() {
+        applier.runUnlessInstalling(() -> {
+            var unused = ownSnapshots.takeNow();
+        });
+        return true;
     }
 
     @Override

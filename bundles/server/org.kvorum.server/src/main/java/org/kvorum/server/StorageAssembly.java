@@ -122,13 +122,8 @@ final class StorageAssembly {
         }
 
         @Override
-        public long entriesNeededAfter() {
-            return sender.keptFrom();
-        }
-
-        @Override
         public void taken(Snapshot snapshot, long compactIndex) {
-            consensus.snapshotTaken(snapshot, compactIndex);
+            consensus.snapshotTaken(snapshot, compactIndex, sender::keptFrom);
         }
     }
 }

@@ -4,10 +4,10 @@ package org.kvorum.api.transport;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.Castagnoli;
 import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
 import org.kvorum.raft.Entry;
+import org.kvorum.raft.MemoryLog;
 
 /**
  * Fingerprints of the last entries of a Raft log. They show whether two logs belong to the same history, which terms
@@ -22,10 +22,7 @@ public record LogDigest(long clusterId, long memberId, long commit, long firstIn
     public static final LogDigest NONE = new LogDigest(0, 0, 0, 1, Bytes.EMPTY);
 
     /** The most entries in a digest. */
-    public static final int ENTRIES_MAX = 20_000;
-
-    /** The checksum covers this much at both ends of an entry. The unique ID of its request is at one of them. */
-    private static final int END_BYTES = 128;
+    public static final int ENTRIES_MAX = MemoryLog.CHECKSUMS_MAX;
 
     /**
      * Computes a digest.
@@ -33,29 +30,32 @@ public record LogDigest(long clusterId, long memberId, long commit, long firstIn
      * @param log consecutive entries, at least one; the first may be without its data
      */
     public static LogDigest of(long clusterId, long memberId, long commit, List<Entry> log) {
-        var entries = log.subList(Math.max(0, log.size() - ENTRIES_MAX), log.size());
-        var out = ByteBuffer.allocate(entries.size() * Long.BYTES);
-        for (var entry : entries) {
-            // Each initial member encodes the entries of the first term by itself.
-            var data = entry.term() == 1 ? Bytes.EMPTY : entry.data();
-            int end = Math.min(END_BYTES, data.length());
-            int head = Castagnoli.update(0, data.slice(0, end));
-            out.putInt((int) entry.term())
-                    .putInt(Castagnoli.update(head, data.slice(data.length() - end, data.length())));
-        }
-        long first = entries.get(0).index();
-        return new LogDigest(
-                clusterId, memberId, Math.min(commit, first + entries.size() - 1), first, Bytes.wrap(out.array()));
+        return of(
+                clusterId,
+                memberId,
+                commit,
+                log.get(0).index(),
+                log.stream().map(LogDigest::fingerprint).toList());
     }
 
-    /** Returns a small entry with the same fingerprint. */
-    public static Entry shortened(Entry entry) {
-        var data = entry.data();
-        if (data.length() <= 2 * END_BYTES) {
-            return entry;
-        }
-        var ends = data.slice(0, END_BYTES).concat(data.slice(data.length() - END_BYTES, data.length()));
-        return new Entry(entry.term(), entry.index(), entry.type(), ends);
+    /** Returns the digest of a log with these fingerprints, from an index on. */
+    public static LogDigest of(long clusterId, long memberId, long commit, long firstIndex, List<Long> log) {
+        int skipped = Math.max(0, log.size() - ENTRIES_MAX);
+        var out = ByteBuffer.allocate((log.size() - skipped) * Long.BYTES);
+        log.subList(skipped, log.size()).forEach(out::putLong);
+        long last = firstIndex + log.size() - 1;
+        return new LogDigest(
+                clusterId, memberId, Math.min(commit, last), firstIndex + skipped, Bytes.wrap(out.array()));
+    }
+
+    /** Returns the fingerprint of an entry. */
+    public static long fingerprint(Entry entry) {
+        return fingerprint(entry.term(), entry.checksum());
+    }
+
+    /** Returns the fingerprint of an entry with this {@link Entry#checksum}, which is 0 if it is unknown. */
+    public static long fingerprint(long term, int checksum) {
+        return (term << Integer.SIZE) | Integer.toUnsignedLong(checksum);
     }
 
     /** Returns the last index of the log. */

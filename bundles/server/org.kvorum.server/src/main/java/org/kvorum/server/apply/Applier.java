@@ -168,6 +168,15 @@ public final class Applier {
         schedule();
     }
 
+    /** Runs a task between two batches, unless a snapshot is being installed then; any thread. */
+    public void runUnlessInstalling(Runnable task) {
+        loop.execute(() -> {
+            if (!installing) {
+                task.run();
+            }
+        });
+    }
+
     private void schedule() {
         if (!scheduled.get() && scheduled.compareAndSet(false, true)) {
             loop.execute(this::applyAll);

@@ -2,10 +2,13 @@
 package org.kvorum.server.log;
 
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
+import java.util.function.LongSupplier;
 import org.kvorum.api.env.FailPoint;
 import org.kvorum.api.env.FailPoints;
 import org.kvorum.api.env.MemoryBudget;
@@ -47,13 +50,14 @@ public final class ConsensusLoop {
     private final FailPoints failPoints;
 
     private final ProposalIntake intake;
-    private final Inbox inbox = new Inbox(() -> execute(this::readInbox));
+    private final Inbox inbox;
     private final PendingWrites writes;
     private final Campaigns campaigns;
     private final LogRetention retention;
     private final AppliedIndex applied;
     private final LogReads reads;
     private final Runnable useFetched = this::useFetched;
+    private final LongPredicate replace = this::replaceBySnapshot;
     private final long unwrittenBytesMax;
     private final long unappliedBytesMax;
 
@@ -82,7 +86,9 @@ public final class ConsensusLoop {
         // Twice as much as a leader with the same heap sends without a response.
         this.unwrittenBytesMax = 2 * Math.max(ProposalIntake.MESSAGE_BYTES, memory.bytes(Share.REPLICATION));
         this.unappliedBytesMax = memory.heapBytes();
-        this.intake = new ProposalIntake(memberId, raft, 2 * memory.bytes(Share.PROPOSALS));
+        long forwardedBytesMax = 2 * memory.bytes(Share.PROPOSALS);
+        this.intake = new ProposalIntake(memberId, raft, forwardedBytesMax);
+        this.inbox = new Inbox(unwrittenBytesMax + forwardedBytesMax, () -> execute(this::readInbox));
         this.writes = new PendingWrites(raft);
         this.campaigns = new Campaigns(memberId, raft, loop, tickInterval, this::campaign);
         this.retention = new LogRetention(raft, log);
@@ -192,11 +198,13 @@ public final class ConsensusLoop {
         return entries;
     }
 
-    /** The end of the durable log, and its durable commit index. The first entry and evicted ones have no data. */
-    public record Tail(List<Entry> entries, long commit) {
+    /** The end of the durable log, and its durable commit index. Of the first entries, it has only fingerprints. */
+    public record Tail(long firstIndex, List<Long> fingerprints, List<Entry> entries, long commit) {
         /** Computes the checksums, which takes a few milliseconds. */
         public LogDigest digest(long clusterId, long memberId) {
-            return LogDigest.of(clusterId, memberId, commit, entries);
+            var all = new ArrayList<>(fingerprints);
+            entries.forEach(entry -> all.add(LogDigest.fingerprint(entry)));
+            return LogDigest.of(clusterId, memberId, commit, firstIndex, all);
         }
     }
 
@@ -302,9 +310,14 @@ public final class ConsensusLoop {
         execute(applied.reportConfChange(change, done));
     }
 
-    /** Records a snapshot in the log in memory, and removes the entries up to the compact index; any thread. */
-    public void snapshotTaken(Snapshot snapshot, long compactIndex) {
-        loop.execute(() -> retention.snapshotTaken(snapshot, compactIndex));
+    /**
+     * Records a snapshot in the log in memory, and removes the entries up to the compact index; any thread.
+     *
+     * @param neededAfter returns the index after which the receiver of a snapshot needs the entries, or
+     *     {@link Long#MAX_VALUE}
+     */
+    public void snapshotTaken(Snapshot snapshot, long compactIndex, LongSupplier neededAfter) {
+        loop.execute(() -> retention.snapshotTaken(snapshot, compactIndex, neededAfter));
     }
 
     private void tick() {
@@ -314,6 +327,7 @@ public final class ConsensusLoop {
                 raft.tick();
                 writes.tick();
                 reads.tick();
+                retention.tick();
                 if (writes.isDiskStuck()) {
                     intake.dropUnwanted();
                 }
@@ -326,19 +340,23 @@ public final class ConsensusLoop {
     }
 
     private void readInbox() {
-        inbox.drain(intake, raft, acceptsEntries());
+        inbox.drain(intake, raft, acceptedBytes());
         if (intake.isDue()) {
             propose();
         }
     }
 
     /**
-     * Returns whether the disk and the state machine keep up. If not, appends are dropped, as a network may do it.
-     * Heartbeats still pass, so the leader stays, and sends the entries again.
+     * Returns how many more bytes of entries the disk and the state machine can take. Further appends are dropped, as a
+     * network may do it. Heartbeats still pass, so the leader stays, and sends the entries again.
      */
-    private boolean acceptsEntries() {
+    private long acceptedBytes() {
         long unapplied = log.evictedBytesAfter(applied.known()) - log.evictedBytesAfter(view.commit());
-        return writes.bytes() <= unwrittenBytesMax && unapplied <= unappliedBytesMax;
+        return unapplied <= unappliedBytesMax ? unwrittenBytesMax - writes.bytes() : 0;
+    }
+
+    private boolean replaceBySnapshot(long index) {
+        return index <= applied.known() && output.takeSnapshot();
     }
 
     private void useFetched() {
@@ -351,7 +369,10 @@ public final class ConsensusLoop {
             passReadies();
             publish();
         } while (applied.deliverIfAwaited());
-        reads.poll(loop, useFetched);
+        if (reads.retain()) {
+            output.purge();
+        }
+        reads.poll(loop, useFetched, replace);
     }
 
     private void passReadies() {

@@ -17,6 +17,14 @@ public interface ConsensusOutput {
     /** Appends what has been waiting for other data; called at every tick. */
     void flush();
 
+    /** Called when the WAL no longer has to keep some entries from before the last snapshot. */
+    default void purge() {}
+
+    /** Begins a snapshot of the applied state. Returns {@code false} if this member takes no snapshots. */
+    default boolean takeSnapshot() {
+        return false;
+    }
+
     /** Applies entries; {@link ConsensusLoop#applied} follows. */
     void apply(List<Entry> committed);
 

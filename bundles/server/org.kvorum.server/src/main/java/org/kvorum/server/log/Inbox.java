@@ -4,6 +4,8 @@ package org.kvorum.server.log;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
+import org.kvorum.raft.Entry;
 import org.kvorum.raft.Message;
 import org.kvorum.raft.Raft;
 
@@ -18,10 +20,13 @@ final class Inbox {
     private final ConcurrentLinkedQueue<Message> messages = new ConcurrentLinkedQueue<>();
     private final AtomicInteger size = new AtomicInteger();
     private final AtomicBoolean due = new AtomicBoolean();
+    private final AtomicLong bytes = new AtomicLong();
+    private final long bytesMax;
     private final Runnable wake;
 
     /** Creates an empty inbox; {@code wake} makes the loop call {@link #drain}. */
-    Inbox(Runnable wake) {
+    Inbox(long bytesMax, Runnable wake) {
+        this.bytesMax = bytesMax;
         this.wake = wake;
     }
 
@@ -30,6 +35,11 @@ final class Inbox {
         if (MESSAGES_MAX <= size.get() && !(message instanceof Message.InstallSnapshot)) {
             return false;
         }
+        long added = bytesOf(message);
+        if (0 < added && bytesMax <= bytes.get()) {
+            return false;
+        }
+        bytes.addAndGet(added);
         size.incrementAndGet();
         messages.add(message);
         if (!due.get() && due.compareAndSet(false, true)) {
@@ -38,15 +48,26 @@ final class Inbox {
         return true;
     }
 
-    /** Passes proposals to the intake, and all other messages to Raft; appends only if they are accepted. */
-    void drain(ProposalIntake intake, Raft raft, boolean acceptsEntries) {
+    private static long bytesOf(Message message) {
+        if (message instanceof Message.Append append) {
+            return Entry.heapBytes(append.entries());
+        }
+        return message instanceof Message.Propose proposal ? Entry.heapBytes(proposal.entries()) : 0;
+    }
+
+    /** Passes proposals to the intake, and other messages to Raft. Drops the appends after this many bytes of them. */
+    void drain(ProposalIntake intake, Raft raft, long appendBytes) {
+        long left = appendBytes;
         // Clear before reading the queue: later messages are either seen below or schedule the next run.
         due.set(false);
         for (var message = messages.poll(); message != null; message = messages.poll()) {
             size.decrementAndGet();
+            long taken = bytesOf(message);
+            bytes.addAndGet(-taken);
             if (message instanceof Message.Propose proposal) {
                 intake.add(proposal);
-            } else if (acceptsEntries || !(message instanceof Message.Append)) {
+            } else if (0 < left || !(message instanceof Message.Append)) {
+                left -= taken;
                 raft.step(message);
             }
         }

@@ -3,8 +3,10 @@ package org.kvorum.server.log;
 
 import java.io.IOException;
 import java.util.List;
+import java.util.TreeMap;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.wal.CorruptWalException;
 import org.kvorum.api.wal.Wal;
@@ -17,6 +19,9 @@ import org.slf4j.LoggerFactory;
 public final class LogReads {
     private static final Logger LOG = LoggerFactory.getLogger(LogReads.class);
 
+    /** How often an entry is read, once a tick, before an I/O error counts as permanent. */
+    static final int ATTEMPTS_MAX = 100;
+
     private final MemoryLog log;
     private final Wal wal;
     private final Executor reader;
@@ -27,13 +32,14 @@ public final class LogReads {
     /** Whether the last read had no result, so that the next one waits for a tick. */
     private boolean paused;
 
-    private boolean warned;
+    /** The number of failed reads, by index. */
+    private final TreeMap<Long, Integer> failures = new TreeMap<>();
 
     /**
      * Creates an idle object.
      *
      * @param reader runs the reads, which block
-     * @param failure called if an entry is corrupt that no snapshot replaces
+     * @param failure called if an entry cannot be read, and no snapshot replaces it
      */
     public LogReads(MemoryLog log, Wal wal, Executor reader, Consumer<Throwable> failure) {
         this.log = log;
@@ -44,19 +50,26 @@ public final class LogReads {
 
     void tick() {
         paused = false;
+        failures.headMap(log.firstIndex()).clear();
+    }
+
+    /** Keeps the evicted entries in the WAL. Returns whether it has released any. */
+    boolean retain() {
+        long before = retained;
+        retained = log.firstIndex() < log.firstInMemory() ? log.firstIndex() : Long.MAX_VALUE;
+        if (retained != before) {
+            wal.retain(retained);
+        }
+        return before < retained;
     }
 
     /**
-     * Keeps the evicted entries in the WAL, and starts a read if one is wanted.
+     * Starts a read if one is wanted.
      *
      * @param use runs on the Raft loop while the log has the entries
+     * @param replace begins a snapshot that includes an index, and returns whether that is possible
      */
-    void poll(Executor raftLoop, Runnable use) {
-        long first = log.firstIndex() < log.firstInMemory() ? log.firstIndex() : Long.MAX_VALUE;
-        if (first != retained) {
-            retained = first;
-            wal.retain(first);
-        }
+    void poll(Executor raftLoop, Runnable use, LongPredicate replace) {
         long index = log.wanted();
         if (index == 0 || reading || paused) {
             return;
@@ -65,26 +78,29 @@ public final class LogReads {
         reader.execute(() -> {
             try {
                 var entries = wal.read(index);
-                raftLoop.execute(() -> done(index, entries, null, use));
+                raftLoop.execute(() -> done(index, entries, null, use, replace));
             } catch (IOException e) {
-                raftLoop.execute(() -> done(index, List.of(), e, use));
+                raftLoop.execute(() -> done(index, List.of(), e, use, replace));
             }
         });
     }
 
-    private void done(long index, List<Entry> entries, @Nullable IOException error, Runnable use) {
+    private void done(
+            long index, List<Entry> entries, @Nullable IOException error, Runnable use, LongPredicate replace) {
         reading = false;
         if (!entries.isEmpty()) {
-            warned = false;
+            failures.remove(index);
         } else if (log.firstIndex() <= index) {
-            missed(index, error);
+            missed(index, error, replace);
         }
         log.lend(index, entries, use);
     }
 
-    private void missed(long index, @Nullable IOException error) {
+    private void missed(long index, @Nullable IOException error, LongPredicate replace) {
         paused = true;
-        if (index <= log.snapshot().index()) {
+        int attempts = error == null ? 0 : failures.merge(index, 1, Integer::sum);
+        boolean permanent = error == null || error instanceof CorruptWalException || ATTEMPTS_MAX <= attempts;
+        if (permanent && index <= log.snapshot().index()) {
             LOG.atWarn()
                     .addKeyValue("log-index", index)
                     .addKeyValue("error", error == null ? "the WAL file was purged" : error.getMessage())
@@ -92,8 +108,12 @@ public final class LogReads {
             log.compact(log.snapshot().index());
         } else if (error instanceof CorruptWalException) {
             failure.accept(error);
-        } else if (error != null && !warned) {
-            warned = true;
+        } else if (error != null && attempts % ATTEMPTS_MAX == 0 && !replace.test(index)) {
+            failure.accept(new IOException(
+                    "cannot read entry " + index + " from the WAL (" + error.getMessage()
+                            + "); check the disk, then restart the member",
+                    error));
+        } else if (attempts == 1) {
             LOG.atWarn()
                     .addKeyValue("log-index", index)
                     .setCause(error)

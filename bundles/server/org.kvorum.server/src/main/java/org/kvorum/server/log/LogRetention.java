@@ -3,6 +3,8 @@ package org.kvorum.server.log;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.LongSupplier;
+import org.kvorum.api.transport.LogDigest;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.raft.ConfState;
 import org.kvorum.raft.Entry;
@@ -12,7 +14,7 @@ import org.kvorum.raft.Raft;
 import org.kvorum.raft.Snapshot;
 
 /** Decides which entries stay in the log. Raft loop. */
-record LogRetention(Raft raft, MemoryLog log) {
+final class LogRetention {
     /** The most bytes of evicted entries that the WAL keeps for slow followers and receivers of snapshots. */
     private static final long SPARED_BYTES_MAX = 4L << 30;
 
@@ -21,6 +23,19 @@ record LogRetention(Raft raft, MemoryLog log) {
 
     /** The most applied entries that the only member of a cluster keeps in memory. */
     private static final int LONE_ENTRIES_MAX = 1000;
+
+    private final Raft raft;
+    private final MemoryLog log;
+
+    /** The index up to which the log would be compacted if no follower were behind. */
+    private long dueIndex;
+
+    private LongSupplier neededAfter = () -> Long.MAX_VALUE;
+
+    LogRetention(Raft raft, MemoryLog log) {
+        this.raft = raft;
+        this.log = log;
+    }
 
     /** Returns the entries that are still in memory, from an index on. */
     List<Entry> entries(long fromIndex, int countMax) {
@@ -32,14 +47,14 @@ record LogRetention(Raft raft, MemoryLog log) {
     ConsensusLoop.Tail tail(int countMax) {
         long before = Math.max(log.firstIndex() - 1, log.lastIndex() - countMax);
         long whole = Math.max(before + 1, log.firstInMemory());
-        var entries = new ArrayList<Entry>();
+        var fingerprints = new ArrayList<Long>();
         for (long index = before; index < whole; index++) {
-            entries.add(Entry.normal(log.term(index), index, Bytes.EMPTY));
+            fingerprints.add(LogDigest.fingerprint(log.term(index), log.evictedChecksum(index)));
         }
-        if (whole <= log.lastIndex()) {
-            entries.addAll(log.entries(whole, log.lastIndex() + 1, Long.MAX_VALUE));
-        }
-        return new ConsensusLoop.Tail(entries, log.hardState().commit());
+        List<Entry> entries =
+                whole <= log.lastIndex() ? log.entries(whole, log.lastIndex() + 1, Long.MAX_VALUE) : List.of();
+        return new ConsensusLoop.Tail(
+                before, fingerprints, List.copyOf(entries), log.hardState().commit());
     }
 
     /**
@@ -59,10 +74,28 @@ record LogRetention(Raft raft, MemoryLog log) {
     }
 
     /** Records a snapshot, and removes entries up to the compact index, except those that slow followers need. */
-    void snapshotTaken(Snapshot snapshot, long compactIndex) {
+    void snapshotTaken(Snapshot snapshot, long compactIndex, LongSupplier neededAfter) {
+        this.neededAfter = neededAfter;
         recordSnapshot(snapshot.index(), snapshot.confState(), snapshot.data());
         long covered = log.snapshot().index();
-        log.compact(sparingFollowers(canSpare(compactIndex) ? Math.min(compactIndex, covered) : covered));
+        dueIndex = Math.min(compactIndex, covered);
+        long unneeded = Math.min(dueIndex, neededAfter.getAsLong());
+        log.compact(sparingFollowers(canSpare(unneeded) ? unneeded : covered));
+    }
+
+    /** Removes the evicted entries that were kept for followers when these have caught up: no snapshot may follow. */
+    void tick() {
+        if (log.firstIndex() <= dueIndex
+                && log.firstIndex() < log.firstInMemory()
+                && dueIndex <= neededAfter.getAsLong()
+                && raft.status().peers().values().stream().noneMatch(this::needsDueEntries)) {
+            log.compact(dueIndex);
+        }
+    }
+
+    private boolean needsDueEntries(PeerStatus peer) {
+        // After a snapshot transfer, only the next index is in the log.
+        return peer.match() < dueIndex && log.firstIndex() <= peer.next();
     }
 
     private boolean canSpare(long after) {

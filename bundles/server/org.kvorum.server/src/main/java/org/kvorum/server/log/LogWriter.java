@@ -20,12 +20,15 @@ import org.kvorum.concurrent.Ticker;
 import org.kvorum.raft.HardState;
 import org.kvorum.raft.Ready;
 import org.kvorum.raft.Snapshot;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Writes the log on its own loop. Everything that arrives during one fdatasync is written and synced together
  * afterwards.
  */
 public final class LogWriter {
+    private static final Logger LOG = LoggerFactory.getLogger(LogWriter.class);
     private static final Duration RECLAIM_INTERVAL = Duration.ofMillis(50);
 
     private final EventLoop loop;
@@ -131,6 +134,19 @@ public final class LogWriter {
                 return;
             }
             done.run();
+        });
+    }
+
+    /** Deletes the released segments that are no longer retained; any thread. */
+    public void purge() {
+        loop.execute(() -> {
+            try {
+                if (0 < wal.purge()) {
+                    background.execute(this::reclaim);
+                }
+            } catch (IOException e) {
+                LOG.atWarn().setCause(e).log("failed to purge old WAL files; retrying after the next snapshot");
+            }
         });
     }
 

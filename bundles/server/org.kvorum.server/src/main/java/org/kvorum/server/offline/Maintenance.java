@@ -2,6 +2,7 @@
 package org.kvorum.server.offline;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.List;
@@ -127,6 +128,8 @@ public record Maintenance(MemberParts parts) implements OfflineMaintenance {
                 }
                 return work.on(state);
             }
+        } catch (UncheckedIOException e) {
+            throw Objects.requireNonNull(e.getCause());
         } catch (StartException | StorageException | WireFormatException e) {
             throw new IOException(e.getMessage(), e);
         }
@@ -173,6 +176,8 @@ public record Maintenance(MemberParts parts) implements OfflineMaintenance {
             try (var backend = LogReplay.openBackend(parts, store, commits)) {
                 return Optional.of(change.on(backend, commits, log));
             }
+        } catch (UncheckedIOException e) {
+            throw Objects.requireNonNull(e.getCause());
         } catch (StartException | StorageException | WireFormatException e) {
             throw new IOException(e.getMessage(), e);
         }
@@ -230,6 +235,8 @@ public record Maintenance(MemberParts parts) implements OfflineMaintenance {
     public List<Finding> check(MemberSettings member) throws IOException {
         try (var stopped = new StoppedMember(parts, member)) {
             return new FileCheck(parts, stopped).run();
+        } catch (UncheckedIOException e) {
+            throw Objects.requireNonNull(e.getCause());
         }
     }
 

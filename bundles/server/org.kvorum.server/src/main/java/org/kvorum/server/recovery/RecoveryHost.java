@@ -48,6 +48,7 @@ import org.kvorum.raft.ConfChange;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.EntryType;
 import org.kvorum.raft.HardState;
+import org.kvorum.raft.MemoryLog;
 import org.kvorum.raft.Message;
 import org.kvorum.raft.RaftCodec;
 import org.kvorum.raft.Snapshot;
@@ -57,6 +58,7 @@ import org.kvorum.server.offline.UnfinishedRestore;
 import org.kvorum.server.runtime.CorruptionClassifier;
 import org.kvorum.server.runtime.EventFile;
 import org.kvorum.server.settings.ServerSettings;
+import org.kvorum.server.start.Bootstrap;
 import org.kvorum.server.start.FindingFile;
 import org.kvorum.server.start.MemberParts;
 import org.kvorum.server.start.Quarantine;
@@ -222,7 +224,15 @@ public final class RecoveryHost implements RecoveringMember, RecoveringPeerHandl
             }
             var content = openLog(start);
             long changes;
+            MemoryLog memory;
             try {
+                memory = Bootstrap.log(
+                        start,
+                        content.entries(),
+                        content.hardState(),
+                        0,
+                        membership,
+                        parts.environment().memory());
                 changes = content.entries().stream()
                         .filter(entry -> entry.type() == EntryType.CONF_CHANGE)
                         .count();
@@ -245,7 +255,7 @@ public final class RecoveryHost implements RecoveringMember, RecoveringPeerHandl
                 throw e;
             }
             inventory = files.inventory(false);
-            return new Voter.Log(start, content, membership);
+            return new Voter.Log(start, content, memory, membership);
         } catch (IOException | IllegalArgumentException e) {
             LOG.atWarn().addKeyValue("error", e.getMessage()).log(NO_VOTE);
             return null;

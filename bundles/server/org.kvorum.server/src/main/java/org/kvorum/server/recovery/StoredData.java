@@ -14,8 +14,6 @@ import org.kvorum.api.member.RevisionTimes;
 import org.kvorum.api.transport.LogDigest;
 import org.kvorum.api.wal.WalException;
 import org.kvorum.api.wal.WalSnapshot;
-import org.kvorum.bytes.Bytes;
-import org.kvorum.raft.Entry;
 import org.kvorum.server.offline.Maintenance;
 import org.kvorum.server.settings.ServerSettings;
 import org.kvorum.server.start.MemberParts;
@@ -93,7 +91,7 @@ record StoredData(boolean hasWal, LogDigest log, DataSummary summary, List<Membe
         var content = parts.wals().open(disk, options.wal(), start);
         content.wal().close();
         var identity = WalMetadata.decode(content.metadata());
-        var entries = new ArrayList<>(List.of(Entry.normal(start.term(), start.index(), Bytes.EMPTY)));
+        var entries = new ArrayList<>(List.of(LogDigest.fingerprint(start.term(), 0)));
         var all = content.entries();
         if (LogDigest.ENTRIES_MAX <= all.size()) {
             entries.clear();
@@ -101,7 +99,7 @@ record StoredData(boolean hasWal, LogDigest log, DataSummary summary, List<Membe
         long bytes = 0;
         try {
             for (var entry : all.subList(Math.max(0, all.size() - LogDigest.ENTRIES_MAX), all.size())) {
-                entries.add(LogDigest.shortened(entry));
+                entries.add(LogDigest.fingerprint(entry));
                 bytes += entry.data().length();
             }
         } catch (UncheckedIOException e) {
@@ -112,6 +110,7 @@ record StoredData(boolean hasWal, LogDigest log, DataSummary summary, List<Membe
                         identity.clusterId(),
                         identity.memberId(),
                         content.hardState().commit(),
+                        start.index() + all.size() + 1 - entries.size(),
                         entries),
                 0 < start.index()
                         && entries.size() < ENTRIES_WANTED

@@ -31,6 +31,7 @@ import org.kvorum.concurrent.EventLoop;
 import org.kvorum.raft.ConfChangeType;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.EntryType;
+import org.kvorum.raft.MemoryLog;
 import org.kvorum.raft.Message;
 import org.kvorum.raft.Raft;
 import org.kvorum.raft.RaftCodec;
@@ -49,7 +50,6 @@ import org.kvorum.server.log.LogWriter;
 import org.kvorum.server.log.SlowDisk;
 import org.kvorum.server.request.PeerRequests;
 import org.kvorum.server.settings.ServerSettings;
-import org.kvorum.server.start.Bootstrap;
 import org.kvorum.server.start.MemberParts;
 import org.kvorum.server.start.WalMetadata;
 import org.kvorum.server.state.ReceivedDatabases;
@@ -79,7 +79,7 @@ final class Voter implements ConsensusOutput, PeerService, AutoCloseable {
      * @param start the snapshot before the entries
      * @param membership the members at that snapshot
      */
-    record Log(WalSnapshot start, WalRecovery content, Membership membership) {}
+    record Log(WalSnapshot start, WalRecovery content, MemoryLog memory, Membership membership) {}
 
     /**
      * Connects to the other members; owns the WAL and the peer port from now on.
@@ -105,8 +105,7 @@ final class Voter implements ConsensusOutput, PeerService, AutoCloseable {
         var raftLoop = listener.newEventLoop(environment, "kvorum-raft", failure);
         var walLoop = environment.newEventLoop("kvorum-wal", failure);
         this.loops = List.of(raftLoop, walLoop);
-        var memory = Bootstrap.log(
-                log.start(), log.content().entries(), log.content().hardState(), 0, membership, environment.memory());
+        var memory = log.memory();
         this.consensus = new ConsensusLoop(
                 identity.memberId(),
                 raftLoop,

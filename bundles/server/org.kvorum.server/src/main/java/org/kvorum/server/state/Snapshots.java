@@ -66,12 +66,6 @@ public final class Snapshots {
         /** Returns the members in the format that older versions of etcd need to start from a snapshot. Apply loop. */
         Bytes legacyStore();
 
-        /**
-         * Returns the index after which another member needs the entries of the log, {@link Long#MAX_VALUE} if none
-         * does.
-         */
-        long entriesNeededAfter();
-
         /** Called when the state at the index is on disk. May block. */
         void stateSaved(long index);
 
@@ -223,10 +217,9 @@ public final class Snapshots {
         // A single member has no followers that could need old entries.
         int members = snapshot.confState().voters().size()
                 + snapshot.confState().learners().size();
-        long wanted = members == 1
+        return members == 1
                 ? snapshot.index()
                 : Math.max(keptFromMax, snapshot.index() - options.get(Setting.SNAPSHOT_CATCHUP_ENTRIES));
-        return Math.min(wanted, context.entriesNeededAfter());
     }
 
     private CompletableFuture<Void> saveSnapshot(long index) {

@@ -62,7 +62,8 @@ final class ConsensusLoopTest implements ConsensusOutput {
     void removesAppliedEntriesThatTheNewestSnapshotContains() {
         loop.applied(committed);
         // Raft learns the applied index with its next input, and the snapshot is recorded before that.
-        loop.snapshotTaken(new Snapshot(committed, loop.view().term(), ConfState.EMPTY, Bytes.EMPTY), 0);
+        loop.snapshotTaken(
+                new Snapshot(committed, loop.view().term(), ConfState.EMPTY, Bytes.EMPTY), 0, () -> Long.MAX_VALUE);
         assertThat(loop.entries(1, MANY).join()).hasSize(MANY);
         assertThat(loop.status()).isCompleted();
 

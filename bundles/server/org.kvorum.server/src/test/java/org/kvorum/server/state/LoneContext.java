@@ -9,10 +9,9 @@ import org.kvorum.raft.Snapshot;
 /**
  * A context for snapshots without a member.
  *
- * @param neededAfter the index after which another member needs the entries
  * @param compacted called with the index up to which the log can be compacted
  */
-record LoneContext(long neededAfter, LongConsumer compacted) implements Snapshots.Context {
+record LoneContext(LongConsumer compacted) implements Snapshots.Context {
     @Override
     public ConfState confState() {
         return ConfState.EMPTY;
@@ -21,11 +20,6 @@ record LoneContext(long neededAfter, LongConsumer compacted) implements Snapshot
     @Override
     public Bytes legacyStore() {
         return Bytes.EMPTY;
-    }
-
-    @Override
-    public long entriesNeededAfter() {
-        return neededAfter;
     }
 
     @Override

@@ -458,7 +458,7 @@ class SnapshotInstallerTest {
                             FailPoints.NONE,
                             () -> null),
                     new StateLoops(applyLoop, background),
-                    new LoneContext(0, index -> {}),
+                    new LoneContext(index -> {}),
                     failed::complete);
         }
 

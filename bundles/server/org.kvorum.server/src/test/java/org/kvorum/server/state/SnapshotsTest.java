@@ -219,7 +219,7 @@ final class SnapshotsTest {
                         FailPoints.NONE,
                         () -> null),
                 new StateLoops(applyLoop, background),
-                new LoneContext(Long.MAX_VALUE, compacted),
+                new LoneContext(compacted),
                 failures::add);
     }
 

@@ -1,0 +1,39 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.server.log;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+import org.kvorum.bytes.Bytes;
+import org.kvorum.raft.ConfState;
+import org.kvorum.raft.Entry;
+import org.kvorum.raft.MemoryLog;
+import org.kvorum.raft.Message;
+import org.kvorum.raft.Raft;
+import org.kvorum.raft.RaftConfig;
+
+final class InboxTest {
+    @Test
+    void limitsTheBytesThatWaitAndThatOneDrainAppends() {
+        var log = new MemoryLog();
+        log.setConfState(ConfState.of(List.of(1L, 2L), List.of()));
+        var raft = new Raft(RaftConfig.of(1, new Random(1)), log);
+        var inbox = new Inbox(100_000, () -> {});
+        for (int i = 0; i < 20; i++) {
+            assertThat(inbox.offer(appendAfter(i))).isEqualTo(i < 10);
+        }
+        assertThat(inbox.offer(new Message.Heartbeat(1, 2, 1, 0, Bytes.EMPTY))).isTrue();
+
+        inbox.drain(new ProposalIntake(1, raft, 1), raft, 30_000);
+
+        assertThat(raft.ready().entries()).hasSize(3);
+        assertThat(inbox.offer(appendAfter(3))).isTrue();
+    }
+
+    private static Message appendAfter(long index) {
+        var entry = Entry.normal(1, index + 1, Bytes.wrap(new byte[10_000]));
+        return new Message.Append(1, 2, 1, index, Math.min(1, index), List.of(entry), 0);
+    }
+}
