@@ -16,7 +16,7 @@ public final class Backpressure {
     /** After a minute, a client that does not read must no longer occupy memory and a thread. */
     private static final int POLLS_MAX = 600;
 
-    /** The same if other responses are waiting for a thread: ten seconds. */
+    /** The same if other responses are waiting for a thread or for memory: ten seconds. */
     private static final int POLLS_MAX_IF_CONTENDED = 100;
 
     private final Semaphore producers;
@@ -29,7 +29,7 @@ public final class Backpressure {
      * Creates the object for one response.
      *
      * @param producers permits to produce responses; the thread holds one, except while it waits
-     * @param contended returns whether other responses are waiting for a thread
+     * @param contended returns whether other responses are waiting for a thread or for memory
      */
     Backpressure(Semaphore producers, BooleanSupplier contended, BooleanSupplier ready, RpcContext call) {
         this.producers = producers;

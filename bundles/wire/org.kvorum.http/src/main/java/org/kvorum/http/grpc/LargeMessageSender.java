@@ -89,7 +89,7 @@ public final class LargeMessageSender implements AutoCloseable {
         this.kibibytes = Math.max(kibibytes(STREAM_BYTES), kibibytes(bytesMax));
         this.free = new Semaphore(kibibytes, true);
         int count = (int) Math.max(THREADS_MIN, Math.min(THREADS_MAX, bytesMax / STREAM_BYTES));
-        this.threads = new SharedThreads("long-answer", count, WAITING_MAX);
+        this.threads = new SharedThreads("long-answer", count, kibibytes, WAITING_MAX);
     }
 
     /** Reserves memory for a message of up to {@link #WHOLE_BYTES_MAX}. Returns whether there was enough. */
@@ -108,7 +108,8 @@ public final class LargeMessageSender implements AutoCloseable {
      * @param ready returns whether the connection can take more
      */
     public Backpressure backpressure(BooleanSupplier ready, RpcContext call) {
-        var backpressure = new Backpressure(producers, threads::isContended, ready, call);
+        var backpressure =
+                new Backpressure(producers, () -> threads.isContended() || free.hasQueuedThreads(), ready, call);
         call.onCancel(backpressure::wake);
         return backpressure;
     }
@@ -175,18 +176,20 @@ public final class LargeMessageSender implements AutoCloseable {
                 sink.fail(reason instanceof RpcException refusal ? refusal : errors.noMemoryForLargeResponses());
             }
         }));
-        if (threads.execute(sink.owner(), () -> streamWithinBudget(message, sink, begun))) {
+        // A single part may be larger than the budget. It is sent when no other message is.
+        int needed = Math.min(kibibytes, kibibytes(STREAM_BYTES + 2 * message.partBytesMax()));
+        if (threads.execute(
+                sink.owner(), needed, () -> streamWithinBudget(message, sink, begun, needed, turnTimeout))) {
             begun.orTimeout(turnTimeout.toNanos(), TimeUnit.NANOSECONDS);
         } else {
             begun.completeExceptionally(errors.noMemoryForLargeResponses());
         }
     }
 
-    private void streamWithinBudget(LargeMessage message, Sink sink, CompletableFuture<Void> begun) {
-        // A single part may be larger than the budget. It is sent when no other message is.
-        int needed = Math.min(kibibytes, kibibytes(STREAM_BYTES + 2 * message.partBytesMax()));
+    private void streamWithinBudget(
+            LargeMessage message, Sink sink, CompletableFuture<Void> begun, int needed, Duration timeout) {
         try {
-            if (begun.isDone() || !free.tryAcquire(needed, waitMax.toNanos(), TimeUnit.NANOSECONDS)) {
+            if (begun.isDone() || !free.tryAcquire(needed, timeout.toNanos(), TimeUnit.NANOSECONDS)) {
                 begun.completeExceptionally(errors.noMemoryForLargeResponses());
                 return;
             }

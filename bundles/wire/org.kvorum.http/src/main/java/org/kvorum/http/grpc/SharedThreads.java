@@ -12,7 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs the tasks of several owners on a limited number of threads. An owner gets another thread only while it has fewer
- * than are free. So one owner can use half of the threads, and another one always finds some. Thread-safe.
+ * than are free. So one owner can use half of the threads, and another one always finds some. The same rule applies to
+ * the memory of the tasks, except for the first task of an owner. Thread-safe.
  */
 final class SharedThreads implements AutoCloseable {
     private static final int IDLE_SECONDS = 5;
@@ -24,16 +25,21 @@ final class SharedThreads implements AutoCloseable {
     private final Map<String, Owner> owners = new LinkedHashMap<>();
 
     private int free;
+    private long freeMemory;
     private int waiting;
     private boolean closed;
 
+    private record Task(long memory, Runnable job) {}
+
     private static final class Owner {
-        private final Queue<Runnable> waiting = new ArrayDeque<>(1);
+        private final Queue<Task> waiting = new ArrayDeque<>(1);
         private int running;
+        private long memory;
     }
 
     /** Creates the object without threads; they start when they are needed, and end when they are idle. */
-    SharedThreads(String name, int count, int waitingMax) {
+    SharedThreads(String name, int count, long memory, int waitingMax) {
+        this.freeMemory = memory;
         this.free = count;
         this.waitingMax = waitingMax;
         this.threads = new ThreadPoolExecutor(
@@ -51,11 +57,11 @@ final class SharedThreads implements AutoCloseable {
     }
 
     /** Runs the task when it is the owner's turn. Returns {@code false} if too many tasks are waiting. */
-    synchronized boolean execute(String owner, Runnable task) {
+    synchronized boolean execute(String owner, long memory, Runnable job) {
         if (closed || waiting == waitingMax) {
             return false;
         }
-        owners.computeIfAbsent(owner, absent -> new Owner()).waiting.add(task);
+        owners.computeIfAbsent(owner, absent -> new Owner()).waiting.add(new Task(memory, job));
         waiting++;
         startAll();
         return true;
@@ -71,11 +77,13 @@ final class SharedThreads implements AutoCloseable {
             waiting--;
             free--;
             owner.running++;
+            freeMemory -= task.memory();
+            owner.memory += task.memory();
             threads.execute(() -> {
                 try {
-                    task.run();
+                    task.job().run();
                 } finally {
-                    ended(name, owner);
+                    ended(name, owner, task);
                 }
             });
         }
@@ -84,14 +92,20 @@ final class SharedThreads implements AutoCloseable {
     /** Returns the first owner that may start a task; {@code null} if there is none. */
     private Map.@Nullable Entry<String, Owner> next() {
         for (var entry : owners.entrySet()) {
-            if (!entry.getValue().waiting.isEmpty() && entry.getValue().running < free) {
+            var owner = entry.getValue();
+            var task = owner.waiting.peek();
+            if (task != null
+                    && owner.running < free
+                    && (owner.running == 0 || owner.memory + task.memory() <= freeMemory)) {
                 return entry;
             }
         }
         return null;
     }
 
-    private synchronized void ended(String name, Owner owner) {
+    private synchronized void ended(String name, Owner owner, Task task) {
+        freeMemory += task.memory();
+        owner.memory -= task.memory();
         free++;
         owner.running--;
         if (owner.running == 0 && owner.waiting.isEmpty()) {

@@ -20,6 +20,7 @@ final class LargeResponsesWaitTest {
     private final LargeMessageSender answers =
             new LargeMessageSender(64 << 20, new ServerErrors(""), Duration.ofMillis(200));
     private volatile boolean reads;
+    private long partBytes = 1;
 
     @AfterEach
     void close() {
@@ -48,6 +49,12 @@ final class LargeResponsesWaitTest {
 
         other.started.get();
         assertThat(other.refused).isNotDone();
+    }
+
+    @Test
+    void othersAreNotDelayedByLargeParts() throws Exception {
+        partBytes = 4 << 20;
+        othersAreNotDelayed();
     }
 
     /** Sends one message after the other. On a busy machine, any of them can wait too long. */
@@ -110,7 +117,7 @@ final class LargeResponsesWaitTest {
 
         @Override
         public long partBytesMax() {
-            return 1;
+            return partBytes;
         }
 
         @Override
