@@ -21,6 +21,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
@@ -29,6 +30,7 @@ import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.proto.etcdserverpb.*;
 import org.kvorum.rpc.fake.FakeMember;
+import org.kvorum.rpc.fake.FakePairs;
 
 final class GrpcEdgeTest {
     private final EdgeFixture fixture = new EdgeFixture();
@@ -130,6 +132,49 @@ final class GrpcEdgeTest {
         assertThat(whole.getCount()).isEqualTo(100);
         assertThat(whole.getMore()).isTrue();
         assertThat(whole.getHeader().getRevision()).isEqualTo(101);
+    }
+
+    @Test
+    void aChunkEndsAtItsBytesInEveryOrder() {
+        for (var key : List.of("e", "d", "c", "b", "a")) {
+            kv.put(put(key, "v".repeat(1_000_000)));
+        }
+        fixture.member.onRead((request, pairs) -> {
+            var sorted = new ArrayList<>(pairs);
+            if (request.sortTarget() != 0) {
+                Collections.reverse(sorted);
+            }
+            return new FakePairs(sorted, () -> {});
+        });
+        for (var target : RangeRequest.SortTarget.getDescriptor().getValues()) {
+            var keys = new StringBuilder();
+            kv.rangeStream(RangeRequest.newBuilder()
+                            .setKey(utf8("a"))
+                            .setRangeEnd(utf8("z"))
+                            .setSortTargetValue(target.getNumber())
+                            .build())
+                    .forEachRemaining(chunk -> {
+                        chunk.getRangeResponse()
+                                .getKvsList()
+                                .forEach(pair -> keys.append(pair.getKey().toStringUtf8()));
+                        keys.append(chunk.getRangeResponse().getCount());
+                    });
+            assertThat(keys).hasToString(target.getNumber() == 0 ? "abc0de5" : "edc0ba5");
+        }
+    }
+
+    @Test
+    void aRefusedStreamReleasesItsPairs() {
+        kv.put(put("a", "1"));
+        var released = new AtomicBoolean();
+        fixture.member.onRead((request, pairs) -> new FakePairs(pairs, () -> released.set(true)));
+        fixture.member.refuseAdmission();
+        assertFails(
+                () -> kv.rangeStream(RangeRequest.newBuilder().setKey(utf8("a")).build())
+                        .hasNext(),
+                Status.Code.PERMISSION_DENIED,
+                "etcdserver: permission denied");
+        assertThat(released).isTrue();
     }
 
     @Test

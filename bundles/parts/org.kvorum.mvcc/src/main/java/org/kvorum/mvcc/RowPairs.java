@@ -3,9 +3,11 @@ package org.kvorum.mvcc;
 
 import java.nio.ByteBuffer;
 import java.util.AbstractList;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
+import org.jspecify.annotations.Nullable;
 import org.kvorum.api.kv.StoredPairs;
 import org.kvorum.bytes.Bytes;
 
@@ -17,16 +19,16 @@ final class RowPairs extends AbstractList<Bytes> implements StoredPairs {
     private final List<KeyState> rows;
     private final int[] lengths;
     private final PairReader reader;
-    private final OpenReads.Hold hold;
+    private final OpenReads.@Nullable Hold hold;
 
     /**
      * Creates the list.
      *
      * @param lengths the length of each pair
      * @param reader reads the pairs of some rows
-     * @param hold prevents the deletion of the rows' records
+     * @param hold prevents the deletion of the rows' records; {@code null} if another list does that
      */
-    RowPairs(List<KeyState> rows, int[] lengths, PairReader reader, OpenReads.Hold hold) {
+    RowPairs(List<KeyState> rows, int[] lengths, PairReader reader, OpenReads.@Nullable Hold hold) {
         this.rows = rows;
         this.lengths = lengths;
         this.reader = reader;
@@ -68,12 +70,19 @@ final class RowPairs extends AbstractList<Bytes> implements StoredPairs {
         for (long bytes = lengths[0]; count < size() && bytes + lengths[count] <= bytesMax; count++) {
             bytes += lengths[count];
         }
-        return count == size() ? this : new RowPairs(rows.subList(0, count), lengths, reader, hold);
+        return count == size() ? this : new RowPairs(rows.subList(0, count), lengths, reader, null);
+    }
+
+    @Override
+    public StoredPairs from(int index) {
+        return new RowPairs(rows.subList(index, size()), Arrays.copyOfRange(lengths, index, size()), reader, hold);
     }
 
     @Override
     public void release() {
-        hold.release();
+        if (hold != null) {
+            hold.release();
+        }
     }
 
     @Override

@@ -64,6 +64,12 @@ final class PagedReadsTest {
                 var page = new ArrayList<Bytes>(((StoredPairs) rows.kvs()).first(bytesMax));
                 assertThat(page.stream().mapToInt(Bytes::length).sum())
                         .isLessThanOrEqualTo(Math.max(bytesMax, page.get(0).length()));
+                var rest = ((StoredPairs) rows.kvs()).from(page.size());
+                assertThat(rest.size()).isEqualTo(rows.kvs().size() - page.size());
+                for (int i = 0; i < rest.size(); i++) {
+                    assertThat(rest.length(i))
+                            .isEqualTo(rows.kvs().get(page.size() + i).length());
+                }
                 for (var encoded : page) {
                     var pair = KeyValue.decode(encoded);
                     assertThat(pair.key()).isEqualTo(left.firstKey());

@@ -32,10 +32,13 @@ public interface StoredPairs extends List<Bytes> {
     void copyTo(int from, int to, ByteBuffer target, int[] positions);
 
     /**
-     * Returns the first pairs that fit into a number of bytes, and at least one. Reads nothing. Releasing either list
-     * releases both.
+     * Returns the first pairs that fit into a number of bytes, and at least one. Reads nothing. If they are not all,
+     * releasing them has no effect.
      */
     StoredPairs first(long bytesMax);
+
+    /** Returns the pairs from an index on. Reads nothing. Releasing either list releases both. */
+    StoredPairs from(int index);
 
     /** Allows compactions to delete the pairs. Thread-safe and idempotent. */
     void release();

@@ -51,6 +51,12 @@ final class RangeStream implements RequestStream {
     private long revision;
     private boolean cancelled;
 
+    /** The bytes that were sent of the last read. */
+    private long readBytes;
+
+    /** The pairs of the last read, until they are sent. */
+    private @Nullable StoredPairs unsent;
+
     /** Reads the next chunk, when the transport has space for it. */
     private @Nullable Runnable waiting;
 
@@ -88,7 +94,7 @@ final class RangeStream implements RequestStream {
             return;
         }
         chunkKeys = limited(request, FIRST_KEYS);
-        var first = member.keys().range(part(request, request.key(), request.revision(), false), context.caller());
+        var first = read(part(request, request.key(), request.revision(), false));
         // The limits are for the whole read. The first chunk comes before, because it waits for the latest permissions.
         take(
                 request,
@@ -101,6 +107,28 @@ final class RangeStream implements RequestStream {
     @Override
     public synchronized void cancelled() {
         cancelled = true;
+        release();
+    }
+
+    private CompletableFuture<RangeResult> read(RangeRequest part) {
+        return member.keys().range(part, context.caller()).thenApply(this::keep);
+    }
+
+    private synchronized RangeResult keep(RangeResult result) {
+        if (result instanceof RangeResult.Rows rows && rows.kvs() instanceof StoredPairs pairs) {
+            unsent = pairs;
+        }
+        if (cancelled) {
+            release();
+        }
+        return result;
+    }
+
+    private synchronized void release() {
+        if (unsent != null) {
+            unsent.release();
+            unsent = null;
+        }
     }
 
     @Override
@@ -121,6 +149,7 @@ final class RangeStream implements RequestStream {
                         member.keys().readPairs(request, context.caller(), () -> chunk(request, KvService.rows(read))))
                 .whenComplete(UnexpectedErrors.logged((sent, failure) -> {
                     if (failure != null) {
+                        release();
                         out.fail(RpcException.of(failure));
                     }
                 }));
@@ -129,50 +158,61 @@ final class RangeStream implements RequestStream {
     private void chunk(RangeRequest request, RangeResult.Rows rows) {
         failPoints.reach(FailPoint.BEFORE_RANGE_STREAM_CHUNK);
         if (!(rows.kvs() instanceof StoredPairs stored)) {
-            send(request, rows);
+            send(request, rows, rows.kvs());
             return;
         }
         // Until the connection counts the chunk as unread.
         boolean reserved = context.hold(CHUNK_BYTES_MAX);
         try {
             var pairs = stored.first(reserved ? CHUNK_BYTES_MAX : CHUNK_BYTES_MIN);
-            chunkKeys = pairs.size();
-            send(
-                    request,
-                    new RangeResult.Rows(
-                            rows.revision(), pairs, rows.more() || pairs.size() < stored.size(), rows.count()));
+            if (pairs.size() < stored.size() && request.sortTarget() != 0) {
+                // These pairs are not in key order, so no other read could continue after them.
+                sendChunk(pairs);
+                var rest = new RangeResult.Rows(
+                        rows.revision(), stored.from(pairs.size()), rows.more(), rows.count() - pairs.size());
+                whenReady(() -> take(request, CompletableFuture.completedFuture(rest)));
+            } else {
+                chunkKeys = pairs.size() < stored.size() ? pairs.size() : chunkKeys;
+                send(request, rows, pairs);
+            }
         } finally {
-            stored.release();
             context.hold(reserved ? -CHUNK_BYTES_MAX : 0);
         }
     }
 
-    private void send(RangeRequest request, RangeResult.Rows rows) {
+    private void sendChunk(List<Bytes> pairs) {
+        var message = KvResponses.chunk(pairs);
+        sent += pairs.size();
+        readBytes += message.length();
+        LargeMessage.send(List.of(message), out);
+    }
+
+    /** Sends the first pairs of the rows, and continues with another read after them. */
+    private void send(RangeRequest request, RangeResult.Rows rows, List<Bytes> pairs) {
         if (revision == 0) {
             revision = rows.revision();
         }
-        long before = sent;
-        sent += rows.kvs().size();
-        boolean limitReached = request.limit() > 0 && sent >= request.limit();
-        if (!rows.more() || limitReached) {
-            LargeMessage.send(
-                    List.of(responses.lastChunk(revision, rows.kvs(), rows.more(), before + rows.count())), out);
+        boolean more = rows.more() || pairs.size() < rows.kvs().size();
+        boolean limitReached = request.limit() > 0 && sent + pairs.size() >= request.limit();
+        if (!more || limitReached) {
+            LargeMessage.send(List.of(responses.lastChunk(revision, pairs, more, sent + rows.count())), out);
             out.complete();
             return;
         }
         // Read this first: sending releases the pairs, and a compaction may then delete them.
-        var last = KeyValue.decode(rows.kvs().get(rows.kvs().size() - 1)).key();
-        var message = KvResponses.chunk(rows.kvs());
-        LargeMessage.send(List.of(message), out);
-        if (message.length() < chunkBytes / 2) {
+        var last = KeyValue.decode(pairs.get(pairs.size() - 1)).key();
+        sendChunk(pairs);
+        release();
+        if (readBytes < chunkBytes / 2) {
             chunkKeys *= 2;
-        } else if (message.length() > chunkBytes * 2) {
+        } else if (readBytes > chunkBytes * 2) {
             chunkKeys = Math.max(1, chunkKeys / 2);
         }
+        readBytes = 0;
         chunkKeys = limited(request, chunkKeys);
         long pinned = request.revision() > 0 ? request.revision() : revision;
         var next = part(request, last.concat(ZERO), pinned, true);
-        whenReady(() -> take(request, member.keys().range(next, context.caller())));
+        whenReady(() -> take(request, read(next)));
     }
 
     private void whenReady(Runnable read) {

@@ -17,6 +17,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -102,6 +103,18 @@ public final class FakeMember
     private @Nullable CompletableFuture<Long> nextRenewal;
     private volatile @Nullable ErrorCode failure;
     private @Nullable Command lastProposed;
+    private volatile BiFunction<RangeRequest, List<Bytes>, List<Bytes>> pairsRead = (request, pairs) -> pairs;
+    private volatile boolean refusing;
+
+    /** Replaces the pairs of each read. */
+    public void onRead(BiFunction<RangeRequest, List<Bytes>, List<Bytes>> change) {
+        pairsRead = change;
+    }
+
+    /** Makes {@link #admit} reject all requests. */
+    public void refuseAdmission() {
+        refusing = true;
+    }
 
     /** Makes all proposals and reads fail. */
     public void failWith(@Nullable ErrorCode error) {
@@ -346,6 +359,9 @@ public final class FakeMember
     @Override
     public <T> CompletableFuture<T> admit(
             AdmissionRequest request, Caller caller, Supplier<CompletableFuture<T>> action) {
+        if (refusing) {
+            return RequestException.failed(ErrorCode.PERMISSION_DENIED);
+        }
         return CompletableFuture.completedFuture(caller).thenCompose(admitted -> action.get());
     }
 
@@ -550,7 +566,8 @@ public final class FakeMember
         var pairs = request.countOnly()
                 ? List.<Bytes>of()
                 : found.stream().limit(limit).map(KeyValue::encode).toList();
-        return new RangeResult.Rows(revision, pairs, !request.countOnly() && limit < found.size(), found.size());
+        return new RangeResult.Rows(
+                revision, pairsRead.apply(request, pairs), !request.countOnly() && limit < found.size(), found.size());
     }
 
     private List<KeyValue> inside(KeyRange range) {

@@ -139,6 +139,11 @@ final class RequestTimesTest {
         }
 
         @Override
+        public StoredPairs from(int index) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
         public void release() {
             throw new AssertionError("released");
         }
