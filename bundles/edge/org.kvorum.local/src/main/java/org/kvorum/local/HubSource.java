@@ -20,6 +20,7 @@ import org.kvorum.client.rpc.WatchSource;
 
 /** The streams of a member's watch hub, for watches in the same process. Each stream has one watcher. */
 public final class HubSource implements WatchSource {
+    private final KvorumMember member;
     private final WatchHub hub;
     private final long messageBytesMax;
     private final Supplier<Caller> caller;
@@ -30,6 +31,7 @@ public final class HubSource implements WatchSource {
      * @param caller returns the client that watches; called for each stream
      */
     public HubSource(KvorumMember member, Supplier<Caller> caller) {
+        this.member = member;
         this.hub = member.keys().watches();
         this.messageBytesMax = member.keys().wholeResponseBytes();
         this.caller = caller;
@@ -37,7 +39,7 @@ public final class HubSource implements WatchSource {
 
     @Override
     public RequestStream open(ResponseStream responses) {
-        var stream = hub.open(new Sink(responses, messageBytesMax));
+        var stream = hub.open(new Sink(member, responses, messageBytesMax));
         return new RequestStream() {
             @Override
             public void next(Bytes request) {
@@ -75,7 +77,7 @@ public final class HubSource implements WatchSource {
         return reason.code() == StatusCode.UNAVAILABLE;
     }
 
-    private record Sink(ResponseStream responses, long messageBytesMax) implements WatchSink {
+    private record Sink(KvorumMember member, ResponseStream responses, long messageBytesMax) implements WatchSink {
         @Override
         public boolean isReady() {
             return responses.isReady();
@@ -95,7 +97,7 @@ public final class HubSource implements WatchSource {
             if (stored == null) {
                 responses.send(fields);
             } else {
-                LargeMessage.sendWhole(stored.after(fields), responses);
+                LargeMessage.sendWhole(stored.after(fields), responses, member.keys()::readEvents);
             }
         }
 

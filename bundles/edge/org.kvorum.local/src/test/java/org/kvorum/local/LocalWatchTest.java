@@ -67,6 +67,22 @@ final class LocalWatchTest {
     }
 
     @Test
+    void deliversARevisionThatIsLoadedFromTheStore() throws Exception {
+        for (int i = 0; i < 26; i++) {
+            kv.put("k" + i, "v".repeat(1 << 20)).join();
+        }
+        long deleted = kv.delete(Delete.prefix("k")).join().revision();
+        kv.put("k", "1").join();
+        var sizes = new LinkedBlockingQueue<Integer>();
+        try (var watching = watch.watch(
+                WatchRequest.prefix("k").withPrevious().from(deleted),
+                (revision, events) -> sizes.add(events.size()))) {
+            assertThat(sizes.take()).isEqualTo(26);
+            assertThat(sizes.take()).isEqualTo(1);
+        }
+    }
+
+    @Test
     void deliversPreviousValues() throws Exception {
         kv.put("k", "1").join();
         kv.put("k", "2").join();

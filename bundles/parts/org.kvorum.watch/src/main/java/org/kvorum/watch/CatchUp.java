@@ -111,13 +111,15 @@ final class CatchUp {
         var index = new WatcherIndex(random);
         watchers.forEach(index::add);
         watchers.forEach(watcher -> watcher.bucket = null);
-        var spans = matching.locate(index, revision);
-        for (var watcher : watchers) {
-            var span = spans.get(watcher);
-            if (span == null) {
-                advance(watcher, revision + 1, processed);
-            } else {
-                watcher.stream.sendLarge(watcher, revision, processed, span);
+        try (var shared = hub.openRevision(revision)) {
+            var spans = matching.locate(index, shared.stored);
+            for (var watcher : watchers) {
+                var span = spans.get(watcher);
+                if (span == null) {
+                    advance(watcher, revision + 1, processed);
+                } else {
+                    watcher.stream.sendLarge(watcher, shared, processed, span);
+                }
             }
         }
     }
@@ -147,11 +149,11 @@ final class CatchUp {
             watcher.bucket = null;
             long next = last + 1;
             if (watcher.selection != null) {
-                if (!watcher.stream.accepts(round)) {
+                var delivery = watcher.stream.accepts(round) ? matching.take(watcher) : null;
+                if (delivery == null) {
                     watcher.selection = null;
                     continue;
                 }
-                var delivery = matching.take(watcher);
                 watcher.stream.send(watcher, processed, delivery);
                 next = Math.min(next, delivery.omittedRevision());
             }

@@ -8,6 +8,7 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.kv.KvEvent;
 import org.kvorum.api.kv.KvStore;
+import org.kvorum.api.kv.StoredRevision;
 import org.kvorum.bytes.Bytes;
 
 /**
@@ -63,10 +64,10 @@ final class EventMatcher {
      *
      * @throws org.kvorum.api.kv.CompactedException if the revision is compacted
      */
-    Map<Watcher, Span> locate(WatcherIndex watchers, long revision) {
+    Map<Watcher, Span> locate(WatcherIndex watchers, StoredRevision stored) {
         var spans = new LinkedHashMap<Watcher, Span>();
         located = spans;
-        try (var stored = store.openRevision(revision)) {
+        try {
             stored.read(Span.ALL.from(), Span.ALL.to(), (position, found) -> {
                 index = position;
                 event = found;
@@ -101,7 +102,11 @@ final class EventMatcher {
         watcher.selection = selected.plus(index);
     }
 
-    /** Returns the events for the watcher that fit into this round, and clears its selection. */
+    /**
+     * Returns the events for the watcher that fit into this round, and clears its selection. Returns {@code null} if
+     * the watcher must wait for another round.
+     */
+    @Nullable
     Delivery take(Watcher watcher) {
         var selected = watcher.selection;
         if (selected == null) {
@@ -109,6 +114,9 @@ final class EventMatcher {
         }
         watcher.selection = null;
         if (selectionsLeft < 0) {
+            if (none.isRoundFull()) {
+                return null;
+            }
             selected = none.unshared();
             for (int i = 0; i < events.size(); i++) {
                 if (watcher.wants(events.get(i))

@@ -8,8 +8,8 @@ import org.kvorum.api.kv.KvStore;
 import org.kvorum.bytes.Bytes;
 
 /**
- * The events of a round. The previous pair of an event is read only if a watcher wants it. Previous pairs and
- * deliveries are kept for other watchers, each up to a limit in bytes.
+ * The events of a round. The previous pair of an event is read only if a watcher wants it. The previous pairs that are
+ * kept for other watchers, and the deliveries, each have a limit in bytes.
  */
 final class EventSet {
     private final KvStore store;
@@ -46,10 +46,13 @@ final class EventSet {
         return pair;
     }
 
-    /** Returns whether a delivery may stay in memory until the end of the round, and counts it if so. */
-    boolean keep(Delivery delivery) {
-        boolean hasSpace = deliveryBytesLeft > 0;
+    /** Returns whether the round may encode no further delivery. */
+    boolean isFull() {
+        return deliveryBytesLeft < 0;
+    }
+
+    /** Counts a newly encoded delivery. */
+    void count(Delivery delivery) {
         deliveryBytesLeft -= delivery.encoded().length();
-        return hasSpace || delivery.events().isEmpty();
     }
 }

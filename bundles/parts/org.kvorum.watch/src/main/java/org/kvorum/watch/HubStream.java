@@ -63,13 +63,19 @@ final class HubStream implements WatchStream {
     /**
      * At most one for each watcher, which is lagging meanwhile. The stream takes no other events until all are sent.
      */
-    private final Queue<LargeDelivery> large = new ArrayDeque<>(0);
+    private final Map<Watcher, LargeDelivery> large = new LinkedHashMap<>();
 
     /** The control messages that wait for the end of the first large delivery. */
     private final Queue<WatchMessage> deferred = new ArrayDeque<>(0);
 
-    /** Whether the first large delivery waits until the sink is ready. */
+    /** Whether the first large delivery waits until the sink is ready, or for memory. */
     private boolean largePaused;
+
+    /** Whether the sink has stored events that it has not released. */
+    private boolean sinkReading;
+
+    /** Whether the hub has delayed a watcher since all were last synced. */
+    private boolean delayed;
 
     private volatile boolean closed;
     private long nextId;
@@ -228,12 +234,25 @@ final class HubStream implements WatchStream {
         if (watcher != null) {
             compactedCount -= watcher.state == Watcher.State.ENDED ? 1 : 0;
             starts.computeIfPresent(watcher.startRevision, (revision, count) -> count == 1 ? null : count - 1);
-            sink.hold(-bytes(watcher.range));
+            release(watcher);
             hub.dismiss(watcher);
             hub.watcherGone();
             send(new WatchMessage(
                     hub.currentRevision(), watchId, false, true, 0, reason, false, List.of(), Bytes.EMPTY));
         }
+    }
+
+    /** Releases the memory of a canceled watcher. If its delivery is the first one, {@link #endLarge} does that. */
+    private void release(Watcher watcher) {
+        if (!large.isEmpty() && firstLarge().watcher == watcher) {
+            resumeLarge();
+            return;
+        }
+        var delivery = large.remove(watcher);
+        if (delivery != null) {
+            delivery.close();
+        }
+        sink.hold(-bytes(watcher.range));
     }
 
     /** Ends the watchers whose callers have lost their permission. */
@@ -253,9 +272,9 @@ final class HubStream implements WatchStream {
         send(new WatchMessage(0, watcher.id, false, true, compactRevision, "", false, List.of(), Bytes.EMPTY));
     }
 
-    /** Responds to a progress request if all watchers have caught up. */
+    /** Responds to a progress request if all watchers have caught up, or as soon as delayed ones have. */
     void progress(long revision) {
-        progressOwed = false;
+        progressOwed = delayed;
         if (closed || watchers.isEmpty() || isLagging() || compactedCount > 0 || starts.lastKey() > revision) {
             return;
         }
@@ -305,16 +324,26 @@ final class HubStream implements WatchStream {
         if (closed) {
             return;
         }
-        if (largePaused) {
-            largePaused = false;
-            hub.run(this::continueLarge);
-        }
+        hub.loaded().releaseIfConsumed(this);
+        resumeLarge();
         if (progressOwed) {
             hub.progressRequested(this);
         }
         if (!lagging.isEmpty()) {
             hub.scheduleCatchUp();
         }
+    }
+
+    private void resumeLarge() {
+        if (largePaused) {
+            largePaused = false;
+            hub.run(this::continueLarge);
+        }
+    }
+
+    /** Returns whether the sink needs no memory for earlier large messages any more. */
+    boolean hasConsumed() {
+        return !sinkReading && (closed || sink.isReady());
     }
 
     private void closeNow() {
@@ -326,7 +355,9 @@ final class HubStream implements WatchStream {
             hub.watcherGone();
         }
         watchers.clear();
-        large.forEach(LargeDelivery::close);
+        hub.loaded().stopWaiting(this);
+        hub.loaded().releaseIfConsumed(this);
+        large.values().forEach(LargeDelivery::close);
         large.clear();
         deferred.clear();
         hub.streamGone(this);
@@ -346,21 +377,25 @@ final class HubStream implements WatchStream {
         return !closed && large.isEmpty() && sink.isReady();
     }
 
-    /** Sends the events of a revision from the store, after this round. The watcher is lagging until they are sent. */
-    void sendLarge(Watcher watcher, long revision, long headerRevision, Span span) {
+    /** Makes a watcher lagging although its client is not slow. Progress requests wait for it. */
+    void delay(Watcher watcher, long revision) {
+        delayed = true;
         hub.lag(watcher, revision);
         watcher.nextRevision = revision;
+    }
+
+    /** Sends the events of a revision from the store, after this round. The watcher is lagging until they are sent. */
+    void sendLarge(Watcher watcher, OpenRevisions.Shared shared, long headerRevision, Span span) {
+        delay(watcher, shared.revision);
         long fragmentBytes = watcher.fragment ? hub.messageBytesMax() - MESSAGE_OVERHEAD_BYTES : Long.MAX_VALUE;
-        try {
-            large.add(new LargeDelivery(
-                    watcher, revision, headerRevision, hub.openRevision(revision), span, fragmentBytes));
-        } catch (CompactedException e) {
-            compacted(watcher, e.compactRevision());
-            return;
-        }
+        large.put(watcher, new LargeDelivery(watcher, shared, headerRevision, span, fragmentBytes));
         if (large.size() == 1) {
             hub.run(this::continueLarge);
         }
+    }
+
+    private LargeDelivery firstLarge() {
+        return large.values().iterator().next();
     }
 
     /** Does one step of the first large delivery. Each step causes the next one, so only one is pending at a time. */
@@ -368,7 +403,7 @@ final class HubStream implements WatchStream {
         if (closed) {
             return;
         }
-        var delivery = large.element();
+        var delivery = firstLarge();
         if (delivery.isDone()) {
             delivery.watcher.nextRevision = delivery.revision + 1;
             endLarge();
@@ -377,6 +412,7 @@ final class HubStream implements WatchStream {
         } else if (sink.isReady()) {
             measureAndSend(delivery);
         } else {
+            hub.loaded().stopWaiting(this);
             largePaused = true;
         }
     }
@@ -402,21 +438,44 @@ final class HubStream implements WatchStream {
             return;
         }
         if (measured) {
+            if (!reserve(delivery)) {
+                largePaused = true;
+                return;
+            }
             delivery.watcher.idle = false;
             hub.sent(delivery.count(), 0);
             // After an incomplete message, the sink ends its stream. No later event may get there first.
-            var message = delivery.take(complete -> hub.run(complete ? this::continueLarge : this::close));
+            var message = delivery.take(complete -> hub.run(() -> released(complete)));
+            sinkReading = message.storedEvents() != null;
             sendNow(message);
-            if (message.storedEvents() != null) {
+            if (sinkReading) {
                 return;
             }
         }
         hub.run(this::continueLarge);
     }
 
+    /** Returns whether there is memory for the next message; see {@link WatchSink#messageBytesMax}. */
+    private boolean reserve(LargeDelivery delivery) {
+        long bytesMax = sink.messageBytesMax();
+        return bytesMax >= Integer.MAX_VALUE
+                || delivery.isSmall()
+                || hub.loaded().reserve(this, delivery.length(), bytesMax);
+    }
+
+    private void released(boolean complete) {
+        sinkReading = false;
+        hub.loaded().releaseIfConsumed(this);
+        if (complete) {
+            continueLarge();
+        } else {
+            close();
+        }
+    }
+
     /** Ends the stream after a fragment, because a client would take any further message for the last one. */
     private void abandonLarge(StatusCode code, String reason) {
-        if (large.element().isBegun()) {
+        if (firstLarge().isBegun()) {
             close();
             sink.failed(new RpcException(code, reason));
         } else {
@@ -425,7 +484,13 @@ final class HubStream implements WatchStream {
     }
 
     private void endLarge() {
-        large.remove().close();
+        var delivery = firstLarge();
+        large.remove(delivery.watcher);
+        delivery.close();
+        hub.loaded().stopWaiting(this);
+        if (delivery.watcher.state == Watcher.State.ENDED) {
+            sink.hold(-bytes(delivery.watcher.range));
+        }
         while (!deferred.isEmpty()) {
             sink.hold(-REQUEST_BYTES);
             sendNow(deferred.remove());
@@ -443,7 +508,11 @@ final class HubStream implements WatchStream {
      */
     void send(Watcher watcher, long revision, Delivery delivery) {
         if (delivery.events().isEmpty()) {
-            sendLarge(watcher, delivery.omittedRevision(), revision, Span.ALL);
+            try (var shared = hub.openRevision(delivery.omittedRevision())) {
+                sendLarge(watcher, shared, revision, Span.ALL);
+            } catch (CompactedException e) {
+                compacted(watcher, e.compactRevision());
+            }
             return;
         }
         watcher.idle = false;
@@ -489,7 +558,7 @@ final class HubStream implements WatchStream {
     }
 
     private void send(WatchMessage message) {
-        if (closed || large.isEmpty() || !large.element().isBegun()) {
+        if (closed || large.isEmpty() || !firstLarge().isBegun()) {
             sendNow(message);
         } else if (sink.hold(REQUEST_BYTES)) {
             deferred.add(message);
@@ -539,6 +608,10 @@ final class HubStream implements WatchStream {
         if (last != watcher) {
             lagging.set(watcher.laggingIndex, last);
             last.laggingIndex = watcher.laggingIndex;
+        }
+        if (delayed && lagging.isEmpty()) {
+            delayed = false;
+            ready();
         }
     }
 }

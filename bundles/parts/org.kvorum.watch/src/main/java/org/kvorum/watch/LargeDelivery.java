@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.StatusCode;
 import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.api.kv.KvEvent;
-import org.kvorum.api.kv.StoredRevision;
 import org.kvorum.api.rpc.LargeMessage;
 import org.kvorum.api.watch.WatchMessage;
 
@@ -29,7 +28,7 @@ final class LargeDelivery implements AutoCloseable {
     final Watcher watcher;
     final long revision;
     private final long headerRevision;
-    private final StoredRevision stored;
+    private final OpenRevisions.Shared shared;
     private final long fragmentBytes;
     private final int end;
 
@@ -41,16 +40,15 @@ final class LargeDelivery implements AutoCloseable {
     private Events next = new Events();
 
     /**
-     * Takes over the stored revision.
+     * Keeps the revision open until {@link #close}, which must be called once.
      *
      * @param fragmentBytes the events of a message are shorter than this, unless there is only one
      */
-    LargeDelivery(
-            Watcher watcher, long revision, long headerRevision, StoredRevision stored, Span span, long fragmentBytes) {
+    LargeDelivery(Watcher watcher, OpenRevisions.Shared shared, long headerRevision, Span span, long fragmentBytes) {
         this.watcher = watcher;
-        this.revision = revision;
+        this.revision = shared.revision;
         this.headerRevision = headerRevision;
-        this.stored = stored;
+        this.shared = shared.retain();
         this.position = span.from();
         this.end = span.to();
         this.fragmentBytes = fragmentBytes;
@@ -71,6 +69,11 @@ final class LargeDelivery implements AutoCloseable {
         return next.length;
     }
 
+    /** Returns whether these events are sent from memory. */
+    boolean isSmall() {
+        return next.length <= SMALL_BYTES;
+    }
+
     /** Returns the number of these events. */
     int count() {
         return next.count;
@@ -83,7 +86,7 @@ final class LargeDelivery implements AutoCloseable {
      */
     boolean measure() {
         sliceBytes = 0;
-        position = stored.read(position, end, (at, change) -> {
+        position = shared.stored.read(position, end, (at, change) -> {
             if (sliceBytes >= SLICE_BYTES) {
                 return false;
             }
@@ -124,12 +127,12 @@ final class LargeDelivery implements AutoCloseable {
             return null;
         }
         return new WatchMessage.Event(
-                change, watcher.prevKv && !change.created() ? stored.previous(change.key()) : null);
+                change, watcher.prevKv && !change.created() ? shared.stored.previous(change.key()) : null);
     }
 
     @Override
     public void close() {
-        stored.close();
+        shared.close();
     }
 
     /** The events of one message. They belong to the sink after they are measured. */
@@ -185,7 +188,7 @@ final class LargeDelivery implements AutoCloseable {
         @Override
         public void read(ByteBuffer target) {
             int start = target.position();
-            from = stored.read(from, to, (at, change) -> {
+            from = shared.stored.read(from, to, (at, change) -> {
                 var event = select(change);
                 return event == null || Delivery.append(event, target);
             });

@@ -15,7 +15,6 @@ import org.kvorum.api.auth.Caller;
 import org.kvorum.api.kv.CompactedException;
 import org.kvorum.api.kv.KvEvent;
 import org.kvorum.api.kv.KvStore;
-import org.kvorum.api.kv.StoredRevision;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.telemetry.Metrics.Counter.CounterSeries;
 import org.kvorum.api.watch.WatchHub;
@@ -50,6 +49,8 @@ final class LoopWatchHub implements WatchHub {
     private final RecentChanges recent;
     private final EventMatcher matching;
     private final CatchUp catchUp;
+    private final OpenRevisions revisions;
+    private final LoadedMessages loaded = new LoadedMessages();
     private final Set<HubStream> streams = new LinkedHashSet<>();
     private final Set<HubStream> laggards = new LinkedHashSet<>();
     private final List<HubStream> unflushed = new ArrayList<>();
@@ -76,6 +77,7 @@ final class LoopWatchHub implements WatchHub {
             CounterSeries events) {
         this.events = events;
         this.store = store;
+        this.revisions = new OpenRevisions(store);
         this.options = options;
         this.random = random;
         this.loop = loop;
@@ -171,6 +173,7 @@ final class LoopWatchHub implements WatchHub {
     public void close() {
         store.removeListener(feed);
         closed = true;
+        revisions.close();
     }
 
     /** Runs a task on the loop, then flushes the messages it has sent. */
@@ -277,7 +280,12 @@ final class LoopWatchHub implements WatchHub {
         for (int i = 0; i < matched.size(); i++) {
             var watcher = matched.get(i);
             if (watcher.stream.accepts(current)) {
-                watcher.stream.send(watcher, change.revision(), matching.take(watcher));
+                var delivery = matching.take(watcher);
+                if (delivery == null) {
+                    watcher.stream.delay(watcher, change.revision());
+                } else {
+                    watcher.stream.send(watcher, change.revision(), delivery);
+                }
             } else {
                 watcher.selection = null;
                 lag(watcher, change.revision());
@@ -289,14 +297,20 @@ final class LoopWatchHub implements WatchHub {
 
     /** Delivers a revision that is too large for memory. */
     private void deliverLarge(long revision) {
-        matching.locate(synced, revision)
-                .forEach((watcher, span) -> watcher.stream.sendLarge(watcher, revision, revision, span));
+        try (var shared = openRevision(revision)) {
+            matching.locate(synced, shared.stored)
+                    .forEach((watcher, span) -> watcher.stream.sendLarge(watcher, shared, revision, span));
+        }
         processed = revision;
         recent.clear(revision);
     }
 
-    StoredRevision openRevision(long revision) {
-        return store.openRevision(revision);
+    OpenRevisions.Shared openRevision(long revision) {
+        return revisions.open(revision);
+    }
+
+    LoadedMessages loaded() {
+        return loaded;
     }
 
     long nextRound() {

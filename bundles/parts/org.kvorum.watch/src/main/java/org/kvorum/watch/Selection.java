@@ -44,6 +44,11 @@ final class Selection {
         return new Selection(set, null, -1, 0);
     }
 
+    /** See {@link EventSet#isFull}. */
+    boolean isRoundFull() {
+        return set.isFull();
+    }
+
     /** Returns the root of another tree for the same events. */
     Selection unshared() {
         return none(set);
@@ -78,14 +83,14 @@ final class Selection {
      * Returns the events of as many whole revisions as fit. A single event always fits.
      *
      * @param bytesMax the same for all calls
+     * @return {@code null} if they are not encoded yet, and the round is full
      */
+    @Nullable
     Delivery delivery(boolean prevKv, long bytesMax) {
         var made = prevKv ? withPrevious : plain;
-        if (made == null) {
+        if (made == null && !set.isFull()) {
             made = encode(prevKv, bytesMax);
-            if (!set.keep(made)) {
-                return made;
-            }
+            set.count(made);
             if (prevKv) {
                 withPrevious = made;
             } else {

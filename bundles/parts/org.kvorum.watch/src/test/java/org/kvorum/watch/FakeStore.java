@@ -30,6 +30,8 @@ import org.kvorum.command.TxnRequest;
 
 /** A simple store with the functions that watches need: a list of all revisions. */
 final class FakeStore implements KvStore {
+    int openRevisions;
+
     /** The index is the revision. */
     private final List<List<KvEvent>> revisions = new ArrayList<>(List.of(List.of(), List.of()));
 
@@ -168,6 +170,7 @@ final class FakeStore implements KvStore {
         if (revision < compacted) {
             throw new CompactedException(compacted);
         }
+        openRevisions++;
         return new StoredRevision() {
             @Override
             public int read(int from, int to, Visitor visitor) {
@@ -189,7 +192,9 @@ final class FakeStore implements KvStore {
             }
 
             @Override
-            public void close() {}
+            public void close() {
+                openRevisions--;
+            }
         };
     }
 

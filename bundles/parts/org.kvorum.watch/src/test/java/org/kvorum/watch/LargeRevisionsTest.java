@@ -96,6 +96,84 @@ final class LargeRevisionsTest {
         client.check();
     }
 
+    @Test
+    void aTaskEncodesALimitedNumberOfBytes() {
+        var world = new World(0);
+        var clients = new ArrayList<World.Client>();
+        for (int i = 0; i < 200; i++) {
+            clients.add(world.new Client(Integer.MAX_VALUE));
+        }
+        world.put(0, 200, 100);
+        world.loop.runAll();
+        for (int i = 0; i < 200; i++) {
+            clients.get(i).watch(new KeyRange(world.key(i), world.key(i + 20)), world.store.revision(), false, false);
+        }
+        for (int phase = 0; phase < 2; phase++) {
+            for (world.sentBytes = 0; world.loop.runOne(); world.sentBytes = 0) {
+                assertThat(world.sentBytes).isLessThan(2 * MEMORY_BYTES);
+            }
+            clients.forEach(World.Client::finish);
+            clients.forEach(World.Client::check);
+            world.put(0, 200, 30);
+        }
+    }
+
+    @Test
+    void aCanceledWatcherIsCountedUntilItsDeliveryEnds() {
+        var world = new World(0);
+        var client = world.watchLargeDeletion(Integer.MAX_VALUE);
+        client.stream.cancel(0);
+        world.loop.runAll();
+        assertThat(client.heldBytes).isGreaterThan(320);
+        client.finish();
+        assertThat(client.heldBytes).isZero();
+    }
+
+    @Test
+    void aProgressRequestWaitsForALargeRevision() {
+        var world = new World(0);
+        var client = world.watchLargeDeletion(Integer.MAX_VALUE);
+        client.stream.requestProgress();
+        world.loop.runAll();
+        client.read();
+        world.loop.runAll();
+        assertThat(client.unread).singleElement().matches(last -> last.watchId() == -1 && last.revision() == 3);
+    }
+
+    @Test
+    void aClosedHubHoldsNoRevision() {
+        var world = new World(0);
+        var client = world.watchLargeDeletion(Integer.MAX_VALUE);
+        world.hub.close();
+        assertThatThrownBy(client::read).hasMessageContaining("compacted");
+    }
+
+    @Test
+    void sinksThatLoadWholeMessagesShareTheirLimit() {
+        var world = new World(0);
+        world.put(0, 100, 6000);
+        world.delete(0, 100);
+        var clients = new ArrayList<World.Client>();
+        for (int i = 0; i < 5; i++) {
+            clients.add(world.new Client(1 << 20));
+            clients.get(i).watch(new KeyRange(world.key(0), world.key(100)), 3, true, false);
+        }
+        for (int i = 0; i < 5; i++) {
+            var client = clients.get(i);
+            world.loop.runAll();
+            client.busy = true;
+            client.finish();
+            client.check();
+            assertThat(clients).allMatch(other -> other.unread.size() <= 1);
+            client.busy = false;
+            if (i % 2 == 0) {
+                client.stream.ready();
+            } else {
+                client.stream.close();
+            }
+        }
+    }
+
     private static final class Watch {
         final WatchCreate request;
         final List<Bytes> received = new ArrayList<>();
@@ -114,6 +192,7 @@ final class LargeRevisionsTest {
         final KvStore store;
         final LoopWatchHub hub;
         final String keySuffix;
+        long sentBytes;
         int storedMessages;
 
         World(int seed) {
@@ -144,7 +223,7 @@ final class LargeRevisionsTest {
         }
 
         int run() {
-            var clients = List.of(new Client(Integer.MAX_VALUE), new Client(Integer.MAX_VALUE));
+            var clients = List.of(new Client(2 << 20), new Client(2 << 20), new Client(Integer.MAX_VALUE));
             for (int step = 0; step < 100; step++) {
                 var client = clients.get(random.nextInt(clients.size()));
                 int from = random.nextInt(40);
@@ -218,6 +297,8 @@ final class LargeRevisionsTest {
             final WatchStream stream = hub.open(this);
             private final long messageBytesMax;
             private @Nullable WatchMessage last;
+            long heldBytes;
+            boolean busy;
 
             Client(long messageBytesMax) {
                 this.messageBytesMax = messageBytesMax;
@@ -237,7 +318,13 @@ final class LargeRevisionsTest {
 
             @Override
             public boolean isReady() {
-                return unread.size() < 3;
+                return !busy && unread.size() < 3;
+            }
+
+            @Override
+            public boolean hold(long bytes) {
+                heldBytes += bytes;
+                return true;
             }
 
             @Override
@@ -249,6 +336,7 @@ final class LargeRevisionsTest {
                     assertThat(message.canceled()).isFalse();
                 }
                 last = message;
+                sentBytes += message.encodedEvents().length();
                 unread.add(message);
             }
 

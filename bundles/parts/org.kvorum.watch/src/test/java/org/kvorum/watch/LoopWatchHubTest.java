@@ -136,6 +136,30 @@ final class LoopWatchHubTest {
     }
 
     @Test
+    void deliveriesShareARevisionUntilTheirWatchersAreCanceled() {
+        var small = LoopWatchHub.open(
+                store, new WatchOptions(INTERVAL, 300, (caller, keys) -> ""), new Random(7), loop, HubLimits.of(100));
+        var slow = small.open(sink);
+        store.revisionEventsMax = 1;
+        sink.ready = false;
+        for (int i = 0; i < 5; i++) {
+            slow.create(WatchCreate.of(prefix("k" + i), 0, Caller.process()));
+            slow.create(WatchCreate.of(prefix("k" + i), 0, Caller.process()));
+            loop.runAll();
+            store.put("k" + i + "a", "v".repeat(200))
+                    .put("k" + i + "b", "v".repeat(200))
+                    .publish();
+            loop.runAll();
+        }
+        assertThat(store.openRevisions).isEqualTo(5);
+        for (int id = 9; id >= 0; id--) {
+            slow.cancel(id);
+            loop.runAll();
+            assertThat(store.openRevisions).isEqualTo((id + 1) / 2);
+        }
+    }
+
+    @Test
     void sendsNewEvents() {
         watch(key("a"), 0);
         watch(prefix("a"), 0);

@@ -11,6 +11,7 @@ import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.kv.WriteResult;
 import org.kvorum.api.watch.WatchHub;
+import org.kvorum.bytes.Bytes;
 import org.kvorum.command.RangeRequest;
 import org.kvorum.command.TxnRequest;
 import org.osgi.annotation.versioning.ProviderType;
@@ -32,6 +33,11 @@ public interface MemberKeys {
      * @return completes after the job; fails like the job, or if the member stops before
      */
     CompletableFuture<Void> readPairs(RangeRequest request, Caller caller, Runnable job);
+
+    /** Like {@link #readPairs}, for a job that loads watch events for a client in this process. */
+    default CompletableFuture<Void> readEvents(Runnable job) {
+        return readPairs(RangeRequest.of(Bytes.EMPTY, Bytes.EMPTY), Caller.process(), job);
+    }
 
     /** Runs a transaction: locally if it only reads, otherwise through the log. */
     CompletableFuture<WriteResult> txn(TxnRequest request, Caller caller);

@@ -3,6 +3,8 @@ package org.kvorum.api.rpc;
 
 import java.nio.ByteBuffer;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
 import org.kvorum.api.client.StatusCode;
 import org.kvorum.api.client.rpc.ResponseStream;
 import org.kvorum.api.client.rpc.RpcException;
@@ -63,13 +65,29 @@ public interface LargeMessage {
         }
     }
 
-    /** Reads a message on the caller's thread, and sends it in one piece. Ends the stream if reading fails. */
+    /**
+     * Reads a message on the caller's thread, sends it in one piece, and then releases it. Ends the stream if reading
+     * fails.
+     */
     static void sendWhole(LargeMessage message, ResponseStream stream) {
         try {
-            stream.send(message.gather());
+            stream.send(readWhole(message));
         } catch (RuntimeException e) {
             stream.fail(interrupted(RpcException.of(e)));
+        } finally {
+            message.release();
         }
+    }
+
+    /** Like {@link #sendWhole(LargeMessage, ResponseStream)}, in a job that {@code offload} runs or rejects. */
+    static void sendWhole(
+            LargeMessage message, ResponseStream stream, Function<Runnable, CompletableFuture<Void>> offload) {
+        var unused = offload.apply(() -> sendWhole(message, stream)).whenComplete((sent, failure) -> {
+            if (failure != null) {
+                message.release();
+                stream.fail(interrupted(RpcException.of(failure)));
+            }
+        });
     }
 
     /** Returns the error for a stream that could not send a message. Its status lets clients resume. */
@@ -103,12 +121,16 @@ public interface LargeMessage {
     /** Returns the whole message as one array, and releases it. */
     default Bytes gather() {
         try {
-            var whole = ByteBuffer.allocate(Math.toIntExact(length()));
-            read(whole);
-            assert !whole.hasRemaining();
-            return Bytes.wrap(whole.array());
+            return readWhole(this);
         } finally {
             release();
         }
+    }
+
+    private static Bytes readWhole(LargeMessage message) {
+        var whole = ByteBuffer.allocate(Math.toIntExact(message.length()));
+        message.read(whole);
+        assert !whole.hasRemaining();
+        return Bytes.wrap(whole.array());
     }
 }

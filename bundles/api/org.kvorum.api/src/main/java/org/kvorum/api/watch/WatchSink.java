@@ -43,6 +43,9 @@ public interface WatchSink {
     /**
      * Returns the length of the longest message that the sink can take. A watcher that needs a longer one is canceled.
      * A sink that wraps another one must pass this on.
+     *
+     * <p>A limit below the default means that the sink loads stored events in one piece. The limit then also applies to
+     * the sum of these messages in all such sinks. A message counts until it is released and its sink is ready again.
      */
     default long messageBytesMax() {
         return Integer.MAX_VALUE;

@@ -42,7 +42,7 @@ public final class WatchRpcService extends MemberRpcService {
     private RequestStream open(RpcContext context, ResponseStream responses) {
         return new Requests(
                 context,
-                member.keys().watches().open(new Sink(context, headers, responses, times, failPoints)),
+                member.keys().watches().open(new Sink(member, context, headers, responses, times, failPoints)),
                 responses);
     }
 
@@ -92,6 +92,7 @@ public final class WatchRpcService extends MemberRpcService {
         /** The most bytes of the fields between the header and the events, without the text of a reason. */
         private static final int FIELDS_BYTES = 32;
 
+        private final KvorumMember member;
         private final RpcContext context;
         private final Headers headers;
         private final ResponseStream responses;
@@ -105,7 +106,14 @@ public final class WatchRpcService extends MemberRpcService {
         /** Whether the last attempt to get memory has failed. */
         private volatile boolean shortOfMemory;
 
-        Sink(RpcContext context, Headers headers, ResponseStream responses, WatchTimes times, FailPoints failPoints) {
+        Sink(
+                KvorumMember member,
+                RpcContext context,
+                Headers headers,
+                ResponseStream responses,
+                WatchTimes times,
+                FailPoints failPoints) {
+            this.member = member;
             this.failPoints = failPoints;
             this.times = times;
             this.context = context;
@@ -124,7 +132,11 @@ public final class WatchRpcService extends MemberRpcService {
             if (stored != null) {
                 flush();
                 failPoints.reach(FailPoint.BEFORE_SEND_WATCH_RESPONSE);
-                LargeMessage.sendPaced(stored.after(head(message)), responses);
+                if (messageBytesMax() < Integer.MAX_VALUE) {
+                    LargeMessage.sendWhole(stored.after(head(message)), responses, member.keys()::readEvents);
+                } else {
+                    LargeMessage.sendPaced(stored.after(head(message)), responses);
+                }
                 return;
             }
             batch.add(message);

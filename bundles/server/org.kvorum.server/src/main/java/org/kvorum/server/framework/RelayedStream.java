@@ -103,6 +103,10 @@ final class RelayedStream implements WatchStream, WatchSink {
             receiver.send(message);
         } catch (RuntimeException | LinkageError | AssertionError e) {
             lose(e);
+            var stored = message.storedEvents();
+            if (stored != null) {
+                stored.release();
+            }
         }
     }
 

@@ -247,20 +247,28 @@ public final class ResumingWatch implements AutoCloseable {
             long bytes = message.length() + MESSAGE_OVERHEAD_BYTES;
             queuedBytes.addAndGet(bytes);
             whileCurrent(() -> {
-                long left = queuedBytes.addAndGet(-bytes);
-                if (left < QUEUED_BYTES_MAX && left + bytes >= QUEUED_BYTES_MAX && requests != null) {
-                    requests.ready();
-                }
-                WatchResponse response;
                 try {
-                    response = WatchResponse.decode(message);
-                } catch (WireFormatException e) {
-                    close();
-                    listener.ended(Errors.of(e));
-                    return;
+                    deliver(message);
+                } finally {
+                    // The message needs its memory until the listener returns.
+                    long left = queuedBytes.addAndGet(-bytes);
+                    if (left < QUEUED_BYTES_MAX && left + bytes >= QUEUED_BYTES_MAX && requests != null) {
+                        requests.ready();
+                    }
                 }
-                received(this, response);
             });
+        }
+
+        private void deliver(Bytes message) {
+            WatchResponse response;
+            try {
+                response = WatchResponse.decode(message);
+            } catch (WireFormatException e) {
+                close();
+                listener.ended(Errors.of(e));
+                return;
+            }
+            received(this, response);
         }
 
         @Override
