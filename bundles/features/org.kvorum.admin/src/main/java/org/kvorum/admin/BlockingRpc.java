@@ -5,6 +5,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.MessageLite;
 import com.google.protobuf.Parser;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -72,6 +73,12 @@ public final class BlockingRpc {
     /** Calls a method with the default timeout. */
     public <A> A call(ApiMethod method, Parser<A> parser, MessageLite request) {
         return parse(parser, call(timeout, method, encode(request)));
+    }
+
+    /** Like {@link #call(ApiMethod, Parser, MessageLite)}, with the limit of {@link CallOptions#PAGE}. */
+    public <A> A callForPage(ApiMethod method, Parser<A> parser, MessageLite request) {
+        var options = CallOptions.within(timeout).with(Map.of(CallOptions.PAGE, "true"));
+        return parse(parser, await(client.get().call(method, encode(request), options)));
     }
 
     /** Starts a watch, which a stop closes. The caller closes it. */

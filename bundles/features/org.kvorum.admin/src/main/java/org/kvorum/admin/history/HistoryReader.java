@@ -183,7 +183,9 @@ public final class HistoryReader {
                 .setRevision(revision)
                 .setLimit(limit);
         try {
-            return calls.call(ApiMethod.RANGE, RangeResponse.parser(), request.build());
+            return 1 < limit
+                    ? calls.callForPage(ApiMethod.RANGE, RangeResponse.parser(), request.build())
+                    : calls.call(ApiMethod.RANGE, RangeResponse.parser(), request.build());
         } catch (KvorumException refusal) {
             // The pairs may be much larger than those of the page before.
             if (1 < limit && isTooLarge(refusal)) {

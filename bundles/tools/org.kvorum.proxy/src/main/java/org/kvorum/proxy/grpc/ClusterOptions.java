@@ -9,6 +9,7 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Semaphore;
 import org.kvorum.cli.Values;
 import org.kvorum.cli.flags.Flag;
 import org.kvorum.cli.flags.Kind;
@@ -52,7 +53,7 @@ record ClusterOptions(Values flags) {
     /**
      * Returns the settings. Blocks while it looks for SRV records.
      *
-     * @param responseBytesMax the largest response that the heap can hold
+     * @param responseBytesMax the memory for the responses that are being received
      * @throws IllegalArgumentException if a flag is not valid, or there are no records
      * @throws IOException if the certificate cannot be read
      */
@@ -75,7 +76,8 @@ record ClusterOptions(Values flags) {
                 flags.is("permit-without-stream"),
                 (int) Math.min(
                         Math.min(responseBytesMax, Integer.MAX_VALUE),
-                        flags.number("max-recv-bytes") > 0 ? flags.number("max-recv-bytes") : Long.MAX_VALUE));
+                        flags.number("max-recv-bytes") > 0 ? flags.number("max-recv-bytes") : Long.MAX_VALUE),
+                new Semaphore((int) Math.min(responseBytesMax, Integer.MAX_VALUE)));
         var members = discovery.domain().isEmpty()
                 ? flags.list("endpoints").stream().map(String::strip)
                 : discovery.find().stream().map(NameServer.ClientEndpoint::url);

@@ -27,6 +27,7 @@ import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.api.client.rpc.RequestStream;
 import org.kvorum.api.client.rpc.ResponseStream;
 import org.kvorum.api.client.rpc.RpcException;
+import org.kvorum.client.rpc.CallOptions;
 import org.kvorum.client.rpc.Errors;
 import org.kvorum.client.rpc.Scheduler;
 import org.kvorum.concurrent.Cancellable;
@@ -43,6 +44,9 @@ import org.kvorum.text.GoDuration;
  * writes what {@link Http2Streams} has collected, so callers never wait for the network. Thread-safe.
  */
 final class Connection implements MemberConnector.Channel {
+    /** See {@link CallOptions#PAGE}. */
+    private static final int PAGE_BYTES_MAX = 8 << 20;
+
     private static final Duration PING_INTERVAL_MIN = Duration.ofSeconds(10);
     private static final Duration PING_TIMEOUT_DEFAULT = Duration.ofSeconds(20);
 
@@ -123,6 +127,9 @@ final class Connection implements MemberConnector.Channel {
         Hpack.literal(head, "content-type", "application/grpc");
         Hpack.literal(head, "te", "trailers");
         metadata.forEach((name, value) -> Hpack.literal(head, name, value));
+        int bytesMax = Math.min(
+                options.responseBytesMax(),
+                metadata.containsKey(CallOptions.PAGE) ? PAGE_BYTES_MAX : Integer.MAX_VALUE);
         var stream = streams
         .new Stream(
                 head,
@@ -130,7 +137,7 @@ final class Connection implements MemberConnector.Channel {
                 URGENT.contains(method),
                 scheduler.nanos(),
                 responses,
-                options.responseBytesMax());
+                new ResponseReader(responses, bytesMax, options.receiveBytes()));
         if (!streams.add(stream)) {
             responses.fail(notSent());
         }

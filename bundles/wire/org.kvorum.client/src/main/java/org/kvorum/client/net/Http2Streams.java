@@ -101,13 +101,13 @@ final class Http2Streams {
                 boolean isUrgent,
                 long openedNanos,
                 ResponseStream responses,
-                int responseBytesMax) {
+                ResponseReader reader) {
             this.isLongLived = isLongLived;
             this.isUrgent = isUrgent;
             this.openedNanos = openedNanos;
             this.head = head;
             this.responses = responses;
-            this.reader = new ResponseReader(responses, responseBytesMax);
+            this.reader = reader;
         }
 
         @Override
@@ -258,6 +258,7 @@ final class Http2Streams {
     synchronized boolean remove(Stream stream, boolean early) {
         stream.halfClosed = true;
         stream.unsent.clear();
+        stream.reader.close();
         urgent.remove(stream);
         small.remove(stream);
         large.remove(stream);

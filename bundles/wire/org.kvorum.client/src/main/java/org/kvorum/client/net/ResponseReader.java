@@ -7,6 +7,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.concurrent.Semaphore;
+import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.StatusCode;
 import org.kvorum.api.client.rpc.ResponseStream;
 import org.kvorum.api.client.rpc.RpcException;
@@ -24,6 +26,7 @@ final class ResponseReader {
 
     private final ResponseStream responses;
     private final int messageBytesMax;
+    private final @Nullable Semaphore receiveBytes;
     private final byte[] prefix = new byte[PREFIX_BYTES];
 
     /** The prefix, or the message that is being received. */
@@ -33,7 +36,13 @@ final class ResponseReader {
     private int messageBytes;
     private boolean begun;
 
-    ResponseReader(ResponseStream responses, int messageBytesMax) {
+    /** These are guarded by this object. */
+    private int reservedBytes;
+
+    private boolean closed;
+
+    ResponseReader(ResponseStream responses, int messageBytesMax, @Nullable Semaphore receiveBytes) {
+        this.receiveBytes = receiveBytes;
         this.responses = responses;
         this.messageBytesMax = messageBytesMax;
     }
@@ -105,6 +114,7 @@ final class ResponseReader {
             if (target == prefix) {
                 filled = 0;
                 messageBytes = announcedLength();
+                reserve();
                 grow();
             } else if (filled < messageBytes) {
                 grow();
@@ -112,9 +122,39 @@ final class ResponseReader {
                 var message = target;
                 filled = 0;
                 target = prefix;
+                release();
                 responses.send(Bytes.wrap(message));
             }
         }
+    }
+
+    private void reserve() {
+        if (receiveBytes != null && messageBytes > FIRST_BUFFER_BYTES_MAX) {
+            synchronized (this) {
+                if (closed || !receiveBytes.tryAcquire(messageBytes)) {
+                    throw new RpcException(
+                            StatusCode.RESOURCE_EXHAUSTED,
+                            "not enough memory for a response of " + messageBytes
+                                    + " bytes while other large responses are received: try again later");
+                }
+                reservedBytes = messageBytes;
+            }
+        }
+    }
+
+    private void release() {
+        if (receiveBytes != null) {
+            synchronized (this) {
+                receiveBytes.release(reservedBytes);
+                reservedBytes = 0;
+            }
+        }
+    }
+
+    /** Releases the reservation of an incomplete message. Thread-safe. */
+    synchronized void close() {
+        closed = true;
+        release();
     }
 
     private int announcedLength() {

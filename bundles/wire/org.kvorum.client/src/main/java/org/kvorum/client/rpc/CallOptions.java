@@ -27,6 +27,12 @@ public record CallOptions(
     /** The metadata that makes a member without a leader reject a call immediately, and end a stream. */
     public static final Map<String, String> REQUIRE_LEADER = Map.of("hasleader", "true");
 
+    /**
+     * The name of the metadata for a call that can be repeated for fewer keys. A network connection fails it with
+     * {@code ResourceExhausted} instead of receiving a response of more than 8 MiB.
+     */
+    public static final String PAGE = "kvorum-page";
+
     /** Returns options with only a timeout; zero for no limit. */
     public static CallOptions within(Duration timeout) {
         return new CallOptions(timeout, Map.of(), false, true, Duration.ZERO, failure -> {});

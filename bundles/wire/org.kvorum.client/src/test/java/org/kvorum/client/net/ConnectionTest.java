@@ -15,6 +15,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,6 +43,7 @@ final class ConnectionTest {
 
     private final ServerSocket listener = new ServerSocket(0, 5, InetAddress.getLoopbackAddress());
     private final Scheduler scheduler = Scheduler.system();
+    private final Semaphore receiveBytes = new Semaphore(10 << 20);
     private final Balancer balancer = new Balancer(
             List.of("127.0.0.1:" + listener.getLocalPort()),
             new Dialer(
@@ -121,6 +123,43 @@ final class ConnectionTest {
 
     private static KvorumException failure(CompletableFuture<?> call) {
         return Errors.of(catchThrowable(call::join));
+    }
+
+    private Balancer withSharedLimit() throws IOException {
+        var tls = ConnectionOptions.tls(TlsFiles.NONE, "", false);
+        var options = new ConnectionOptions(
+                tls, false, Duration.ZERO, Duration.ZERO, Duration.ZERO, false, Integer.MAX_VALUE, receiveBytes);
+        return new Balancer(
+                List.of("127.0.0.1:" + listener.getLocalPort()),
+                new Dialer(options, scheduler),
+                Balancer.Policy.PICK_FIRST);
+    }
+
+    @Test
+    void largeResponsesAreRejectedAtTheirLength() throws Exception {
+        var nineMebibytes = "0000900000";
+        try (var shared = withSharedLimit()) {
+            var limited = new RpcClient(shared, Credentials.NONE, scheduler);
+            var page = limited.call(ApiMethod.RANGE, REQUEST, PATIENT.with(Map.of(CallOptions.PAGE, "true")));
+            try (var peer = new Peer("")) {
+                assertThat(peer.next(Frames.HEADERS)).isEqualTo("1:");
+                peer.respond(1, nineMebibytes);
+                assertThat(failure(page)).hasMessageContaining("larger than max");
+
+                var first = limited.call(ApiMethod.PUT, REQUEST, PATIENT);
+                assertThat(peer.next(Frames.HEADERS)).isEqualTo("3:");
+                peer.headers(3, 0, ":status", "200", "content-type", "application/grpc");
+                peer.send(Frames.DATA, 0, 3, nineMebibytes);
+                var second = limited.call(ApiMethod.PUT, REQUEST, PATIENT);
+                assertThat(peer.next(Frames.HEADERS)).isEqualTo("5:");
+                peer.respond(5, nineMebibytes);
+                assertThat(failure(second)).hasMessageContaining("other large responses");
+
+                peer.headers(3, Frames.END_STREAM, "grpc-status", "0");
+                assertThat(failure(first)).hasMessageContaining("middle of a message");
+                assertThat(receiveBytes.availablePermits()).isEqualTo(10 << 20);
+            }
+        }
     }
 
     @Test
