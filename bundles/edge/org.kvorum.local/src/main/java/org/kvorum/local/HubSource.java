@@ -106,4 +106,9 @@ public final class HubSource implements WatchSource {
             responses.complete();
         }
     }
+
+    @Override
+    public boolean isInProcess() {
+        return true;
+    }
 }

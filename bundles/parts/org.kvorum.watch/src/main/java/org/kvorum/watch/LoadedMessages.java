@@ -3,12 +3,13 @@ package org.kvorum.watch;
 
 import java.util.HashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
 /**
- * The memory of the large messages that sinks have loaded in one piece, and have not consumed yet. Streams get it in
- * the order of their requests. Hub loop only.
+ * The memory of the large messages that sinks have loaded in one piece, and have not consumed yet. A message that fits
+ * passes those that wait, so that a blocked listener delays as few others as possible. Hub loop only.
  */
 final class LoadedMessages {
     private final Map<HubStream, Long> reserved = new HashMap<>();
@@ -20,8 +21,8 @@ final class LoadedMessages {
      * {@link HubStream#ready} when the stream should try again.
      */
     boolean reserve(HubStream stream, long bytes, long totalMax) {
-        waiting.add(stream);
-        if (waiting.iterator().next() != stream || total + bytes > totalMax) {
+        if (total + bytes > totalMax) {
+            waiting.add(stream);
             return false;
         }
         reserved.merge(stream, bytes, Long::sum);
@@ -32,9 +33,7 @@ final class LoadedMessages {
 
     /** Takes the stream out of the queue, if it is there. */
     void stopWaiting(HubStream stream) {
-        if (waiting.remove(stream)) {
-            wakeFirst();
-        }
+        waiting.remove(stream);
     }
 
     /** Releases the memory of the stream, if it has any and has consumed its messages. */
@@ -43,13 +42,7 @@ final class LoadedMessages {
         if (bytes != null && stream.hasConsumed()) {
             reserved.remove(stream);
             total -= bytes;
-            wakeFirst();
-        }
-    }
-
-    private void wakeFirst() {
-        if (!waiting.isEmpty()) {
-            waiting.iterator().next().ready();
+            List.copyOf(waiting).forEach(HubStream::ready);
         }
     }
 }

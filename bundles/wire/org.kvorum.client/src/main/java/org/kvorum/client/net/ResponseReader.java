@@ -132,10 +132,11 @@ final class ResponseReader {
         if (receiveBytes != null && messageBytes > FIRST_BUFFER_BYTES_MAX) {
             synchronized (this) {
                 if (closed || !receiveBytes.tryAcquire(messageBytes)) {
+                    // Clients retry a read, and know that a write may have been applied.
                     throw new RpcException(
-                            StatusCode.RESOURCE_EXHAUSTED,
+                            StatusCode.UNAVAILABLE,
                             "not enough memory for a response of " + messageBytes
-                                    + " bytes while other large responses are received: try again later");
+                                    + " bytes while other large responses are received");
                 }
                 reservedBytes = messageBytes;
             }

@@ -247,16 +247,21 @@ public final class ResumingWatch implements AutoCloseable {
             long bytes = message.length() + MESSAGE_OVERHEAD_BYTES;
             queuedBytes.addAndGet(bytes);
             whileCurrent(() -> {
+                long kept = source.isInProcess() ? bytes : 0;
+                dequeued(bytes - kept);
                 try {
                     deliver(message);
                 } finally {
-                    // The message needs its memory until the listener returns.
-                    long left = queuedBytes.addAndGet(-bytes);
-                    if (left < QUEUED_BYTES_MAX && left + bytes >= QUEUED_BYTES_MAX && requests != null) {
-                        requests.ready();
-                    }
+                    dequeued(kept);
                 }
             });
+        }
+
+        private void dequeued(long bytes) {
+            long left = queuedBytes.addAndGet(-bytes);
+            if (left < QUEUED_BYTES_MAX && left + bytes >= QUEUED_BYTES_MAX && requests != null) {
+                requests.ready();
+            }
         }
 
         private void deliver(Bytes message) {

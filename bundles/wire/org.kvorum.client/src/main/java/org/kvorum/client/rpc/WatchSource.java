@@ -33,6 +33,11 @@ public interface WatchSource {
         return CompletableFuture.completedFuture(Long.MAX_VALUE);
     }
 
+    /** Returns whether a message uses the memory of a member in this process, until the listener has returned. */
+    default boolean isInProcess() {
+        return false;
+    }
+
     /** Returns a revision that the cluster is known to have reached; 0 if there is none. */
     default long knownRevision() {
         return 0;

@@ -178,21 +178,22 @@ public final class LargeMessageSender implements AutoCloseable {
         }));
         // A single part may be larger than the budget. It is sent when no other message is.
         int needed = Math.min(kibibytes, kibibytes(STREAM_BYTES + 2 * message.partBytesMax()));
-        if (threads.execute(
-                sink.owner(), needed, () -> streamWithinBudget(message, sink, begun, needed, turnTimeout))) {
+        if (threads.execute(sink.owner(), needed, () -> streamWithinBudget(message, sink, begun, needed))) {
             begun.orTimeout(turnTimeout.toNanos(), TimeUnit.NANOSECONDS);
         } else {
             begun.completeExceptionally(errors.noMemoryForLargeResponses());
         }
     }
 
-    private void streamWithinBudget(
-            LargeMessage message, Sink sink, CompletableFuture<Void> begun, int needed, Duration timeout) {
+    private void streamWithinBudget(LargeMessage message, Sink sink, CompletableFuture<Void> begun, int needed) {
         try {
-            if (begun.isDone() || !free.tryAcquire(needed, timeout.toNanos(), TimeUnit.NANOSECONDS)) {
-                begun.completeExceptionally(errors.noMemoryForLargeResponses());
-                return;
-            }
+            // A message that waits long lets the others pass from time to time.
+            do {
+                if (begun.isDone() || sink.isCancelled()) {
+                    begun.completeExceptionally(errors.noMemoryForLargeResponses());
+                    return;
+                }
+            } while (!free.tryAcquire(needed, waitMax.toNanos() / 3, TimeUnit.NANOSECONDS));
             try {
                 producers.acquire();
                 try {
