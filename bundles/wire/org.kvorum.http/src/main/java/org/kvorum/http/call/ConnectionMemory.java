@@ -74,6 +74,9 @@ public final class ConnectionMemory {
     /** The connections with more than a small amount unread, the least recently read first. Guards itself. */
     private final Set<Account> slowReaders = new LinkedHashSet<>();
 
+    /** The evicted connections that have not released their memory yet. Guarded by {@link #slowReaders}. */
+    private final Set<Account> closing = new LinkedHashSet<>();
+
     /** Creates the memory in a pool, which others may use too. */
     public ConnectionMemory(Pool all, ServerErrors errors, Ticker ticker) {
         this.ticker = ticker;
@@ -130,10 +133,20 @@ public final class ConnectionMemory {
         }
         // The evicted connections release their memory asynchronously, on their event loops.
         boolean taken = all.take(bytes, limit) || (evict(bytes, responder) && all.take(bytes, limit + max / 4));
+        if (!taken && small && hasSlowReaders()) {
+            // Unread responses can take all of the above before their clients count as stalled.
+            taken = all.take(bytes, max + max / 4 + max / 16);
+        }
         if (!taken && untrusted) {
             untrustedPool.release(bytes);
         }
         return taken;
+    }
+
+    private boolean hasSlowReaders() {
+        synchronized (slowReaders) {
+            return !slowReaders.isEmpty() || !closing.isEmpty();
+        }
     }
 
     private long largeLimit() {
@@ -162,6 +175,7 @@ public final class ConnectionMemory {
                 return false;
             }
             evicted.forEach(slowReaders::remove);
+            closing.addAll(evicted);
         }
         evicted.forEach(Account::disconnect);
         return true;
@@ -365,6 +379,7 @@ public final class ConnectionMemory {
                 forget();
                 synchronized (slowReaders) {
                     slowReaders.remove(this);
+                    closing.remove(this);
                 }
             }
         }

@@ -87,6 +87,23 @@ final class ConnectionMemoryTest {
         assertThat(isOpen(slow)).isTrue();
     }
 
+    @Test
+    void aBurstOfUnreadResponsesKeepsNoSmallClientOut() {
+        for (int bytes = MIB; bytes > 40_000; bytes /= 2) {
+            for (int i = 0; i < 12; i++) {
+                var reader = memory.account(new EmbeddedChannel());
+                reader.trust();
+                reader.useForResponses(bytes);
+
+                var small = new EmbeddedChannel();
+                assertThat(memory.account(small).use(1_000)).isTrue();
+                assertThat(isOpen(small)).isTrue();
+                small.finishAndReleaseAll();
+            }
+        }
+        assertThat(pool.used()).isBetween(8L * MIB, 21L * MIB / 2);
+    }
+
     private EmbeddedChannel withUnread(int bytes) {
         var connection = new EmbeddedChannel(new ChannelInboundHandlerAdapter());
         memory.account(connection).trust();
