@@ -73,6 +73,7 @@
     <axe.version>4.11.1</axe.version>
     <opentelemetry.version>1.68.0</opentelemetry.version>
     <opentelemetry.proto.version>1.9.0-alpha</opentelemetry.proto.version>
+    <asm.version>9.9</asm.version>
     <gson.version>2.14.0</gson.version>
     <xodus.version>2.0.1</xodus.version>
     <bcrypt.version>0.10.2</bcrypt.version>

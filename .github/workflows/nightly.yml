@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # The searches that have no end: new seeds for the simulation, and new inputs for the parsers. The log of a failed job
-# has the seed or the input; itests/README.md says how to repeat it. Also the smoke test of ARM64, which is slow.
+# has the seed or the input; itests/README.md says how to repeat it. Also the slow tests: all cases of memory and work,
+# and the smoke test of ARM64.
 name: Nightly
 
 on:
@@ -38,6 +39,33 @@ jobs:
           cache: maven
       - run: ./mvnw -B -ntp -Pquick -DskipTests -pl itests/simulator -am package
       - run: itests/simulator/simulate ${{ matrix.mode }} --hours 4
+
+  bounds:
+    strategy:
+      fail-fast: false
+      matrix:
+        test: [BoundedMemoryTest, LinearWorkTest]
+        # One job for each engine and data shape. Further ones are distributed over these jobs.
+        shard: [0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15, 16, 17, 18, 19, 20, 21, 22, 23, 24, 25, 26, 27,
+                28, 29]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 360
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - run: ./mvnw -B -ntp -Pquick -DskipTests install
+      - run: >-
+          ./mvnw -B -ntp -Pfull -pl itests/process surefire:test -Dtest=${{ matrix.test }}
+          '-Dkvorum.cases=.*' -Dkvorum.cases.shard=${{ matrix.shard }} -Dkvorum.cases.shards=30
+      # The cache of Maven's repository is shared with the other workflows.
+      - if: always()
+        run: rm -rf ~/.m2/repository/org/kvorum
 
   arm64:
     runs-on: ubuntu-24.04

@@ -12,7 +12,7 @@
   <artifactId>org.kvorum.itests.support</artifactId>
 
   <name>org.kvorum.itests.support</name>
-  <description>What several of the tests need to set a member up: free ports, a name server, a proxy, optional programs. A library for tests, no bundle.</description>
+  <description>What several of the tests need to set a member up: free ports, a name server, a proxy, optional programs, a step counter. A library for tests, no bundle.</description>
 
   <dependencies>
     <dependency>
@@ -26,6 +26,12 @@
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter-api</artifactId>
+      <scope>provided</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.ow2.asm</groupId>
+      <artifactId>asm</artifactId>
+      <version>${asm.version}</version>
       <scope>provided</scope>
     </dependency>
   </dependencies>

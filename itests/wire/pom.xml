@@ -39,7 +39,7 @@
     <dependency>
       <groupId>org.ow2.asm</groupId>
       <artifactId>asm</artifactId>
-      <version>9.9</version>
+      <version>${asm.version}</version>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -63,7 +63,7 @@ public final class MemberProcess implements AutoCloseable {
     }
 
     /** Copies the jar of a bundle to a file in a new, private directory, and returns the flag for that directory. */
-    static String install(String bundle, Path file) throws IOException {
+    public static String install(String bundle, Path file) throws IOException {
         var plugins = Files.createDirectories(Objects.requireNonNull(file.getParent()));
         Files.setPosixFilePermissions(plugins, PosixFilePermissions.fromString("rwx------"));
         try (var built = Files.list(Path.of("../../bundles", bundle, "target"))) {

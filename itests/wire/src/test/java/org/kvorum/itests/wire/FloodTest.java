@@ -13,6 +13,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
+import org.kvorum.itests.support.Steps;
 
 /** The cost of a connection is linear in its input, and its memory is counted. */
 class FloodTest {

@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.itests.wire;
+package org.kvorum.itests.support;
 
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.lang.reflect.Method;
+import java.util.Arrays;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassVisitor;
 import org.objectweb.asm.ClassWriter;
@@ -19,29 +20,39 @@ import org.objectweb.asm.Opcodes;
 public final class Steps extends ClassLoader {
     private static final String SELF = Steps.class.getName().replace('.', '/');
     private static final int BYTES_PER_STEP = 16;
-    private static long count;
+    /** A counter for each thread, in its own cache line. */
+    private static final long[] COUNTS = new long[1 << 14];
 
-    Steps() {
+    public Steps() {
         super(Steps.class.getClassLoader());
     }
 
     public static void step() {
-        count++;
+        COUNTS[slot()]++;
+    }
+
+    private static int slot() {
+        return ((int) Thread.currentThread().getId() * 8) & (COUNTS.length - 1);
+    }
+
+    /** Returns the steps of all threads so far, if they have allocated so many bytes. */
+    public static long total(long allocatedBytes) {
+        return Arrays.stream(COUNTS).sum() + allocatedBytes / BYTES_PER_STEP;
     }
 
     public static void arraycopy(Object from, int fromIndex, Object to, int toIndex, int length) {
-        count += length / BYTES_PER_STEP;
+        COUNTS[slot()] += length / BYTES_PER_STEP;
         System.arraycopy(from, fromIndex, to, toIndex, length);
     }
 
     /** Calls a static method of the second copy of a class with the size, and returns its steps. */
-    long of(Method method, int size) throws ReflectiveOperationException {
+    public long of(Method method, int size) throws ReflectiveOperationException {
         var copy = loadClass(method.getDeclaringClass().getName()).getDeclaredMethod(method.getName(), int.class);
         copy.setAccessible(true);
         var threads = (com.sun.management.ThreadMXBean) ManagementFactory.getThreadMXBean();
-        count = -threads.getCurrentThreadAllocatedBytes() / BYTES_PER_STEP;
+        long before = total(threads.getCurrentThreadAllocatedBytes());
         copy.invoke(null, size);
-        return count + threads.getCurrentThreadAllocatedBytes() / BYTES_PER_STEP;
+        return total(threads.getCurrentThreadAllocatedBytes()) - before;
     }
 
     @Override
@@ -57,14 +68,16 @@ public final class Steps extends ClassLoader {
             if (in == null) {
                 throw new ClassNotFoundException(name);
             }
-            var code = counting(new ClassReader(in));
+            var code = counting(in.readAllBytes());
             return defineClass(name, code, 0, code.length);
         } catch (IOException e) {
             throw new ClassNotFoundException(name, e);
         }
     }
 
-    private static byte[] counting(ClassReader reader) {
+    /** Returns a class file with the counter in its code. */
+    public static byte[] counting(byte[] code) {
+        var reader = new ClassReader(code);
         var writer = new ClassWriter(0);
         reader.accept(
                 new ClassVisitor(Opcodes.ASM9, writer) {
