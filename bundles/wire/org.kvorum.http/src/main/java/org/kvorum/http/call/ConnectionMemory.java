@@ -288,6 +288,24 @@ public final class ConnectionMemory {
             return use(change, false);
         }
 
+        /**
+         * Like {@link #use}, for the buffer of an incomplete frame. A refusal ends the connection, so a trusted one
+         * gets a small buffer even while its large requests are refused.
+         */
+        public boolean useForFrame(long before, long after) {
+            long change = after - before;
+            if (use(change)) {
+                return true;
+            }
+            long missing = Math.max(0, used + change - taken);
+            if (untrusted || after > 2 * SMALL_BYTES || !take(missing, false, true, all.bytesMax(), null)) {
+                return false;
+            }
+            taken += missing;
+            used += change;
+            return true;
+        }
+
         /** Like {@link #use}, for responses. They may use more than requests, because the work for them is done. */
         public boolean useForResponses(long change) {
             if (!use(change, true)) {

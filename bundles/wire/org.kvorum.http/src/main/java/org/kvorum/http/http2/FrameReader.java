@@ -93,7 +93,7 @@ final class FrameReader {
         int bytes = (rest == null ? 0 : rest.capacity()) + (headBlock == null ? 0 : headBlock.capacity());
         if (bytes != partBytes) {
             var memory = connection.memory();
-            if (!memory.use(bytes - partBytes)) {
+            if (!memory.useForFrame(partBytes, bytes)) {
                 throw new Http2Error(
                         Http2Error.ENHANCE_YOUR_CALM, memory.refusal().text());
             }

@@ -52,6 +52,9 @@ final class ConnectionMemoryTest {
 
         assertThat(memory.account().use(10_000)).isTrue();
         assertThat(greedy.useForResponses(500_000)).isTrue();
+        assertThat(greedy.use(16_000)).isFalse();
+        assertThat(greedy.useForFrame(0, 16_000)).isTrue();
+        assertThat(greedy.useForFrame(16_000, 100_000)).isFalse();
     }
 
     @Test
