@@ -41,7 +41,7 @@ final class LeaseForwarder {
 
     private final Queue<Request> renewals = new ArrayDeque<>();
     private final Queue<Request> singles = new ArrayDeque<>();
-    private final Set<CompletableFuture<PeerLeaseResponse>> unanswered = new LinkedHashSet<>();
+    private final Set<Request> unanswered = new LinkedHashSet<>();
     private int batchesSent;
     private int singlesSent;
     private long batchFromNanos;
@@ -80,8 +80,8 @@ final class LeaseForwarder {
         var response = request.response();
         change(() -> {
             queue.add(request);
-            unanswered.add(response);
-            var unused = response.whenComplete((reply, failure) -> unanswered.remove(response));
+            unanswered.add(request);
+            var unused = response.whenComplete((reply, failure) -> unanswered.remove(request));
         });
         return response;
     }
@@ -92,7 +92,7 @@ final class LeaseForwarder {
             renewals.clear();
             singles.clear();
             var reason = new RequestException(ErrorCode.LEADER_CHANGED);
-            List.copyOf(unanswered).forEach(response -> response.completeExceptionally(reason));
+            List.copyOf(unanswered).forEach(request -> request.response().completeExceptionally(reason));
         });
     }
 
