@@ -111,9 +111,16 @@ public final class ConsensusLoop {
         loop.schedule(tickInterval, this::tick);
     }
 
-    /** Declines the leadership from now on, because this member is about to stop. Any thread. */
-    public void declineLeadership() {
-        execute(campaigns::leave);
+    /**
+     * Declines the leadership from now on, because this member is about to stop. Passes the last role before that to
+     * the consumer, on the loop. Any thread.
+     */
+    public void declineLeadership(Consumer<RaftRole> declined) {
+        execute(() -> {
+            var role = raft.softState().role();
+            campaigns.leave();
+            loop.execute(() -> declined.accept(role));
+        });
     }
 
     /** Declines the leadership while this member cannot do the work of a leader. Any thread. */

@@ -62,10 +62,11 @@ public final class StepDown {
             return;
         }
         begun = true;
+        consensus.declineLeadership(this::declined);
+    }
+
+    private void declined(RaftRole role) {
         // A candidate stays, too: it has ended the term of the previous leader, and is about to win.
-        var role = consensus.view().role();
-        // Only now, or the transfer could end the role before it is read.
-        consensus.declineLeadership();
         if ((role == RaftRole.LEADER || role == RaftRole.CANDIDATE) && hasSuccessor.getAsBoolean()) {
             LOG.info("leadership transfer starting");
             await(ticker.nanos() + timeout.toNanos(), ticker.nanos());

@@ -157,7 +157,7 @@ final class Voter implements ConsensusOutput, PeerService, AutoCloseable {
     void start() {
         peers.connect(List.of());
         // Any task of the Raft loop may apply entries, which needs the transport.
-        consensus.declineLeadership();
+        consensus.declineLeadership(role -> {});
         consensus.start();
     }
 
