@@ -481,7 +481,7 @@ public final class BufferedBackend implements Backend {
         } finally {
             engineLock.unlock();
         }
-        var timer = commitLoop.schedule(READERS_WAIT, () -> (begun ? done : readers)
+        var timer = commitLoop.schedule(READERS_WAIT, () -> (begun && !readers.isDone() ? done : readers)
                 .completeExceptionally(new StorageException(
                         "the database was not defragmented: a reader, such as a backup or a snapshot for another member, has held an older state of it for "
                                 + READERS_WAIT.toSeconds() + " s; "

@@ -215,7 +215,8 @@ public final class HistoryGuard {
                                 if (failure != null) {
                                     failed(Futures.unwrap(failure));
                                 }
-                                loop.schedule(failure == null && (behind | askedBehind) == 0 ? INTERVAL : RETRY, this::round);
+                                loop.schedule(
+                                        failure == null && (behind | askedBehind) == 0 ? INTERVAL : RETRY, this::round);
                             },
                             loop);
         }
