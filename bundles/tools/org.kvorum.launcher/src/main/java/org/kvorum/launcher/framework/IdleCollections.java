@@ -47,8 +47,7 @@ final class IdleCollections {
             Thread.sleep(INTERVAL_MILLIS);
             var jvm = ManagementFactory.getPlatformMXBean(HotSpotDiagnosticMXBean.class);
             for (var young : ManagementFactory.getGarbageCollectorMXBeans()) {
-                if (young.getName().equals("G1 Young Generation")
-                        && jvm.getVMOption(OPTION).getValue().equals(Long.toString(INTERVAL_MILLIS))) {
+                if (young.getName().equals("G1 Young Generation")) {
                     follow(young, jvm);
                 }
             }
@@ -58,8 +57,10 @@ final class IdleCollections {
     }
 
     private void follow(GarbageCollectorMXBean young, HotSpotDiagnosticMXBean jvm) throws InterruptedException {
-        while (true) {
-            jvm.setVMOption(OPTION, Long.toString(next(young.getCollectionCount()) ? INTERVAL_MILLIS : 0));
+        var own = Long.toString(INTERVAL_MILLIS);
+        while (jvm.getVMOption(OPTION).getValue().equals(own)) {
+            own = Long.toString(next(young.getCollectionCount()) ? INTERVAL_MILLIS : 0);
+            jvm.setVMOption(OPTION, own);
             Thread.sleep(INTERVAL_MILLIS);
         }
     }
