@@ -68,6 +68,8 @@ final class Learner implements AutoCloseable {
      * Asks for the status until the index is reached. A member that starts may refuse, so failures are repeated too.
      */
     private void poll(Link link, long index) {
+        // After a snapshot, an etcd member may not serve clients until it has applied one more entry.
+        var unusedPut = Exchange.start(leader, Method.PUT, out -> Wire.bytes(out, 1, new byte[] {'~'}), put -> {});
         var unused = Exchange.start(link, Method.STATUS, out -> {}, status -> {
                     if (status.findNumber(APPLIED_INDEX) >= index) {
                         caughtUp.complete(true);
