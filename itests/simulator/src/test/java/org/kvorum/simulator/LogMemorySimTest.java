@@ -44,6 +44,25 @@ final class LogMemorySimTest {
         }
     }
 
+    /** The leader may apply the member's publication before it takes the snapshot. */
+    @ParameterizedTest
+    @ValueSource(ints = {0, 500})
+    void aMemberServesSoonAfterItsSnapshot(int snapshotDelayMillis) {
+        var cluster = start(1, 3);
+        var late = followers(cluster).get(0);
+        cluster.kill(late);
+        cluster.runFor(Duration.ofSeconds(3));
+        write(cluster, new Random(1), HEAP_BYTES / 4);
+        assertThat(late.start()).isEmpty();
+        late.disk().fail(List.of(DiskStep.RENAME), FaultyDisk.Files.ALL, 1);
+        cluster.runFor(Duration.ofMillis(snapshotDelayMillis));
+        late.disk().stopFailing();
+
+        cluster.runFor(Duration.ofSeconds(3));
+
+        assertThat(late.process().orElseThrow().joined()).isCompleted();
+    }
+
     private static void run(Obstacle obstacle, int seed) {
         var random = new Random(seed);
         var cluster = start(seed, seed % 2 == 0 ? 3 : 5);

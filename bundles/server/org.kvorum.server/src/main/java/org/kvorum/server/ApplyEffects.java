@@ -12,6 +12,7 @@ import org.kvorum.raft.Entry;
 import org.kvorum.raft.Snapshot;
 import org.kvorum.server.apply.Applier;
 import org.kvorum.server.cluster.ClusterVersions;
+import org.kvorum.server.cluster.Joining;
 import org.kvorum.server.cluster.Peers;
 import org.kvorum.server.cluster.RemovedException;
 import org.kvorum.server.log.ConsensusLoop;
@@ -35,6 +36,7 @@ record ApplyEffects(
         Peers peers,
         WatchHub hub,
         ClusterVersions clusterVersions,
+        Joining joining,
         RevisionClock revisionClock,
         Extensions extensions)
         implements Applier.Effects {
@@ -49,6 +51,7 @@ record ApplyEffects(
             hub.accessChanged();
             revisionClock.fellBehind();
             installed.run();
+            joining.snapshotInstalled();
         });
     }
 

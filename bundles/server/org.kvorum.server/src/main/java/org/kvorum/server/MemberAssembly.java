@@ -331,6 +331,7 @@ final class MemberAssembly {
                 raft.peers,
                 state.hub,
                 cluster.versions,
+                cluster.joining,
                 revisionClock,
                 extensions);
         return new Applier(

@@ -3,6 +3,7 @@ package org.kvorum.server.cluster;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.kvorum.api.client.ErrorCode;
@@ -42,6 +43,7 @@ public final class Joining {
     private final EventLoop loop;
     private final Ticker ticker;
     private final CompletableFuture<Void> joined = new CompletableFuture<>();
+    private final AtomicInteger attempts = new AtomicInteger();
     private volatile boolean stopped;
 
     /**
@@ -113,14 +115,25 @@ public final class Joining {
         return joined.copy();
     }
 
+    /** Publishes again if necessary: a snapshot may include the entry, which this member then never applies. */
+    public void snapshotInstalled() {
+        tryToPublish();
+    }
+
     private void tryToPublish() {
+        if (joined.isDone()) {
+            return;
+        }
+        int attempt = attempts.incrementAndGet();
         var unused = publication.get().whenComplete((done, error) -> {
             if (error == null) {
                 awaitVersion();
                 return;
             }
             var cause = Futures.unwrap(error);
-            if (!stopped && !(cause instanceof RequestException refusal && refusal.error() == ErrorCode.STOPPED)) {
+            if (!stopped
+                    && attempt == attempts.get()
+                    && !(cause instanceof RequestException refusal && refusal.error() == ErrorCode.STOPPED)) {
                 LOG.atWarn()
                         .addKeyValue("local-member-id", Long.toHexString(id))
                         .addKeyValue(
