@@ -40,6 +40,23 @@ jobs:
       - run: ./mvnw -B -ntp -Pquick -DskipTests -pl itests/simulator -am package
       - run: itests/simulator/simulate ${{ matrix.mode }} --hours 4
 
+  partial-faults:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - run: >-
+          ./mvnw -B -ntp -Pfull -pl itests/simulator -am package -Dtest=PartialFaultSimTest
+          -Dsurefire.failIfNoSpecifiedTests=false -Dkvorum.seed=${{ github.run_id }} -Dkvorum.seeds=5000
+          -Djunit.jupiter.execution.timeout.mode=disabled
+
   bounds:
     strategy:
       fail-fast: false

@@ -23,6 +23,12 @@ import org.kvorum.raft.Message;
 final class SimNetwork {
     private record Wire(String from, String to) {}
 
+    private record Connection(Wire wire, String stream) {}
+
+    private static final int PACKET_BYTES = 1400;
+    private static final long RETRANSMIT_NANOS = Duration.ofMillis(200).toNanos();
+    private static final long READ_TIMEOUT_NANOS = Duration.ofSeconds(5).toNanos();
+
     private final EventLoop loop;
     private final LongSupplier nanos;
     private final Dice dice;
@@ -34,6 +40,10 @@ final class SimNetwork {
     private final Map<String, Message.VoteResponse> votes = new HashMap<>();
     private final Set<Wire> cut = new HashSet<>();
 
+    private final Map<Wire, Integer> sizeLimits = new HashMap<>();
+    private final Map<Wire, Double> packetLoss = new HashMap<>();
+    private final Map<Connection, Long> blockedUntil = new HashMap<>();
+    private final Map<Connection, Long> delayedUntil = new HashMap<>();
     private Consumer<String> electionWatcher = machine -> {};
     private double loss;
     private double duplication;
@@ -176,6 +186,16 @@ final class SimNetwork {
         cut.remove(new Wire(from, to));
     }
 
+    void dropLarge(String from, String to, int bytesMax) {
+        trace.add(() -> "packets above " + bytesMax + " bytes are lost from " + from + " to " + to);
+        sizeLimits.put(new Wire(from, to), bytesMax);
+    }
+
+    void losePackets(String from, String to, double probability) {
+        trace.add(() -> "packets are lost from " + from + " to " + to + ": " + probability);
+        packetLoss.put(new Wire(from, to), probability);
+    }
+
     void lose(double probability) {
         trace.add(() -> "messages are lost: " + probability);
         loss = probability;
@@ -199,6 +219,9 @@ final class SimNetwork {
     void heal() {
         trace.add(() -> "the network is whole");
         cut.clear();
+        sizeLimits.clear();
+        packetLoss.clear();
+        blockedUntil.clear();
         loss = 0;
         duplication = 0;
         reordering = false;
@@ -218,6 +241,37 @@ final class SimNetwork {
         void isLost();
     }
 
+    /**
+     * Applies the packet faults as TCP shows them, and then sends. A lost packet is sent again with backoff, and delays
+     * its stream. One that is too large blocks its stream until the read timeout, and all messages behind it are lost.
+     *
+     * @param stream empty for a connection of its own
+     */
+    void overTcp(String from, String to, String stream, int bytes, Runnable send) {
+        var connection = new Connection(new Wire(from, to), stream);
+        long now = nanos.getAsLong();
+        if (now < blockedUntil.getOrDefault(connection, now)) {
+            return;
+        }
+        if (sizeLimits.getOrDefault(connection.wire, bytes) < bytes) {
+            blockedUntil.put(connection, stream.isEmpty() ? now : now + READ_TIMEOUT_NANOS);
+            return;
+        }
+        long until = delayedUntil.getOrDefault(connection, now);
+        var probability = packetLoss.get(connection.wire);
+        for (int sent = 0; probability != null && sent <= bytes; sent += PACKET_BYTES) {
+            for (long wait = RETRANSMIT_NANOS; dice.chance(probability); wait = 2 * wait + RETRANSMIT_NANOS) {
+                until = Math.max(until, now + Math.min(wait, READ_TIMEOUT_NANOS));
+            }
+        }
+        if (until <= now) {
+            send.run();
+        } else {
+            delayedUntil.put(connection, stream.isEmpty() ? now : until + 1);
+            loop.schedule(Duration.ofNanos(until - now), send);
+        }
+    }
+
     /** Sends a message from one machine to another. */
     void carry(String from, String to, boolean repeatable, Letter letter) {
         if (!passes(from, to) || dice.chance(loss)) {
@@ -228,6 +282,11 @@ final class SimNetwork {
         if (repeatable && dice.chance(duplication)) {
             schedule(from, to, letter);
         }
+    }
+
+    /** Sends a request or a response of this size, whose loss nobody notices. */
+    void carry(String from, String to, int bytes, Runnable arrives) {
+        overTcp(from, to, "", bytes, () -> carry(from, to, arrives));
     }
 
     /** Sends a message whose loss nobody notices. */

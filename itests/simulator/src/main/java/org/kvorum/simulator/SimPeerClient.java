@@ -13,6 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.member.Inspection;
+import org.kvorum.api.member.MemberHealth;
 import org.kvorum.api.transport.LogDigest;
 import org.kvorum.api.transport.PeerClient;
 import org.kvorum.api.transport.PeerLeaseResponse;
@@ -91,7 +92,7 @@ final class SimPeerClient implements PeerClient {
             List<String> urls, Duration timeout, Function<SimTransport, CompletionStage<T>> query, EventLoop here) {
         var target = network.at(urls);
         if (target != null) {
-            return exchange(target.machine(), target.loop(), timeout, () -> query.apply(target), here);
+            return exchange(target.machine(), target.loop(), 0, timeout, () -> query.apply(target), here);
         }
         var response = new CompletableFuture<T>();
         here.schedule(network.delay(), () -> response.completeExceptionally(noMember(urls)));
@@ -99,7 +100,12 @@ final class SimPeerClient implements PeerClient {
     }
 
     private <T> CompletionStage<T> exchange(
-            String target, EventLoop there, Duration timeout, Supplier<CompletionStage<T>> query, EventLoop here) {
+            String target,
+            EventLoop there,
+            int bytes,
+            Duration timeout,
+            Supplier<CompletionStage<T>> query,
+            EventLoop here) {
         var response = new CompletableFuture<T>();
         var timer = here.schedule(
                 timeout,
@@ -107,6 +113,7 @@ final class SimPeerClient implements PeerClient {
         BiConsumer<T, @Nullable Throwable> reply = (value, failure) -> network.carry(
                 target,
                 machine,
+                bytes,
                 () -> here.execute(() -> {
                     timer.cancel();
                     if (failure == null) {
@@ -118,6 +125,7 @@ final class SimPeerClient implements PeerClient {
         network.carry(
                 machine,
                 target,
+                bytes,
                 () -> there.execute(() -> {
                     var unused = query.get().whenComplete(reply);
                 }));
@@ -176,7 +184,7 @@ final class SimPeerClient implements PeerClient {
     public CompletionStage<Inspection> inspect(List<String> urls, Duration timeout) {
         var report = network.idleAt(urls)
                 .map(idle -> exchange(
-                        idle.machine(), idle.loop(), timeout, () -> report(idle), loop().orElseGet(this::ownLoop)))
+                        idle.machine(), idle.loop(), 0, timeout, () -> report(idle), loop().orElseGet(this::ownLoop)))
                 .orElseGet(() -> ask(urls, timeout, target -> inspection(target.service())));
         return report.whenComplete((response, failure) -> {
             if (owner != null) {
@@ -198,11 +206,28 @@ final class SimPeerClient implements PeerClient {
     }
 
     @Override
+    public CompletionStage<Optional<MemberHealth>> probe(
+            String url, MemberHealth sender, int paddingBytes, Duration timeout) {
+        var target = network.at(List.of(url));
+        return target == null
+                ? CompletableFuture.failedFuture(noMember(List.of(url)))
+                : exchange(
+                                target.machine(),
+                                target.loop(),
+                                paddingBytes,
+                                timeout,
+                                () -> target.service().health(sender),
+                                loop().orElseThrow())
+                        .thenApply(Optional::of);
+    }
+
+    @Override
     public CompletionStage<LogDigest> logDigest(List<String> urls, Duration timeout) {
         return network.idleAt(urls)
                 .map(idle -> exchange(
                         idle.machine(),
                         idle.loop(),
+                        0,
                         timeout,
                         () -> CompletableFuture.completedFuture(idle.handler().logDigest()),
                         loop().orElseThrow()))

@@ -156,7 +156,7 @@ final class SimTransport implements Transport {
         }
         // Do not duplicate forwarded proposals, because a real stream delivers them at most once.
         boolean repeatable = !(message instanceof Message.Propose);
-        network.carry(machine, target.machine(), repeatable, new SimNetwork.Letter() {
+        var letter = new SimNetwork.Letter() {
             @Override
             public void arrives() {
                 // Use the transport that listens there at the time of arrival.
@@ -174,7 +174,13 @@ final class SimTransport implements Transport {
                     loop.schedule(network.delay(), () -> unreachable(to, SendFailure.CONNECTION_LOST));
                 }
             }
-        });
+        };
+        network.overTcp(
+                machine,
+                target.machine(),
+                message instanceof Message.Append ? "appends" : "messages",
+                encoded.length(),
+                () -> network.carry(machine, target.machine(), repeatable, letter));
     }
 
     /** Returns the attempt to open a stream to an address at which no peer runs; empty if no peer has that address. */
@@ -286,6 +292,7 @@ final class SimTransport implements Transport {
         network.carry(
                 machine,
                 target.machine(),
+                content.length(),
                 () -> target.loop.execute(() -> target.takeSnapshot(this, encoded, content, outcome)));
     }
 

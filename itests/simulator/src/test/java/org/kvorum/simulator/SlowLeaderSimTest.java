@@ -15,7 +15,7 @@ final class SlowLeaderSimTest {
     /** A sync then takes from 125 to 500 ms. */
     private static final int SLOW = 250;
 
-    private final ScriptedCluster cluster = new ScriptedCluster(1, 0, true);
+    private final ScriptedCluster cluster = new ScriptedCluster(1, 0, false);
     private final KvorumMember first = cluster.leader();
 
     @BeforeEach
@@ -77,7 +77,7 @@ final class SlowLeaderSimTest {
             cluster.machineOf(cluster.leader()).disk().slow(SLOW);
             write(1, 200);
         }
-        assertThat(cluster.actions("transfer-leadership")).isEqualTo(2);
+        assertThat(cluster.actions("speed")).isEqualTo(2);
     }
 
     private void assertHandedOverOnce() {

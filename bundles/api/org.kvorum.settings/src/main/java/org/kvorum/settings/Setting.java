@@ -530,6 +530,11 @@ public final class Setting<T> {
             "auto-promote-learners",
             false,
             "Promote learners to voting members as soon as they have caught up.");
+    public static final Setting<Boolean> LEADER_PLACEMENT = bool(
+            KVORUM_CLUSTER,
+            "leader-placement",
+            true,
+            "Transfer leadership if another voting member has better links, or is much faster than a slow leader.");
     public static final Setting<Long> LEADER_PRIORITY = number(
             KVORUM_CLUSTER,
             "leader-priority",
@@ -540,7 +545,7 @@ public final class Setting<T> {
             "auto-repair",
             false,
             "Repair this member automatically while a quorum of other members is healthy: corrupt"
-                    + " data, a fragmented or full database, a slow leader. A new cluster then waits for"
+                    + " data, or a fragmented or full database. A new cluster then waits for"
                     + " all its initial members.");
     public static final Setting<Boolean> REPLACE_IF_EMPTY = bool(
             KVORUM_CLUSTER,

@@ -62,10 +62,21 @@ final class Consensus {
         if (message.term() != 0 && message.term() < term) {
             return answerEarlierTerm(message);
         }
+        boolean follows = leader != 0 && leader != id();
         if (term < message.term() && !acceptLaterTerm(message)) {
             return Outcome.IGNORED;
         }
-        return message.accept(role);
+        var outcome = message.accept(role);
+        if (follows
+                && message instanceof Message.VoteRequest request
+                && request.transfer()
+                && vote == 0
+                && leader == 0
+                && !declinesLeadership) {
+            // The transferee has a shorter log than this follower, and may lose: do not wait for a timeout.
+            elections.campaign(Elections.Kind.PRE_ELECTION);
+        }
+        return outcome;
     }
 
     private static boolean isAnswer(Message message) {

@@ -28,6 +28,9 @@ final class Leader extends RoleBehavior {
     private final List<Message.ReadIndex> earlyReads = new ArrayList<>();
 
     private long transferee;
+    private int transferTicks;
+    private boolean cutOff;
+    private Set<Long> preferred = Set.of();
 
     /**
      * The voters that this leader has asked to take over because it cannot continue. They may be unable, too, so the
@@ -89,6 +92,14 @@ final class Leader extends RoleBehavior {
 
     @Override
     void tick() {
+        if (transferee != 0
+                && ++transferTicks == consensus.config().elections().electionTicks() / 2
+                && cutOff
+                && preferred.contains(transferee)) {
+            // It may never catch up. The votes alone protect the committed entries; catching up (thesis, section 3.10)
+            // only makes sure that the transferee wins.
+            sendTimeoutNow();
+        }
         if (consensus.timers().quorumTick()) {
             if (RESTS < ++rests) {
                 askedToSucceed.clear();
@@ -114,6 +125,11 @@ final class Leader extends RoleBehavior {
             replicator.heartbeat(reads.context());
             resignIfDeclining();
         }
+    }
+
+    void prefer(Set<Long> successors, boolean isCutOff) {
+        cutOff = isCutOff;
+        preferred = successors;
     }
 
     /** Starts a leadership transfer, if this member declines the leadership and no transfer is running. */
@@ -149,21 +165,26 @@ final class Leader extends RoleBehavior {
 
     /**
      * Selects the next target of a leadership transfer; 0 if there is none. It has the longest log of the voters that
-     * receive entries, have responded since the last quorum check, and were not tried yet.
+     * receive entries, have responded since the last quorum check, and were not tried yet. The preferred ones come
+     * first. One of those is also the last resort if none receives entries.
      */
     private long successor() {
         long best = 0;
         long most = 0;
+        int bestRank = 0;
         for (long voter : consensus.tracker().membership().voters()) {
             var member = consensus.tracker().progress(voter);
             if (voter != consensus.id()
                     && !askedToSucceed.contains(voter)
                     && member != null
                     && member.isRecentlyActive()
-                    && member.state() == ProgressState.REPLICATE
-                    && most < member.match()) {
-                best = voter;
-                most = member.match();
+                    && member.state() != ProgressState.SNAPSHOT) {
+                int rank = (member.state() == ProgressState.REPLICATE ? 2 : 0) + (preferred.contains(voter) ? 1 : 0);
+                if (bestRank < rank || (0 < rank && rank == bestRank && most < member.match())) {
+                    best = voter;
+                    bestRank = rank;
+                    most = member.match();
+                }
             }
         }
         if (best != 0) {
@@ -476,6 +497,7 @@ final class Leader extends RoleBehavior {
         // The transfer must complete within an election timeout.
         consensus.timers().restartElection();
         transferee = voter;
+        transferTicks = 0;
         var member = consensus.tracker().progress(voter);
         if (member != null && member.match() == consensus.log().lastIndex()) {
             sendTimeoutNow();

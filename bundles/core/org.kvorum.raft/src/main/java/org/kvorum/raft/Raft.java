@@ -4,6 +4,7 @@ package org.kvorum.raft;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
@@ -113,6 +114,18 @@ public final class Raft {
      */
     public void declineLeadership(boolean declines) {
         consensus.declineLeadership(declines);
+    }
+
+    /**
+     * Sets the voters that this leader asks first when it cannot continue. Valid until the end of its term.
+     *
+     * @param cutOff whether its links to a quorum are faulty. Then a transfer to one of these voters waits only half an
+     *     election timeout for it to catch up, and uncommitted entries may be lost
+     */
+    public void preferSuccessors(Set<Long> voters, boolean cutOff) {
+        if (consensus.role() instanceof Leader leader) {
+            leader.prefer(Set.copyOf(voters), cutOff);
+        }
     }
 
     /** Forgets the leader, so that this follower may vote immediately. Call it if the leader is known to be gone. */

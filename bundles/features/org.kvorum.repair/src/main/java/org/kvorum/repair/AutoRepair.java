@@ -75,12 +75,7 @@ final class AutoRepair implements MemberExtension {
                         member.member().clusterId(), member.member().memberId()));
         var defragmentation = new DefragmentationTask(context, member);
         var alarm = new SpaceAlarmTask(context, member);
-        var slowLeader = new SlowLeaderTask(context, member);
-        Supplier<MaintenanceStatus> maintenance = () -> new MaintenanceStatus(
-                defragmentation.step(),
-                alarm.hasSpace(),
-                member.latency().delay().toMillis(),
-                slowLeader.isCoolingDown());
+        Supplier<MaintenanceStatus> maintenance = () -> new MaintenanceStatus(defragmentation.step(), alarm.hasSpace());
         var check = new HashCheck(context, member);
         hashes = check;
         var recovery = new RecoveryTask(context, member);
@@ -90,8 +85,7 @@ final class AutoRepair implements MemberExtension {
                 check,
                 new UnlistedMembers(context, member, membersFile),
                 defragmentation,
-                alarm,
-                slowLeader);
+                alarm);
         var next = new Supervisor(
                 context,
                 member,

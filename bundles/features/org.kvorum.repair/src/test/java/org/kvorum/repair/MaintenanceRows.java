@@ -22,7 +22,7 @@ final class MaintenanceRows {
 
     /**
      * Returns what a member sees. The members have the ids 1, 2 and so on, and are separated by semicolons. Each is
-     * described by words: a state, a step of the defragmentation, a delay in ms, or one of the words below.
+     * described by words: a state, a step of the defragmentation, or one of the words below.
      */
     static ClusterSample situation(String row) {
         var members = new ArrayList<MemberInfo>();
@@ -56,22 +56,14 @@ final class MaintenanceRows {
     }
 
     private static RepairReport report(long id, Set<String> words) {
-        var maintenance = new MaintenanceStatus(
-                named(Defragmentation.NONE, words),
-                words.contains("room"),
-                words.stream()
-                        .filter(word -> word.matches("[0-9]+"))
-                        .mapToLong(Long::parseLong)
-                        .sum(),
-                words.contains("resting"));
-        long applied = words.contains("behind") ? 50 : 100;
+        var maintenance = new MaintenanceStatus(named(Defragmentation.NONE, words), words.contains("room"));
         return new RepairReport(
                 id,
                 named(RepairReport.State.HEALTHY, words),
                 "",
                 1,
                 false,
-                new RepairReport.Data(applied, 1, true, 0),
+                new RepairReport.Data(100, 1, true, 0),
                 false,
                 false,
                 RepairReport.Cluster.NONE,

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.api.kv.KvHash;
+import org.kvorum.api.member.MemberHealth;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.transport.PeerClient;
 import org.kvorum.api.transport.PeerLeaseResponse;
@@ -61,6 +62,14 @@ final class HttpPeerClientTest {
         assertThat(get(client.version(urls, TIMEOUT))).isEqualTo(new PeerVersions("3.7.5", "3.7.0", "3.7.0"));
         assertThat(get(client.downgradeEnabled(urls, TIMEOUT))).isTrue();
         assertThat(get(client.inspect(urls, TIMEOUT)).status()).contains(node.status());
+    }
+
+    @Test
+    void probesOfEachSizeReturnTheReport() {
+        var sender = MemberHealth.unmeasured(1, 2, 3);
+        for (int padding : List.of(0, 1500, 9216, 0)) {
+            assertThat(get(client.probe(node.url(), sender, padding, TIMEOUT))).contains(get(node.health(sender)));
+        }
     }
 
     @Test

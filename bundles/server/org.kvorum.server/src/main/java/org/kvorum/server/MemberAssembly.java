@@ -18,6 +18,7 @@ import org.kvorum.api.member.MemberKeys;
 import org.kvorum.api.member.MemberLeases;
 import org.kvorum.api.member.MemberMaintenance;
 import org.kvorum.api.member.MemberUsers;
+import org.kvorum.api.member.RepairStatus;
 import org.kvorum.api.wal.WalFactory;
 import org.kvorum.command.AlarmRequest;
 import org.kvorum.command.Command;
@@ -27,10 +28,11 @@ import org.kvorum.server.admission.Admission;
 import org.kvorum.server.apply.Applier;
 import org.kvorum.server.auth.Logins;
 import org.kvorum.server.cluster.HistoryGuard;
-import org.kvorum.server.cluster.LeaderPriority;
 import org.kvorum.server.cluster.LiveMemberGuard;
 import org.kvorum.server.cluster.MemberQueries;
 import org.kvorum.server.cluster.RaftPeerHandler;
+import org.kvorum.server.health.HealthTracker;
+import org.kvorum.server.health.LeaderPlacement;
 import org.kvorum.server.lease.LeaderLeases;
 import org.kvorum.server.lease.LeaseExpiry;
 import org.kvorum.server.offline.Offline;
@@ -85,7 +87,8 @@ final class MemberAssembly {
     private final RevisionClock revisionClock;
     private final Extensions extensions;
     private final HistoryGuard history;
-    private final RecoveryRequests recoveries;
+    private final EventFile events;
+    private final HealthTracker health;
     private final List<EventLoop> extensionLoops = new CopyOnWriteArrayList<>();
 
     final MemberRuntime runtime;
@@ -156,6 +159,8 @@ final class MemberAssembly {
                 raft.consensus,
                 raft.applied::get,
                 storage.persistence.storageVersion());
+        events = new EventFile(resources.disk(), options.ownDirectory());
+        health = newHealthTracker();
         leaseExpiry = newLeaseExpiry();
         revisionClock = newRevisionClock();
         var leases = newLeaderLeases();
@@ -163,7 +168,7 @@ final class MemberAssembly {
                 data.memberId(), data.membership()::member, raft.peers::client, loops.raft(), resources.random());
         roles = newRoles(leases, questions);
 
-        recoveries = new RecoveryRequests(
+        var recoveries = new RecoveryRequests(
                 extensions.recovery(),
                 runtime,
                 data.memberId(),
@@ -180,7 +185,7 @@ final class MemberAssembly {
                         raft.consensus,
                         data.membership(),
                         data.files().received()::check,
-                        message -> !history.accepts(message) || raft.consensus.receive(message),
+                        this::receive,
                         new LiveMemberGuard(data.memberId(), parts.memberships(), raft.peers),
                         lifecycle::fail,
                         runtime.failPoints()),
@@ -193,7 +198,36 @@ final class MemberAssembly {
                         leases,
                         cluster.promotion,
                         recoveries,
-                        questions)));
+                        questions,
+                        health)));
+    }
+
+    private boolean receive(Message message) {
+        if (!history.accepts(message)) {
+            return true;
+        }
+        health.received(message);
+        return raft.consensus.receive(message);
+    }
+
+    private HealthTracker newHealthTracker() {
+        return new HealthTracker(
+                runtime,
+                new HealthTracker.Source(
+                        data.memberId(),
+                        data.clusterId(),
+                        data.membership(),
+                        raft.consensus,
+                        raft.applied::get,
+                        reporter::priority,
+                        raft::latency,
+                        raft.peers::client,
+                        id -> raft.peers.activeSinceNanos(id).isPresent()),
+                new LeaderPlacement(
+                        runtime,
+                        raft.consensus,
+                        events,
+                        () -> extensions.first(each -> each.status(RepairStatus.class))));
     }
 
     private static Extensions openExtensions(
@@ -314,8 +348,8 @@ final class MemberAssembly {
                         raft.consensus,
                         state.policy,
                         state.space,
-                        new EventFile(
-                                runtime.environment().disk(), reporter.options().ownDirectory()),
+                        events,
+                        health,
                         extensions));
     }
 
@@ -399,8 +433,7 @@ final class MemberAssembly {
             new CpuMonitor(delays.get(), watchdogLoop, runtime.ticker(), runtime.metrics()).start();
         }
         storage.startScrub();
-        new LeaderPriority(runtime, member, raft.peers::client, recoveries::report, raft.consensus::transferLeadership)
-                .start();
+        health.start();
         return cluster.start(extensions.recovery().isEmpty());
     }
 
@@ -424,7 +457,6 @@ final class MemberAssembly {
                             data.membership(),
                             raft.peers,
                             cluster.reconfiguration,
-                            raft::latency,
                             extensions,
                             storage.databaseSnapshots,
                             storage.defragmentation));

@@ -3,7 +3,6 @@ package org.kvorum.server;
 
 import java.util.concurrent.atomic.AtomicLong;
 import org.kvorum.api.client.ErrorCode;
-import org.kvorum.api.extension.WriteLatency;
 import org.kvorum.api.member.ApplyResult;
 import org.kvorum.raft.Raft;
 import org.kvorum.server.cluster.Peers;
@@ -19,6 +18,7 @@ import org.kvorum.server.log.SlowDisk;
 import org.kvorum.server.request.ReadBarrier;
 import org.kvorum.server.runtime.LatencyMeter;
 import org.kvorum.server.runtime.MemberRuntime;
+import org.kvorum.server.runtime.WriteLatency;
 import org.kvorum.server.start.MemberData;
 import org.slf4j.LoggerFactory;
 
@@ -60,7 +60,7 @@ final class RaftAssembly {
         proposals = new Proposals<>(ticker, loops.raft(), options.requestTimeout(), leadership::timeoutReason, metrics);
         runtime.lifecycle().onFailure(() -> proposals.end(ErrorCode.STOPPED));
         slowDisk = new SlowDisk(LoggerFactory.getLogger(SlowDisk.class), ticker, options.heartbeat(), metrics);
-        applying = new LatencyMeter("the apply loop", ticker);
+        applying = new LatencyMeter(ticker);
         logWriter = new LogWriter(
                 loops.log(),
                 loops.background(),

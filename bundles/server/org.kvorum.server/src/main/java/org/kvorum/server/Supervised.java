@@ -9,7 +9,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.kvorum.api.cluster.Membership;
 import org.kvorum.api.extension.SupervisedMember;
-import org.kvorum.api.extension.WriteLatency;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.member.Corruption;
 import org.kvorum.api.member.KvorumMember;
@@ -36,7 +35,6 @@ record Supervised(
         Membership membership,
         Peers connections,
         Reconfiguration reconfiguration,
-        Supplier<WriteLatency> latencyMeters,
         Extensions extensions,
         DatabaseSnapshots snapshots,
         Defragmentation defragmentation)
@@ -79,11 +77,6 @@ record Supervised(
     @Override
     public List<Path> quarantined() throws IOException {
         return new Quarantine(runtime.environment(), runtime.options()).doubtful();
-    }
-
-    @Override
-    public WriteLatency latency() {
-        return latencyMeters.get();
     }
 
     @Override

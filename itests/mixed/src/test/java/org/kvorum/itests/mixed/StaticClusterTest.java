@@ -85,7 +85,10 @@ class StaticClusterTest {
         try (var cluster = withPriority(0)) {
             cluster.lead(cluster.first(Kind.KVORUM));
             Waiting.until("an etcd leads", cluster::leader, leader -> leader.kind() == Kind.ETCD);
-            assertThat(cluster.first(Kind.KVORUM).log()).contains("to a member with a higher priority");
+            Waiting.until(
+                    "the reason is logged",
+                    cluster.first(Kind.KVORUM)::log,
+                    log -> log.contains("its priority is 1 instead of 0"));
         }
     }
 

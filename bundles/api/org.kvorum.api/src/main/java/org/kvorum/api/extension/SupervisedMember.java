@@ -47,9 +47,6 @@ public interface SupervisedMember {
     /** Returns the directories with quarantined data that only an operator deletes. Blocks. */
     List<Path> quarantined() throws IOException;
 
-    /** Returns how fast the member writes and applies entries. */
-    WriteLatency latency();
-
     /** Returns the corruption that the member has found. */
     Optional<Corruption> corruption();
 

@@ -25,6 +25,7 @@ import org.kvorum.bytes.Bytes;
  * @param status the state of Raft and of the store; empty without a usable store. The alarms are not encoded
  * @param report its current report; only for peers, and only with {@code --auto-repair}
  * @param build its build; empty only in {@link #ETCD}
+ * @param health the reports of its {@linkplain MemberDiagnostics#health view of the cluster}; only for clients
  */
 public record Inspection(
         Instant time,
@@ -39,7 +40,8 @@ public record Inspection(
         long learnersMax,
         Optional<MemberStatus> status,
         Optional<RepairReport> report,
-        Optional<KvorumBuild> build) {
+        Optional<KvorumBuild> build,
+        List<MemberHealth> health) {
     /** Stands for the response of an etcd member on its peer port, which has no such status. */
     public static final Inspection ETCD = forPeers(Optional.empty(), Optional.empty(), Optional.empty());
 
@@ -47,6 +49,7 @@ public record Inspection(
     public Inspection {
         members = List.copyOf(members);
         events = List.copyOf(events);
+        health = List.copyOf(health);
     }
 
     /** Returns the part that a member serves on its peer port, which may be open to unauthenticated clients. */
@@ -69,7 +72,8 @@ public record Inspection(
                 0,
                 status,
                 report,
-                build);
+                build,
+                List.of());
     }
 
     /** Returns the same status for a client that may not see all keys: prefixes are parts of keys. */
@@ -88,7 +92,8 @@ public record Inspection(
                 learnersMax,
                 status,
                 report,
-                build);
+                build,
+                health);
     }
 
     /** Returns the response in the wire format of protobuf. */

@@ -24,6 +24,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.kv.PrefixSize;
 import org.kvorum.api.member.MaintenanceStatus.Defragmentation;
+import org.kvorum.api.member.MemberHealth.Quality;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireFormatException;
 import org.kvorum.bytes.WireReader;
@@ -69,7 +70,33 @@ final class InspectionCodec {
                 .build()
                 .ifPresent(build ->
                         out.message(13, body -> body.string(1, build.version()).string(2, build.commit())));
+        inspection.health().forEach(health -> out.bytesPresent(15, health.encode(0)));
         return out.varint(14, FEATURE_LEVEL).toBytes();
+    }
+
+    static Bytes encode(MemberHealth health, int paddingBytes) {
+        var progress = health.progress();
+        var out = new WireWriter(USUAL_BYTES + paddingBytes)
+                .varint(1, health.memberId())
+                .varint(2, health.clusterId())
+                .varint(3, health.term())
+                .varint(4, health.leader())
+                .varint(5, health.priority())
+                .bool(6, health.deferring())
+                .bool(7, health.busy())
+                .varint(8, health.elections())
+                .varint(9, progress.lastIndex())
+                .varint(10, progress.commitIndex())
+                .varint(11, progress.lagMillis())
+                .varint(12, progress.commitWaitMillis())
+                .varint(13, progress.writeMillis())
+                .varint(14, progress.slowMillis())
+                .varint(15, progress.timeoutMillis());
+        new TreeMap<>(health.links())
+                .forEach((id, link) -> out.message(
+                        16, entry -> entry.varint(1, id).message(2, body -> body.varint(1, number(link.quality()))
+                                .varint(2, link.roundTripMillis()))));
+        return out.bytes(17, Bytes.wrap(new byte[paddingBytes])).toBytes();
     }
 
     private static void write(WireWriter out, MemberInfo member) {
@@ -128,8 +155,6 @@ final class InspectionCodec {
         cluster.forcedOut().forEach(id -> out.varintPresent(16, id));
         out.varint(17, number(maintenance.defragmentation()))
                 .bool(18, maintenance.hasSpace())
-                .varint(19, maintenance.delayMillis())
-                .bool(20, maintenance.coolingDown())
                 .varint(21, report.progress().receivedBytes())
                 .varint(22, report.progress().totalBytes())
                 .string(23, report.progress().error());
@@ -218,7 +243,34 @@ final class InspectionCodec {
                 findNumber(9, in),
                 Optional.ofNullable(findMessage(10, in)).map(InspectionCodec::status),
                 Optional.ofNullable(findMessage(11, in)).map(InspectionCodec::report),
-                all(13, in).findFirst().map(build -> new KvorumBuild(findText(1, build), findText(2, build))));
+                all(13, in).findFirst().map(build -> new KvorumBuild(findText(1, build), findText(2, build))),
+                all(15, in).map(InspectionCodec::health).toList());
+    }
+
+    static MemberHealth health(Bytes in) {
+        return new MemberHealth(
+                findNumber(1, in),
+                findNumber(2, in),
+                findNumber(3, in),
+                findNumber(4, in),
+                findNumber(5, in),
+                findNumber(6, in) != 0,
+                findNumber(7, in) != 0,
+                findNumber(8, in),
+                new MemberHealth.Progress(
+                        findNumber(9, in),
+                        findNumber(10, in),
+                        findNumber(11, in),
+                        findNumber(12, in),
+                        findNumber(13, in),
+                        findNumber(14, in),
+                        findNumber(15, in)),
+                map(
+                        16,
+                        in,
+                        link -> new MemberHealth.Link(
+                                constant(Quality.values(), findNumber(1, link)).orElse(Quality.UNKNOWN),
+                                findNumber(2, link))));
     }
 
     private static MemberInfo member(Bytes in) {
@@ -322,8 +374,7 @@ final class InspectionCodec {
                         replacements,
                         numbers(16, in),
                         numbers(24, in)),
-                new MaintenanceStatus(
-                        defragmentation, findNumber(18, in) != 0, findNumber(19, in), findNumber(20, in) != 0),
+                new MaintenanceStatus(defragmentation, findNumber(18, in) != 0),
                 new StepProgress(findNumber(21, in), findNumber(22, in), findText(23, in)),
                 all(25, in).findFirst().map(InspectionCodec::request));
     }

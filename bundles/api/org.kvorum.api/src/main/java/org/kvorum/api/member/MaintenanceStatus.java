@@ -6,13 +6,10 @@ package org.kvorum.api.member;
  *
  * @param defragmentation how far its automatic defragmentation is
  * @param hasSpace whether it has the alarm {@code NOSPACE}, but enough space again
- * @param delayMillis how long it has taken to write or to apply the latest entries
- * @param coolingDown whether it has recently transferred leadership because it was slow, and must not get it back yet
  */
-public record MaintenanceStatus(
-        Defragmentation defragmentation, boolean hasSpace, long delayMillis, boolean coolingDown) {
+public record MaintenanceStatus(Defragmentation defragmentation, boolean hasSpace) {
     /** The maintenance of a member that does not run. */
-    public static final MaintenanceStatus NONE = new MaintenanceStatus(Defragmentation.NONE, false, 0, false);
+    public static final MaintenanceStatus NONE = new MaintenanceStatus(Defragmentation.NONE, false);
 
     /** The steps of an automatic defragmentation. */
     public enum Defragmentation {

@@ -62,6 +62,9 @@ public interface MemberDiagnostics {
     /** Returns whether this member has a working connection to another one. Cheap. */
     boolean isConnected(long id);
 
+    /** Returns this member's view of the cluster. It has no reports while the Raft loop is stalled. Cheap. */
+    ClusterHealth health();
+
     /** Returns the event log. */
     EventLog eventLog();
 

@@ -7,6 +7,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.member.Inspection;
+import org.kvorum.api.member.MemberHealth;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.raft.Message;
@@ -30,6 +31,13 @@ public interface PeerClient extends AutoCloseable {
      * Both are empty for an etcd member.
      */
     CompletionStage<Inspection> inspect(List<String> urls, Duration timeout);
+
+    /**
+     * Exchanges health reports with a member ({@code POST /kvorum/health}); the result is empty for an etcd member.
+     * Both have about this much padding, to test the link. Probes without padding keep a connection of their own,
+     * because a TLS handshake needs large packets.
+     */
+    CompletionStage<Optional<MemberHealth>> probe(String url, MemberHealth sender, int paddingBytes, Duration timeout);
 
     /** Requests the digest of a member's log ({@code GET /kvorum/log}); {@link LogDigest#NONE} for an etcd member. */
     CompletionStage<LogDigest> logDigest(List<String> urls, Duration timeout);

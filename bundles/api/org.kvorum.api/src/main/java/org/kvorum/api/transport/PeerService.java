@@ -3,8 +3,10 @@ package org.kvorum.api.transport;
 
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.kvorum.api.kv.KvHash;
+import org.kvorum.api.member.MemberHealth;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberStatus;
 import org.kvorum.api.member.RepairReport;
@@ -53,6 +55,13 @@ public interface PeerService {
 
     /** Returns the report of this member; empty without {@code --auto-repair}. */
     CompletionStage<Optional<RepairReport>> repairReport();
+
+    /** Takes the health report of a peer, and returns that of this member. */
+    default CompletionStage<MemberHealth> health(MemberHealth sender) {
+        var own = status();
+        return CompletableFuture.completedFuture(
+                MemberHealth.unmeasured(own.memberId(), own.clusterId(), own.leaderPriority()));
+    }
 
     /** Returns the digest of the log in memory. */
     CompletionStage<LogDigest> logDigest();

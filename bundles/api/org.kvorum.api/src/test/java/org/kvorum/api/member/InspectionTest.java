@@ -43,7 +43,8 @@ final class InspectionTest {
                 2,
                 Optional.empty(),
                 Optional.empty(),
-                Optional.of(new KvorumBuild("1.2.3", "1a2b3c4d")));
+                Optional.of(new KvorumBuild("1.2.3", "1a2b3c4d")),
+                List.of(MemberHealth.unmeasured(1, 2, 3)));
 
         assertThat(Inspection.decode(inspection.encode())).isEqualTo(inspection);
     }

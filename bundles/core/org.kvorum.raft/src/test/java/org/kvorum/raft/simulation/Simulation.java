@@ -115,7 +115,10 @@ final class Simulation {
             changeMembership(member);
         } else if (dice < 33) {
             long to = anyId();
-            member.act(raft -> raft.transferLeadership(to));
+            member.act(raft -> {
+                raft.preferSuccessors(Set.of(to), to % 2 == 0);
+                raft.transferLeadership(to);
+            });
         } else if (dice < 36) {
             cut();
         } else if (dice < 42) {

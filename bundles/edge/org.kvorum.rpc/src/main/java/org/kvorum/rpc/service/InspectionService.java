@@ -83,7 +83,8 @@ public final class InspectionService extends MemberRpcService {
                     learnersMax,
                     Optional.of(member.status()),
                     Optional.empty(),
-                    Optional.of(KvorumBuild.CURRENT));
+                    Optional.of(KvorumBuild.CURRENT),
+                    List.copyOf(member.diagnostics().health().reports().values()));
             return (root ? inspection : inspection.withoutPrefixes()).encode();
         });
     }

@@ -2,11 +2,15 @@
 package org.kvorum.admin.diagnosis;
 
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.kvorum.api.member.ClusterHealth;
 import org.kvorum.api.member.Inspection;
+import org.kvorum.api.member.MemberHealth;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.member.RepairStatus;
@@ -20,15 +24,22 @@ import org.kvorum.command.AlarmRequest;
  * @param pendingReplacements the members that have left to be replaced, and have no replacement yet
  * @param nonMembers the observations of servers that are not members
  */
-record ClusterMembers(List<MemberState> members, List<MemberState> pendingReplacements, List<Observation> nonMembers) {
+record ClusterMembers(
+        List<MemberState> members,
+        List<MemberState> pendingReplacements,
+        List<Observation> nonMembers,
+        ClusterHealth health) {
     static ClusterMembers of(ClusterObservations facts) {
         var statusSource = statusSource(facts.observations());
         if (statusSource.isEmpty()) {
-            return new ClusterMembers(List.of(), List.of(), List.of());
+            return new ClusterMembers(List.of(), List.of(), List.of(), new ClusterHealth(List.of(), Map.of()));
         }
         var belong = facts.observations().stream()
                 .collect(Collectors.partitioningBy(seen -> belongs(seen, statusSource.get())));
-        var conditions = new Conditions(facts, belong.getOrDefault(true, List.of()));
+        var observations = belong.getOrDefault(true, List.of());
+        var reports = reports(observations);
+        var conditions = new Conditions(
+                facts, observations, new ClusterHealth(statusSource.get().members(), reports));
         var members = statusSource.get().members().stream()
                 .map(conditions::of)
                 .sorted(Comparator.comparing(MemberState::name))
@@ -43,7 +54,41 @@ record ClusterMembers(List<MemberState> members, List<MemberState> pendingReplac
                                         && member.info().peerUrls().equals(left.peerUrls()))))
                 .map(conditions::ofPending)
                 .toList();
-        return new ClusterMembers(members, pending, belong.getOrDefault(false, List.of()));
+        return new ClusterMembers(
+                members,
+                pending,
+                belong.getOrDefault(false, List.of()),
+                new ClusterHealth(members.stream().map(MemberState::info).toList(), reports));
+    }
+
+    /** A member's own report is newer than the one that a peer has of it. */
+    private static Map<Long, MemberHealth> reports(List<Observation> observations) {
+        var reports = new HashMap<Long, MemberHealth>();
+        for (var seen : observations) {
+            for (var report : seen.inspection().map(Inspection::health).orElse(List.of())) {
+                reports.merge(report.memberId(), report, (known, next) -> next.memberId() == seen.id() ? next : known);
+            }
+        }
+        return reports;
+    }
+
+    /** Returns the leader of the latest term that has one; 0 for none. */
+    static long leader(List<Observation> observations) {
+        return observations.stream()
+                .filter(Observation::hasLeader)
+                .max(Comparator.comparingLong(seen -> seen.status().term()))
+                .map(seen -> seen.status().leader())
+                .orElse(0L);
+    }
+
+    boolean cannotCommit() {
+        return hasLeader() && health.cannotCommit(leader(observations()));
+    }
+
+    int failureTolerance() {
+        return hasQuorum()
+                ? health.failureTolerance(id -> members.stream().anyMatch(each -> each.id() == id && each.works()))
+                : 0;
     }
 
     /** Returns the member whose member list is used: the most up-to-date one of the cluster with the most members. */
@@ -107,7 +152,9 @@ record ClusterMembers(List<MemberState> members, List<MemberState> pendingReplac
     boolean hasQuorum() {
         boolean connectionsKnown =
                 observations().stream().anyMatch(seen -> seen.measurements().isPresent());
-        return hasLeader() && (voting() >= quorum() || (!connectionsKnown && answering() < quorum()));
+        return hasLeader()
+                && !cannotCommit()
+                && (voting() >= quorum() || (!connectionsKnown && answering() < quorum()));
     }
 
     boolean quorumLost() {

@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.admin.diagnosis;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.kvorum.admin.diagnosis.MemberState.Condition;
 import org.kvorum.api.kv.HashComparison;
+import org.kvorum.api.member.ClusterHealth;
 import org.kvorum.api.member.MemberFault;
+import org.kvorum.api.member.MemberHealth;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.RepairReport;
 import org.kvorum.command.AlarmRequest;
@@ -17,7 +20,7 @@ import org.kvorum.text.HumanSize;
  *
  * @param observations those of members of the cluster
  */
-record Conditions(ClusterObservations facts, List<Observation> observations) {
+record Conditions(ClusterObservations facts, List<Observation> observations, ClusterHealth health) {
     MemberState of(MemberInfo member) {
         var seen =
                 observations.stream().filter(each -> each.id() == member.id()).findFirst();
@@ -32,11 +35,12 @@ record Conditions(ClusterObservations facts, List<Observation> observations) {
                                 && seen.filter(own -> own.status().learner()).isPresent()));
         var reason = repair(member.id(), seen)
                 .or(() -> corruption(member.id(), seen))
-                .orElseGet(() -> seen.map(Conditions::answering).orElseGet(() -> silent(member)));
+                .orElseGet(() -> byProgress(
+                        member.id(), seen, seen.map(Conditions::answering).orElseGet(() -> silent(member))));
         boolean votes =
                 switch (reason.condition()) {
-                    case HEALTHY, CONNECTED -> true;
-                    case LEADERLESS, STALLED, DOWN -> false;
+                    case HEALTHY, CONNECTED, LAGGING -> true;
+                    case LEADERLESS, CUT_OFF, STALLED, DOWN -> false;
                     case CORRUPT, WAITING, REPAIRING, BACKOFF, FAILING, BLOCKED ->
                         seen.map(Observation::hasLeader)
                                 .orElseGet(() -> reports(member.id(), seen).anyMatch(report -> report.term() != 0));
@@ -134,8 +138,44 @@ record Conditions(ClusterObservations facts, List<Observation> observations) {
                 .orElseGet(() -> new Reason(seen.hasLeader() ? Condition.HEALTHY : Condition.LEADERLESS, ""));
     }
 
+    /** A member that responds and has a leader may still receive or apply nothing. */
+    private Reason byProgress(long id, Optional<Observation> seen, Reason otherwise) {
+        if (otherwise.condition() != Condition.HEALTHY && otherwise.condition() != Condition.CONNECTED) {
+            return otherwise;
+        }
+        if (health.link(ClusterMembers.leader(observations), id).quality().isBroken()) {
+            return new Reason(Condition.CUT_OFF, "");
+        }
+        var report = health.reports().get(id);
+        if (report == null || !report.isMeasured()) {
+            return seen.flatMap(this::lag)
+                    .map(lag -> new Reason(Condition.LAGGING, lag))
+                    .orElse(otherwise);
+        }
+        var progress = report.progress();
+        if (progress.isBehind()) {
+            var wait = Duration.ofMillis(Math.max(progress.lagMillis(), progress.writeMillis()));
+            return new Reason(Condition.LAGGING, "entries have waited for " + FindingFormat.time(wait));
+        }
+        return health.works(id) ? otherwise : new Reason(Condition.STALLED, "it is stopping, or reports a fault");
+    }
+
+    /** Members are not queried at the same time, so only an earlier commit index shows a lag under any load. */
+    private Optional<String> lag(Observation seen) {
+        long committed = observations.stream()
+                .mapToLong(each -> facts.earlierCommits().getOrDefault(each.id(), 0L))
+                .max()
+                .orElse(0);
+        long applied = seen.status().appliedIndex();
+        return applied < committed
+                ? Optional.of("applied index " + applied + ", commit index " + committed)
+                : Optional.empty();
+    }
+
     private Reason silent(MemberInfo member) {
-        boolean connected = observations.stream().anyMatch(seen -> seen.reaches(member.id()));
+        boolean connected = observations.stream()
+                .anyMatch(seen -> seen.reaches(member.id())
+                        && health.link(seen.id(), member.id()).quality() != MemberHealth.Quality.DOWN);
         return new Reason(connected ? Condition.CONNECTED : Condition.DOWN, whySilent(member));
     }
 

@@ -5,6 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.kvorum.api.member.ClusterHealth;
 import org.kvorum.api.member.MemberEvent;
 import org.kvorum.command.AlarmRequest;
 
@@ -23,6 +24,7 @@ import org.kvorum.command.AlarmRequest;
  * @param findings the most urgent first
  * @param actions the last automatic actions of the members that have responded, oldest first
  * @param survivor the member to recover from; empty unless the quorum is lost, and one has data that can be trusted
+ * @param health the progress of the members, and the links between them
  */
 public record Diagnosis(
         Verdict verdict,
@@ -34,7 +36,8 @@ public record Diagnosis(
         List<MemberState> members,
         List<Finding> findings,
         List<Action> actions,
-        Optional<SurvivingMember> survivor) {
+        Optional<SurvivingMember> survivor,
+        ClusterHealth health) {
     private static final int ACTIONS_MAX = 10;
 
     /** Copies the lists. */
@@ -60,6 +63,7 @@ public record Diagnosis(
         var backup = BackupChecks.of(roster);
         var findings = Stream.of(
                         QuorumChecks.of(facts, roster, survivor),
+                        LinkChecks.of(roster),
                         MemberChecks.of(facts, roster),
                         MembershipChecks.of(roster),
                         HostChecks.of(roster),
@@ -70,7 +74,7 @@ public record Diagnosis(
                 .sorted(Comparator.comparing(Finding::severity))
                 .toList();
         var verdict = verdict(roster, findings);
-        int tolerated = roster.hasQuorum() ? Math.max(0, roster.working() - roster.quorum()) : 0;
+        int tolerated = roster.failureTolerance();
         var summary = new DiagnosisSummary(verdict, roster, tolerated);
         var severity = summary.isAtRisk()
                 ? Finding.Severity.CRITICAL
@@ -85,7 +89,8 @@ public record Diagnosis(
                 roster.members(),
                 findings,
                 actions(roster),
-                survivor);
+                survivor,
+                roster.health());
     }
 
     private static Verdict verdict(ClusterMembers roster, List<Finding> findings) {

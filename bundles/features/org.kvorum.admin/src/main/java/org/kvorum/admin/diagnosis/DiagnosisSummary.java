@@ -44,7 +44,9 @@ record DiagnosisSummary(Verdict verdict, ClusterMembers roster, int tolerated) {
 
     private String whyUnavailable(String members) {
         if (!roster.hasQuorum()) {
-            return members.isEmpty() ? "it has no leader" : members;
+            return !members.isEmpty()
+                    ? members
+                    : roster.hasLeader() ? "its leader commits nothing" : "it has no leader";
         }
         return "the " + (roster.alarmed(AlarmRequest.CORRUPT).isEmpty() ? "NOSPACE" : "CORRUPT") + " alarm is active";
     }
@@ -68,7 +70,8 @@ record DiagnosisSummary(Verdict verdict, ClusterMembers roster, int tolerated) {
         var is = subject + (last == 0 ? " is " : " are ");
         return switch (condition) {
             case HEALTHY, CONNECTED -> is + "running";
-            case LEADERLESS -> is + "cut off from the leader";
+            case LEADERLESS, CUT_OFF -> is + "cut off from the leader";
+            case LAGGING -> is + "lagging";
             case STALLED -> is + "stalled";
             case CORRUPT -> is + "corrupt";
             case WAITING, BACKOFF -> is + "waiting for a repair";

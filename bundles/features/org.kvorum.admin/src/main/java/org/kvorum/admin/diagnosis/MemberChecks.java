@@ -83,7 +83,15 @@ final class MemberChecks {
             return Optional.of(approval(request.get(), member.detail()));
         }
         return switch (member.condition()) {
-            case HEALTHY -> member.observation().flatMap(seen -> lag(facts, roster, seen));
+            // A faulty link has its own finding.
+            case HEALTHY, CUT_OFF -> Optional.empty();
+            case LAGGING ->
+                about(
+                        member,
+                        WARNING,
+                        Topic.LAG,
+                        "Replication lag of more than a second",
+                        "This is normal after a restart. Otherwise check its disk, CPU and network.");
             case CONNECTED -> connected(facts, member);
             case LEADERLESS ->
                 roster.hasLeader()
@@ -204,23 +212,5 @@ final class MemberChecks {
             MemberState member, Finding.Severity severity, Topic topic, String problem, String advice) {
         return Optional.of(
                 new Finding(severity, topic, member.name(), FindingFormat.because(problem, member.detail()), advice));
-    }
-
-    /** Members are not queried at the same time, so only an earlier commit index shows a lag under any load. */
-    private static Optional<Finding> lag(ClusterObservations facts, ClusterMembers roster, Observation seen) {
-        long committed = roster.members().stream()
-                .mapToLong(member -> facts.earlierCommits().getOrDefault(member.id(), 0L))
-                .max()
-                .orElse(0);
-        long applied = seen.status().appliedIndex();
-        return applied >= committed
-                ? Optional.empty()
-                : Optional.of(new Finding(
-                        WARNING,
-                        Topic.LAG,
-                        roster.name(seen.id()),
-                        "Replication lag of more than a second: applied index " + applied + ", commit index "
-                                + committed + ".",
-                        "This is normal after a restart. Otherwise check its disk, CPU and network."));
     }
 }

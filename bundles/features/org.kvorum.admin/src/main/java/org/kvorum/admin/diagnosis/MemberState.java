@@ -31,12 +31,16 @@ public record MemberState(
 
     /** The condition of a member. */
     public enum Condition {
-        /** It responds, has a leader, and knows of no fault. */
+        /** It responds, receives and applies the entries of a leader, and knows of no fault. */
         HEALTHY,
         /** It does not respond to the observer, but another member has a connection to it. */
         CONNECTED,
         /** It responds, and has no leader. */
         LEADERLESS,
+        /** It has a leader, but their link carries no entries. */
+        CUT_OFF,
+        /** It does not keep up with the committed entries. */
+        LAGGING,
         /** A thread or a disk does not respond, or its health check fails. */
         STALLED,
         /** Its data is corrupt or differs from that of the quorum, and no repair runs. */

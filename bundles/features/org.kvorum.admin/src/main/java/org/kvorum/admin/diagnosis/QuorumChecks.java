@@ -31,6 +31,15 @@ final class QuorumChecks {
         if (roster.quorumLost()) {
             return Optional.of(lost(survivor));
         }
+        if (roster.cannotCommit()) {
+            return Optional.of(
+                    new Finding(
+                            CRITICAL,
+                            Topic.QUORUM,
+                            "",
+                            "There is a leader, but it cannot replicate entries to a quorum.",
+                            "Fix the links and the members listed below. If there are none, check the disks of the followers."));
+        }
         return Optional.of(new Finding(
                 CRITICAL,
                 Topic.QUORUM,

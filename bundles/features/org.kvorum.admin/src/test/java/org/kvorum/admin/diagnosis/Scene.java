@@ -240,7 +240,8 @@ final class Scene {
                 1,
                 Optional.empty(),
                 Optional.empty(),
-                Optional.of(KvorumBuild.CURRENT));
+                Optional.of(KvorumBuild.CURRENT),
+                List.of());
         return new Observation(
                 url(id),
                 new MemberStatus(

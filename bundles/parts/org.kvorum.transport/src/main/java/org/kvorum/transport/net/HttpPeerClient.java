@@ -24,6 +24,7 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.member.Inspection;
+import org.kvorum.api.member.MemberHealth;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.transport.LogDigest;
 import org.kvorum.api.transport.PeerClient;
@@ -44,6 +45,9 @@ import org.kvorum.text.MemberUrl;
 public final class HttpPeerClient implements PeerClient {
     /** The path of the status of a Kvorum member: {@link Inspection#forPeers}. etcd responds with 404. */
     public static final String STATUS_PATH = "/kvorum/status";
+
+    /** The path of the {@link MemberHealth}. etcd responds with 404. */
+    public static final String HEALTH_PATH = "/kvorum/health";
 
     /** The path of the {@link LogDigest}. etcd responds with 404. */
     public static final String LOG_PATH = "/kvorum/log";
@@ -204,6 +208,19 @@ public final class HttpPeerClient implements PeerClient {
             }
             expectOk(reply);
             return Inspection.decodeFromPeer(reply.body());
+        });
+    }
+
+    @Override
+    public CompletionStage<Optional<MemberHealth>> probe(
+            String url, MemberHealth sender, int paddingBytes, Duration timeout) {
+        var path = HEALTH_PATH + (paddingBytes == 0 ? HttpRequests.SMALL : "");
+        return ask(List.of(url), timeout, () -> post(path, sender.encode(paddingBytes)), reply -> {
+            if (reply.status() == 404) {
+                return Optional.empty();
+            }
+            expectOk(reply);
+            return Optional.of(MemberHealth.decode(reply.body()));
         });
     }
 

@@ -33,15 +33,20 @@ import org.kvorum.text.MemberUrl;
 /** Sends requests with short responses, and reuses their connections. Loop only. */
 @SuppressWarnings("FutureReturnValueIgnored") // a failure closes the connection, and the close is handled
 public final class HttpRequests {
+    /** Requests with this query use connections of their own, which no large request can block. */
+    static final String SMALL = "?small";
+
     private static final int RESPONSE_BYTES_MAX = 64 << 20;
     private static final String FAILURES = "failures";
     private static final int IDLE_MAX = 64;
 
     private final PeerLoop loop;
     private final Duration dialTimeout;
-    private final Map<MemberUrl, Deque<Channel>> idle = new HashMap<>();
+    private final Map<Pool, Deque<Channel>> idle = new HashMap<>();
     private final Set<Channel> open = new HashSet<>();
     private boolean closed;
+
+    private record Pool(MemberUrl url, boolean small) {}
 
     /** Creates an object without connections. */
     public HttpRequests(PeerLoop loop, Duration dialTimeout) {
@@ -74,7 +79,7 @@ public final class HttpRequests {
             exchange.fail(new IOException("transport is closed"));
             return exchange.reply;
         }
-        var kept = idle.get(url);
+        var kept = idle.get(exchange.pool);
         var channel = kept == null ? null : kept.pollLast();
         if (channel != null) {
             exchange.start(channel);
@@ -98,8 +103,8 @@ public final class HttpRequests {
         Set.copyOf(open).forEach(Channel::close);
     }
 
-    private void keep(MemberUrl url, Channel channel) {
-        var kept = idle.computeIfAbsent(url, any -> new ArrayDeque<>());
+    private void keep(Pool pool, Channel channel) {
+        var kept = idle.computeIfAbsent(pool, any -> new ArrayDeque<>());
         if (closed || IDLE_MAX <= kept.size()) {
             channel.close();
         } else {
@@ -107,12 +112,12 @@ public final class HttpRequests {
         }
     }
 
-    private void lost(MemberUrl url, Channel channel) {
-        var kept = idle.get(url);
+    private void lost(Pool pool, Channel channel) {
+        var kept = idle.get(pool);
         if (kept != null) {
             kept.remove(channel);
             if (kept.isEmpty()) {
-                idle.remove(url);
+                idle.remove(pool);
             }
         }
     }
@@ -138,6 +143,7 @@ public final class HttpRequests {
     /** One request and its response. */
     private final class Exchange {
         private final MemberUrl url;
+        private final Pool pool;
         private @Nullable FullHttpRequest request;
         private final CompletableFuture<HttpReply> reply = new CompletableFuture<>();
         private @Nullable ScheduledFuture<?> timer;
@@ -145,6 +151,7 @@ public final class HttpRequests {
 
         Exchange(MemberUrl url, FullHttpRequest request) {
             this.url = url;
+            this.pool = new Pool(url, request.uri().endsWith(SMALL));
             this.request = request;
         }
 
@@ -166,7 +173,7 @@ public final class HttpRequests {
             if (open.add(connected)) {
                 connected.closeFuture().addListener(done -> {
                     open.remove(connected);
-                    lost(url, connected);
+                    lost(pool, connected);
                 });
             }
             connected.pipeline().addBefore(FAILURES, "response", new ResponseHandler(this));
@@ -183,7 +190,7 @@ public final class HttpRequests {
             context.pipeline().remove("response");
             channel = null;
             if (HttpUtil.isKeepAlive(response)) {
-                keep(url, context.channel());
+                keep(pool, context.channel());
             } else {
                 context.close();
             }

@@ -13,6 +13,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.member.Inspection;
+import org.kvorum.api.member.MemberHealth;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberStatus;
 import org.kvorum.api.member.RepairReport;
@@ -41,6 +42,7 @@ import org.slf4j.LoggerFactory;
 final class PeerRequestEndpoints {
     private static final Logger LOG = LoggerFactory.getLogger(PeerRequestEndpoints.class);
     private static final int BODY_BYTES_MAX = 1 << 20;
+    private static final int PADDING_BYTES_MAX = 10_000;
     private static final String PROMOTE = "/members/promote/";
     private static final String PROTOBUF = "application/protobuf";
     private static final String TEXT = "text/plain; charset=utf-8";
@@ -72,6 +74,7 @@ final class PeerRequestEndpoints {
             case "/version" ->
                 get(exchange, () -> HttpResponses.json(exchange, 200, JsonResponses.versions(service.versions())));
             case HttpPeerClient.STATUS_PATH -> get(exchange, () -> status(exchange));
+            case HttpPeerClient.HEALTH_PATH -> post(exchange, () -> health(exchange, body));
             case HttpPeerClient.LOG_PATH ->
                 get(exchange, () -> later(exchange, service.logDigest(), log -> log(exchange, log)));
             case "/downgrade/enabled" -> get(exchange, () -> downgrade(withCluster(exchange)));
@@ -116,6 +119,14 @@ final class PeerRequestEndpoints {
 
     static void status(HttpExchange exchange, Optional<MemberStatus> status, Optional<RepairReport> report) {
         exchange.respond(200, PROTOBUF, Inspection.forPeers(status, report).encode());
+    }
+
+    private void health(HttpExchange exchange, Bytes body) {
+        int padding = Math.min(body.length(), PADDING_BYTES_MAX);
+        later(
+                exchange,
+                service.health(MemberHealth.decode(body)),
+                health -> exchange.respond(200, PROTOBUF, health.encode(padding)));
     }
 
     static void log(HttpExchange exchange, LogDigest log) {

@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
@@ -194,6 +195,16 @@ public final class ConsensusLoop {
         var status = new CompletableFuture<RaftStatus>();
         execute(() -> status.complete(raft.status()));
         return status;
+    }
+
+    /** Returns the state of the consensus, without the latest applied index. Loop only. */
+    public RaftStatus statusOnLoop() {
+        return raft.status();
+    }
+
+    /** See {@link Raft#preferSuccessors}. Loop only. */
+    public void preferSuccessors(Set<Long> voters, boolean cutOff) {
+        raft.preferSuccessors(voters, cutOff);
     }
 
     /**

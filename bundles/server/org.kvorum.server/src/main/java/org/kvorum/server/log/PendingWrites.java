@@ -3,16 +3,15 @@ package org.kvorum.server.log;
 
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.Raft;
-import org.kvorum.raft.RaftRole;
 import org.kvorum.raft.Ready;
 
 /** Counts the Readies that are on their way to the disk, and reports whether the disk is busy or stuck. Raft loop. */
 final class PendingWrites {
-    /**
-     * After this many ticks without an acknowledgement, the disk does not respond. A follower then passes on the
-     * proposals that it has held back, because the leader can still take them.
-     */
+    /** After this many ticks without an acknowledgement, the disk does not respond. */
     private static final int WRITE_TICKS_MAX = 10;
+
+    /** After this many, proposals no longer wait for this disk: the other voters can commit them. */
+    private static final int BATCH_TICKS_MAX = 2;
 
     private final Raft raft;
 
@@ -64,11 +63,10 @@ final class PendingWrites {
      * together when the write is done. The wait costs little time: this disk, and those of the followers, are busy with
      * the same entries.
      *
-     * <p>If the disk is stuck, only a leader that can transfer leadership keeps waiting. Others pass the proposals to
-     * Raft, which limits their size.
+     * <p>If the disk stalls, the proposals go to Raft, which replicates them and limits their size.
      */
     boolean isLogBusy() {
-        return 0 < writing && (!isDiskStuck() || (raft.softState().role() == RaftRole.LEADER && !raft.isSoleVoter()));
+        return 0 < writing && writeTicks < (raft.isSoleVoter() ? WRITE_TICKS_MAX : BATCH_TICKS_MAX);
     }
 
     boolean isDiskStuck() {

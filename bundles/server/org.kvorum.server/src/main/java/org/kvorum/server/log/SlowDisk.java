@@ -37,7 +37,7 @@ public final class SlowDisk {
         this.log = log;
         this.ticker = ticker;
         this.heartbeat = heartbeat;
-        this.writes = new LatencyMeter("the WAL disk", ticker);
+        this.writes = new LatencyMeter(ticker);
         this.syncSeconds = metrics.histogram(
                         "etcd_disk_wal_fsync_duration_seconds",
                         "The latency distributions of fsync called by WAL.",

@@ -88,7 +88,7 @@ final class OfflineMachine implements AutoCloseable {
                 new Proposals<>(NO_CLOCK, timers, Duration.ZERO, since -> ErrorCode.STOPPED, metrics),
                 new NoEffects(),
                 new AtomicLong(index),
-                new LatencyMeter("replay", NO_CLOCK),
+                new LatencyMeter(NO_CLOCK),
                 parts.environment().memory(),
                 FailPoints.NONE,
                 () -> null);

@@ -12,6 +12,7 @@ import org.kvorum.api.auth.Caller;
 import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.api.cluster.Membership;
 import org.kvorum.api.member.AdmissionRequest;
+import org.kvorum.api.member.ClusterHealth;
 import org.kvorum.api.member.EventLog;
 import org.kvorum.api.member.Inspection;
 import org.kvorum.api.member.MemberDiagnostics;
@@ -23,6 +24,7 @@ import org.kvorum.api.telemetry.Tracer;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.RaftStatus;
 import org.kvorum.server.cluster.Peers;
+import org.kvorum.server.health.HealthTracker;
 import org.kvorum.server.log.ConsensusLoop;
 import org.kvorum.server.runtime.Extensions;
 import org.kvorum.server.runtime.MemberRuntime;
@@ -39,6 +41,7 @@ public record DiagnosticRequests(
         RequestPolicy policy,
         SpaceMonitor spaceWatch,
         EventLog eventLog,
+        HealthTracker monitor,
         Extensions extensions)
         implements MemberDiagnostics {
     /** How long another member may take to report its state. */
@@ -47,6 +50,11 @@ public record DiagnosticRequests(
     @Override
     public boolean isConnected(long id) {
         return peers.activeSinceNanos(id).isPresent();
+    }
+
+    @Override
+    public ClusterHealth health() {
+        return monitor.view();
     }
 
     @Override

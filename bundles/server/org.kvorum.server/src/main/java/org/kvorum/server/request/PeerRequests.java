@@ -11,6 +11,7 @@ import org.kvorum.api.env.FailPoint;
 import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.member.AdmissionRequest;
 import org.kvorum.api.member.KvorumMember;
+import org.kvorum.api.member.MemberHealth;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberStatus;
 import org.kvorum.api.member.RepairReport;
@@ -27,6 +28,7 @@ import org.kvorum.server.admission.Admission;
 import org.kvorum.server.cluster.ClusterVersions;
 import org.kvorum.server.cluster.MemberQueries;
 import org.kvorum.server.cluster.Promotion;
+import org.kvorum.server.health.HealthTracker;
 import org.kvorum.server.lease.LeaderLeases;
 import org.kvorum.server.runtime.MemberRuntime;
 import org.kvorum.server.state.StateMachine;
@@ -41,7 +43,8 @@ public record PeerRequests(
         LeaderLeases leases,
         Promotion promotion,
         RecoveryRequests recoveries,
-        MemberQueries questions)
+        MemberQueries questions,
+        HealthTracker monitor)
         implements PeerService {
     @Override
     public List<MemberInfo> members() {
@@ -107,6 +110,11 @@ public record PeerRequests(
     @Override
     public CompletionStage<KvHash> hashKv(long revision) {
         return runtime.offload(() -> state.store().hashKv(revision));
+    }
+
+    @Override
+    public CompletionStage<MemberHealth> health(MemberHealth sender) {
+        return monitor.exchange(sender);
     }
 
     @Override

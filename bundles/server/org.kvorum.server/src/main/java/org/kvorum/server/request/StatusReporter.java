@@ -40,6 +40,11 @@ public record StatusReporter(
                 sizeInUse,
                 options.quotaBytes(),
                 state.alarms().list(AlarmRequest.NONE),
-                consensus.declinesLeadership() ? MemberStatus.CANNOT_LEAD : options.get(Setting.LEADER_PRIORITY));
+                priority());
+    }
+
+    /** See {@link MemberStatus#leaderPriority}. */
+    public long priority() {
+        return consensus.declinesLeadership() ? MemberStatus.CANNOT_LEAD : options.get(Setting.LEADER_PRIORITY);
     }
 }

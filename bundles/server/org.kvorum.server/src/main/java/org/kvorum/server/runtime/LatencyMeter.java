@@ -2,7 +2,6 @@
 package org.kvorum.server.runtime;
 
 import java.time.Duration;
-import org.kvorum.api.extension.WriteLatency;
 import org.kvorum.concurrent.Ticker;
 
 /** Times the batches of one step that every entry passes. One thread works on them; any thread may read the result. */
@@ -12,7 +11,6 @@ public final class LatencyMeter {
     /** A batch says nothing about the present after this time. The watchdog syncs an idle log more often. */
     private static final long MEMORY_NANOS = Duration.ofSeconds(3).toNanos();
 
-    private final String step;
     private final Ticker ticker;
 
     private boolean running;
@@ -23,8 +21,7 @@ public final class LatencyMeter {
     /** When the first of the slow batches since the last fast one began. */
     private long slowSinceNanos;
 
-    public LatencyMeter(String step, Ticker ticker) {
-        this.step = step;
+    public LatencyMeter(Ticker ticker) {
         this.ticker = ticker;
     }
 
@@ -60,7 +57,7 @@ public final class LatencyMeter {
         long age = running ? now - begunNanos : 0;
         long delay = Math.max(age, lastDelay(now));
         long slowFor = delay < SLOW_NANOS ? 0 : (age < SLOW_NANOS ? endedNanos : now) - slowSinceNanos;
-        return new WriteLatency(Duration.ofNanos(delay), Duration.ofNanos(slowFor), step);
+        return new WriteLatency(Duration.ofNanos(delay), Duration.ofNanos(slowFor));
     }
 
     private long lastDelay(long nanos) {

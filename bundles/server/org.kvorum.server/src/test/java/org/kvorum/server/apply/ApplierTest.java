@@ -89,7 +89,7 @@ final class ApplierTest {
                         environment.ticker(), loop, Duration.ofSeconds(1), begun -> ErrorCode.TIMEOUT, Metrics.none()),
                 Stub.of(Applier.Effects.class, Map.of()),
                 applied,
-                new LatencyMeter("the applier", environment.ticker()),
+                new LatencyMeter(environment.ticker()),
                 environment.memory(),
                 FailPoints.NONE,
                 () -> null);

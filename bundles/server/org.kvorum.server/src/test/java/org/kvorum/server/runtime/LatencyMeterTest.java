@@ -6,11 +6,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.kvorum.api.extension.WriteLatency;
 
 final class LatencyMeterTest {
     private long nanos;
-    private final LatencyMeter meter = new LatencyMeter("step", () -> nanos);
+    private final LatencyMeter meter = new LatencyMeter(() -> nanos);
 
     /** The times are in ms: {@code b} is a batch, {@code r} one that still runs, and {@code p} a pause. */
     @ParameterizedTest
@@ -35,7 +34,6 @@ final class LatencyMeterTest {
                 meter.end();
             }
         }
-        assertThat(meter.latency())
-                .isEqualTo(new WriteLatency(Duration.ofMillis(delay), Duration.ofMillis(slowFor), "step"));
+        assertThat(meter.latency()).isEqualTo(new WriteLatency(Duration.ofMillis(delay), Duration.ofMillis(slowFor)));
     }
 }

@@ -28,6 +28,7 @@ import org.kvorum.api.member.KvorumBuild;
 import org.kvorum.api.member.MaintenanceStatus;
 import org.kvorum.api.member.MemberEvent;
 import org.kvorum.api.member.MemberFault;
+import org.kvorum.api.member.MemberHealth;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberStatus;
 import org.kvorum.api.member.RepairApproval;
@@ -61,12 +62,11 @@ final class KvorumProtoTest {
             approved: 40 request {token: 41 name: 'm3' cluster_id: 42 member_id: 43 last_index: 44 applied_index: 45
                                   keys: 46 revision: 47 last_write_from_us: 48 last_write_to_us: 49}
             member_id: 18446744073709551615 state: BACKOFF detail: 'd' term: 2 applied_index: 3 revision: 4
-            db_size_in_use_bytes: 5 cluster_id: 6 forced_out: 10 defragmentation: WAITING write_latency_ms: 11
+            db_size_in_use_bytes: 5 cluster_id: 6 forced_out: 10 defragmentation: WAITING
             snapshot_received_bytes: 13 snapshot_size_bytes: 14 step_error: 'e'
             replacements {key: 8 value {voter: true repairs: 12 time_seconds: 9}} pending_replacements
             """ + MEMBER_TEXT;
-    private static final List<String> FLAGS =
-            List.of("blank", "exact", "leader", "confirmed", "has_free_space", "declines_leadership");
+    private static final List<String> FLAGS = List.of("blank", "exact", "leader", "confirmed", "has_free_space");
 
     @Test
     void generatedStubsCallAMember(@TempDir Path directory) throws Exception {
@@ -139,7 +139,20 @@ final class KvorumProtoTest {
                 4,
                 Optional.empty(),
                 Optional.empty(),
-                Optional.of(new KvorumBuild("v", "c")));
+                Optional.of(new KvorumBuild("v", "c")),
+                List.of(
+                        new MemberHealth(
+                                1,
+                                2,
+                                3,
+                                4,
+                                -1,
+                                true,
+                                false,
+                                8,
+                                new MemberHealth.Progress(9, 10, 11, 12, 13, 14, 15),
+                                Map.of(16L, new MemberHealth.Link(MemberHealth.Quality.LOSSY, 17))),
+                        new MemberHealth(0, 0, 0, 0, 0, false, true, 0, MemberHealth.Progress.UNKNOWN, Map.of())));
 
         assertSame(inspection, """
                 time_ms: 1 joined: true fault {corrupt: true reason: 'r'} last_index: 17 members %s max_learners: 4
@@ -150,6 +163,10 @@ final class KvorumProtoTest {
                        disk_database_bytes: 21 disk_wal_bytes: 22 disk_other_bytes: 23}
                 backup {target: 't' timeline: 'l' writing: true lag_ms: 15 last_snapshot_ms: 16
                         last_verification_ms: 18 problems: 'p'}
+                health {member_id: 1 cluster_id: 2 term: 3 leader: 4 leader_priority: -1 deferring: true elections: 8
+                        last_index: 9 commit_index: 10 lag_ms: 11 commit_wait_ms: 12 write_ms: 13 slow_ms: 14
+                        election_timeout_ms: 15 links {key: 16 value {quality: LOSSY round_trip_ms: 17}}}
+                health {busy: true}
                 """.formatted(MEMBER_TEXT, REPORT_TEXT));
     }
 
@@ -184,7 +201,8 @@ final class KvorumProtoTest {
                 0,
                 Optional.empty(),
                 Optional.empty(),
-                Optional.empty());
+                Optional.empty(),
+                List.of());
 
         assertThat(Inspection.decode(inspection.encode()).repairs().reports()).containsEntry(3L, report("blank", 0));
     }
@@ -193,6 +211,7 @@ final class KvorumProtoTest {
     void enumsHaveTheSameOrder() {
         assertOrder(InspectResponse.Report.State.getDescriptor(), RepairReport.State.values());
         assertOrder(InspectResponse.Report.Defragmentation.getDescriptor(), MaintenanceStatus.Defragmentation.values());
+        assertOrder(InspectResponse.Link.Quality.getDescriptor(), MemberHealth.Quality.values());
         assertOrder(InspectResponse.Forecast.Limit.getDescriptor(), SpaceStatus.Limit.values());
     }
 
@@ -243,11 +262,7 @@ final class KvorumProtoTest {
                         Map.of(8L, new Replacement(true, 12, Instant.ofEpochSecond(9))),
                         Set.of(10L),
                         Set.of(40L)),
-                new MaintenanceStatus(
-                        MaintenanceStatus.Defragmentation.WAITING,
-                        flag.equals("has_free_space"),
-                        11,
-                        flag.equals("declines_leadership")),
+                new MaintenanceStatus(MaintenanceStatus.Defragmentation.WAITING, flag.equals("has_free_space")),
                 new StepProgress(13, 14, "e"),
                 Optional.of(new RepairReport.Request(
                         41, "m3", new DataSummary(42, 43, 44, 45, 46, new RevisionTimes.Span(47, 48, 49)))));

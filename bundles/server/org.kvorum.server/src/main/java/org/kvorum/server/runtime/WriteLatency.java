@@ -1,5 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
-package org.kvorum.api.extension;
+package org.kvorum.server.runtime;
 
 import java.time.Duration;
 
@@ -8,12 +8,12 @@ import java.time.Duration;
  *
  * @param delay the time for the latest entries, in the slower of the two steps; zero if there were none for a while
  * @param slowFor how long all entries have been slow in one step, that is, have taken a tenth of a second or more
- * @param step the name of that step, for operators
  */
-public record WriteLatency(Duration delay, Duration slowFor, String step) {
+public record WriteLatency(Duration delay, Duration slowFor) {
     /** Returns the latency of a member with this step and another one. */
     public WriteLatency and(WriteLatency other) {
-        var longer = slowFor.compareTo(other.slowFor) < 0 ? other : this;
-        return new WriteLatency(delay.compareTo(other.delay) < 0 ? other.delay : delay, longer.slowFor, longer.step);
+        return new WriteLatency(
+                delay.compareTo(other.delay) < 0 ? other.delay : delay,
+                slowFor.compareTo(other.slowFor) < 0 ? other.slowFor : slowFor);
     }
 }
