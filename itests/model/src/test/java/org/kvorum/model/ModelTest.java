@@ -14,8 +14,9 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Checks {@code Kvorum.tla} with three members and two terms. */
+/** Checks {@code Kvorum.tla} with three members and two terms, and {@code Reproposal.tla} with four terms. */
 @Tag("full")
 final class ModelTest {
     @TempDir
@@ -54,17 +55,51 @@ final class ModelTest {
                 .contains("Invariant OneLeaderInATerm is violated");
     }
 
-    /** Returns the output of TLC. It runs in a process of its own, because it keeps its state in static fields. */
+    @Test
+    void aWriteThatIsProposedAgainIsAppliedOnce() throws Exception {
+        assertThat(checkReproposal("none")).contains("No error has been found");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "a later leader appends it",
+                "a former leader forwards it",
+                "etcd takes it for an ordinary proposal",
+                "an unbound proposal is proposed again",
+                "a new leader is enough",
+                "a committed entry is enough",
+                "an entry of the same term is enough",
+                "responses may be pending",
+                "a snapshot hides nothing"
+            })
+    void aWrongRuleAppliesAWriteTwice(String mistake) throws Exception {
+        assertThat(checkReproposal(mistake)).contains("Invariant AppliedAtMostOnce is violated");
+    }
+
+    private String checkReproposal(String mistake) throws IOException, InterruptedException {
+        return run("Reproposal", """
+                SPECIFICATION Spec
+                CONSTANTS MaxTerm = %d Mistake = "%s"
+                INVARIANTS AppliedAtMostOnce
+                """.formatted(mistake.equals("none") ? 4 : 2, mistake));
+    }
+
     private String check(String initialMembers, int entries, int crashes, String mistake)
             throws IOException, InterruptedException {
-        try (var model = Objects.requireNonNull(ModelTest.class.getResourceAsStream("/Kvorum.tla"))) {
-            Files.copy(model, directory.resolve("Kvorum.tla"), StandardCopyOption.REPLACE_EXISTING);
-        }
-        Files.writeString(directory.resolve("Kvorum.cfg"), """
+        return run("Kvorum", """
                 SPECIFICATION Spec
                 CONSTANTS Members = {a, b, c} MaxTerm = 2 MaxChanges = 2 InitialMembers = {%s} MaxEntries = %d MaxCrashes = %d Mistake = "%s"
                 INVARIANTS LocalReadsAreFresh ConfirmedReadsAreFresh OneLeaderInATerm CommittedEntriesAgree
                 """.formatted(initialMembers, entries, crashes, mistake));
+    }
+
+    /** Returns the output of TLC. It runs in a process of its own, because it keeps its state in static fields. */
+    private String run(String module, String configuration) throws IOException, InterruptedException {
+        try (var model = Objects.requireNonNull(ModelTest.class.getResourceAsStream("/" + module + ".tla"))) {
+            Files.copy(model, directory.resolve(module + ".tla"), StandardCopyOption.REPLACE_EXISTING);
+        }
+        Files.writeString(directory.resolve(module + ".cfg"), configuration);
         var output = directory.resolve("output");
         var process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -75,7 +110,7 @@ final class ModelTest {
                         System.getProperty("java.class.path"),
                         "tlc2.TLC",
                         "-deadlock",
-                        "Kvorum")
+                        module)
                 .directory(directory.toFile())
                 .redirectErrorStream(true)
                 .redirectOutput(output.toFile())
