@@ -364,6 +364,11 @@ final class SimTransport implements Transport {
     }
 
     @Override
+    public boolean acceptsBoundProposals(long id) {
+        return true;
+    }
+
+    @Override
     public PeerClient client() {
         return client;
     }

@@ -25,22 +25,25 @@ final class Follower extends RoleBehavior {
     Outcome propose(List<Bytes> payloads) {
         List<Entry> entries = new ArrayList<>(payloads.size());
         payloads.forEach(payload -> entries.add(Entry.normal(0, 0, payload)));
-        return forward(consensus.id(), entries);
+        return forward(consensus.id(), 0, entries);
     }
 
     @Override
     public Outcome propose(Message.Propose message) {
-        return forward(message.from(), message.entries());
+        if (message.term() != 0 && message.from() != consensus.id()) {
+            return Outcome.IGNORED;
+        }
+        return forward(message.from(), message.term(), message.entries());
     }
 
-    private Outcome forward(long from, List<Entry> entries) {
+    private Outcome forward(long from, long term, List<Entry> entries) {
         if (consensus.leader() == 0) {
             return Outcome.NO_LEADER;
         }
         if (!consensus.config().forwardProposals()) {
             return Outcome.NOT_LEADER;
         }
-        consensus.outbox().send(new Message.Propose(consensus.leader(), from, entries));
+        consensus.outbox().send(new Message.Propose(consensus.leader(), from, term, entries));
         return Outcome.ACCEPTED;
     }
 

@@ -178,15 +178,18 @@ public sealed interface Message {
     /**
      * A proposal forwarded to the leader ({@code MsgProp}). Terms and indexes of its entries are 0; the leader assigns
      * them.
+     *
+     * @param term the term to which the proposal is bound, or 0. Only the leader of that term appends a bound proposal,
+     *     and no receiver forwards it. It has a message type of its own, which etcd ignores
      */
-    record Propose(long to, long from, List<Entry> entries) implements Message {
+    record Propose(long to, long from, long term, List<Entry> entries) implements Message {
         public Propose {
             entries = List.copyOf(entries);
         }
 
-        @Override
-        public long term() {
-            return 0;
+        /** Creates a proposal that the leader of any term may append. */
+        public Propose(long to, long from, List<Entry> entries) {
+            this(to, from, 0, entries);
         }
 
         @Override

@@ -28,6 +28,9 @@ final class MessageCodec {
     private static final int MSG_PRE_VOTE = 17;
     private static final int MSG_PRE_VOTE_RESP = 18;
 
+    /** Far from the numbers of etcd. A term in {@code MsgProp} would make an etcd follower panic. */
+    private static final int MSG_BOUND_PROP = 0x4b56;
+
     private static final Bytes CAMPAIGN_TRANSFER = Bytes.utf8("CampaignTransfer");
 
     private MessageCodec() {}
@@ -110,7 +113,7 @@ final class MessageCodec {
 
         @Override
         public WireWriter propose(Message.Propose message) {
-            var out = header(MSG_PROP, message, capacity(message.entries()));
+            var out = header(message.term() == 0 ? MSG_PROP : MSG_BOUND_PROP, message, capacity(message.entries()));
             writeEntries(out, message.entries());
             return out;
         }
@@ -202,6 +205,7 @@ final class MessageCodec {
             var state = snapshot.isEmpty() ? Snapshot.EMPTY : RaftCodec.decodeSnapshot(snapshot);
             return switch (type) {
                 case MSG_PROP -> new Message.Propose(to, from, entries);
+                case MSG_BOUND_PROP -> new Message.Propose(to, from, term, entries);
                 case MSG_APP -> new Message.Append(to, from, term, index, logTerm, entries, commit);
                 case MSG_APP_RESP ->
                     reject

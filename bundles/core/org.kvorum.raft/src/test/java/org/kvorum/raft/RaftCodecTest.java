@@ -124,6 +124,7 @@ class RaftCodecTest {
                 new Message.Heartbeat(2, 1, 5, 6, CONTEXT),
                 new Message.Heartbeat(0, 0, 0, 0, Bytes.EMPTY),
                 new Message.HeartbeatResponse(1, 2, 5, CONTEXT),
+                new Message.Propose(1, 2, 3, List.of(Entry.normal(0, 0, Bytes.utf8("x")))),
                 new Message.Propose(1, 2, List.of(Entry.normal(0, 0, Bytes.utf8("x")))),
                 new Message.TransferLeader(1, 3, 5),
                 new Message.TimeoutNow(3, 1, 5),

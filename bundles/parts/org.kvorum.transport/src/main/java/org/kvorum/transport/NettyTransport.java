@@ -200,6 +200,12 @@ final class NettyTransport implements Transport, Directory {
     }
 
     @Override
+    public boolean acceptsBoundProposals(long id) {
+        var activity = activities.get(id);
+        return activity != null && activity.acceptsBoundProposals();
+    }
+
+    @Override
     public PeerClient client() {
         return client;
     }

@@ -32,6 +32,7 @@ import org.kvorum.env.system.SystemEnvironment;
 import org.kvorum.metrics.SeriesRegistry;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.Message;
+import org.kvorum.raft.RaftCodec;
 import org.kvorum.raft.Snapshot;
 
 final class NettyTransportTest {
@@ -138,6 +139,23 @@ final class NettyTransportTest {
                 Await.until("an answer is tried", () -> b.failures.contains(SendFailure.NOT_REACHED));
                 assertThat(b.failures).doesNotContain(SendFailure.UNKNOWN_PEER);
             }
+        }
+    }
+
+    @Test
+    void theLastProcessOfAPeerDecidesWhetherProposalsAreBound() throws Exception {
+        try (var a = Node.patient(0xa, directory)) {
+            try (var b = Node.patient(0xb, directory)) {
+                assertThat(a.transport.acceptsBoundProposals(b.id)).isFalse();
+                Node.connect(a, b);
+                Await.until("its stream is open", () -> a.transport.acceptsBoundProposals(b.id));
+            }
+            Await.until("it is gone", () -> a.disconnected.contains(0xbL));
+            assertThat(a.transport.acceptsBoundProposals(0xb)).isTrue();
+
+            new Wire(a).post("/raft", RaftCodec.encode(new Message.Heartbeat(a.id, 0xb, 2, 0, Bytes.EMPTY)));
+
+            assertThat(a.transport.acceptsBoundProposals(0xb)).isFalse();
         }
     }
 

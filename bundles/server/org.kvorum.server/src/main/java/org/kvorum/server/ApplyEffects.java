@@ -45,6 +45,7 @@ record ApplyEffects(
 
     @Override
     public void install(Snapshot snapshot, Runnable installed) {
+        runtime.loops().raft().execute(proposals::unbindAll);
         var before = state.membership().members();
         persistence.install(snapshot, () -> {
             peers.replaced(before);
@@ -82,7 +83,12 @@ record ApplyEffects(
             }
         }
         runtime.loops().raft().execute(readIndexes::termBegun);
-        // A proposal to an earlier leader may be lost, or still on its way from there.
+    }
+
+    @Override
+    public void termPublished(long term) {
+        consensus.proposeLost(proposals, term);
+        // Any other proposal to an earlier leader may be lost, or still on its way from there.
         runtime.loops().raft().schedule(runtime.options().electionTimeout(), () -> proposals.failOlderThan(term));
     }
 

@@ -80,6 +80,11 @@ record RaftOutput(
     }
 
     @Override
+    public boolean acceptsBoundProposals(long leader) {
+        return peers.transport().acceptsBoundProposals(leader);
+    }
+
+    @Override
     public void read(List<ReadState> reads) {
         readIndexes.answered(reads);
     }
@@ -94,12 +99,12 @@ record RaftOutput(
         long leader = state.leader();
         if (leader != 0) {
             leaderChanges.add(1);
+            readIndexes.leaderElected();
             LOG.atInfo().addKeyValue("leader-id", Long.toHexString(leader)).log("raft.node: elected leader");
         } else {
             LOG.atInfo().addKeyValue("leader-id", Long.toHexString(before)).log("raft.node: lost leader");
         }
         if (before != 0) {
-            readIndexes.leaderChanged();
             leases.leaderChanged();
         }
         if (leader != memberId) {

@@ -72,6 +72,14 @@ public interface Transport extends AutoCloseable {
      */
     OptionalLong activeSinceNanos(long id);
 
+    /**
+     * Returns whether the process from which the member's last messages came accepts a {@link Message.Propose} with a
+     * term. The result may be stale: any other process drops such a message. Cheap.
+     */
+    default boolean acceptsBoundProposals(long id) {
+        return false;
+    }
+
     /** Returns the progress of the snapshot that is arriving, and why the last one could not be saved. Cheap. */
     default StepProgress incomingSnapshot() {
         return StepProgress.NONE;

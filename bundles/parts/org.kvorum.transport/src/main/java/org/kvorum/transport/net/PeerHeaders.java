@@ -21,6 +21,9 @@ public final class PeerHeaders {
     /** The receiver's id. */
     public static final String TO = "X-Raft-To";
 
+    /** Present if the sender accepts proposals that are bound to a term. */
+    public static final String BOUND_PROPOSALS = "X-Kvorum-Bound-Proposals";
+
     /** The rejection of an incompatible version. Peers compare these strings, so they must not change. */
     public static final String INCOMPATIBLE_VERSION = "incompatible version";
     /** The rejection of another cluster's member. */

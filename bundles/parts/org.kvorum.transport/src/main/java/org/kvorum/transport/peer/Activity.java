@@ -1,8 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.transport.peer;
 
+import io.netty.handler.codec.http.HttpHeaders;
 import java.util.OptionalLong;
 import org.kvorum.concurrent.Ticker;
+import org.kvorum.transport.net.PeerHeaders;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -18,6 +20,7 @@ public final class Activity {
     private final Ticker ticker;
     private final Traffic traffic;
     private volatile OptionalLong sinceNanos = OptionalLong.empty();
+    private volatile boolean acceptsBoundProposals;
     private int readers;
     private int writers;
 
@@ -30,6 +33,16 @@ public final class Activity {
     /** Returns the time since when the peer is active, or empty if it is not. */
     public OptionalLong sinceNanos() {
         return sinceNanos;
+    }
+
+    /** Records what the peer's process supports, from the headers that precede its messages. */
+    public void identify(HttpHeaders headers) {
+        acceptsBoundProposals = headers.contains(PeerHeaders.BOUND_PROPOSALS);
+    }
+
+    /** Stays valid when the connections close: the proposals to a leader that has just died need it most. */
+    public boolean acceptsBoundProposals() {
+        return acceptsBoundProposals;
     }
 
     void readerOpened() {

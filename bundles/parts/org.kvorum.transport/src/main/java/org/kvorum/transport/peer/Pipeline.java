@@ -66,6 +66,7 @@ final class Pipeline {
                 "/raft",
                 Unpooled.wrappedBuffer(bytes.backingArray(), bytes.backingOffset(), bytes.length()));
         local.headers().stamp(request.headers());
+        request.headers().set(PeerHeaders.BOUND_PROPOSALS, "1");
         request.headers().set(HttpHeaderNames.CONTENT_TYPE, "application/protobuf");
         var unused = local.requests()
                 .send(url, request, local.options().readTimeout())

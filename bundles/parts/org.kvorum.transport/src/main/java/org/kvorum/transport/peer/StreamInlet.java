@@ -257,6 +257,7 @@ final class StreamInlet {
                 up = true;
                 wasUp = false;
                 loggedRejection = "";
+                activity.identify(response.headers());
                 activity.readerOpened();
                 logged(LOG.atInfo(), "established TCP streaming connection with remote peer");
             }

@@ -73,6 +73,11 @@ final class RaftEndpoints {
             return;
         }
         local.traffic().received(message.from(), body.length());
+        // A forwarded request has no term, and may come from a process that only uses the id of a member.
+        if (message.term() != 0) {
+            sender(exchange).map(directory::peer).ifPresent(peer -> peer.activity()
+                    .identify(exchange.requestHeaders()));
+        }
         process(exchange, message, taken -> {});
     }
 
@@ -148,6 +153,7 @@ final class RaftEndpoints {
         }
         exchange.header(PeerHeaders.VERSION, local.headers().version());
         exchange.header(PeerHeaders.CLUSTER_ID, local.headers().clusterId());
+        exchange.header(PeerHeaders.BOUND_PROPOSALS, "1");
         exchange.connection().pipeline().remove(ReceivingTimeout.class);
         peer.outlet(kind).attach(exchange.takeOver());
         peer.cameAlive();

@@ -80,6 +80,9 @@ public final class Applier {
         /** Called when the first entry of a leader's term is applied. */
         void termBegun(long index, long term);
 
+        /** Called when the applied term has changed, after the responses to all requests that are applied. */
+        void termPublished(long term);
+
         /** Called after a membership change. {@code change} is empty if it was rejected. */
         void confChanged(Optional<ConfChange> change, CompletableFuture<ApplyResult> waiting);
     }
@@ -109,6 +112,7 @@ public final class Applier {
     private long lastIndex;
 
     private long lastTerm;
+    private long publishedTerm;
     private long bytes;
 
     /** Whether {@link #compactIndex} is scheduled; loop only. */
@@ -364,5 +368,9 @@ public final class Applier {
             }
         }
         answers.clear();
+        if (publishedTerm != lastTerm) {
+            publishedTerm = lastTerm;
+            effects.termPublished(lastTerm);
+        }
     }
 }

@@ -51,7 +51,8 @@ public record RaftPeerHandler(
             var readable = forwarded.entries().stream()
                     .filter(entry -> isReadable(entry, forwarded.from()) && !living.isEndangeredBy(entry))
                     .toList();
-            return readable.isEmpty() || receiver.test(new Message.Propose(forwarded.to(), forwarded.from(), readable));
+            return readable.isEmpty()
+                    || receiver.test(new Message.Propose(forwarded.to(), forwarded.from(), forwarded.term(), readable));
         }
         return receiver.test(message);
     }

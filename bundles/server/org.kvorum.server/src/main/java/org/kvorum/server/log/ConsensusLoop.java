@@ -88,7 +88,8 @@ public final class ConsensusLoop {
         this.unwrittenBytesMax = 2 * Math.max(ProposalIntake.MESSAGE_BYTES, memory.bytes(Share.REPLICATION));
         this.unappliedBytesMax = memory.heapBytes();
         long forwardedBytesMax = 2 * memory.bytes(Share.PROPOSALS);
-        this.intake = new ProposalIntake(memberId, raft, forwardedBytesMax);
+        this.intake =
+                new ProposalIntake(memberId, raft, forwardedBytesMax, leader -> output.acceptsBoundProposals(leader));
         this.inbox = new Inbox(unwrittenBytesMax + forwardedBytesMax, () -> execute(this::readInbox));
         this.writes = new PendingWrites(raft);
         this.campaigns = new Campaigns(memberId, raft, loop, tickInterval, this::campaign);
@@ -153,6 +154,14 @@ public final class ConsensusLoop {
         if (intake.add(proposal)) {
             execute(this::propose);
         }
+    }
+
+    /** Proposes again what the leaders before the term have lost; any thread. See {@link Proposals#takeLost}. */
+    public void proposeLost(Proposals<?> proposals, long appliedTerm) {
+        execute(() -> {
+            intake.addLost(proposals.takeLost(appliedTerm));
+            propose();
+        });
     }
 
     /** Gives Raft an input; any thread. */

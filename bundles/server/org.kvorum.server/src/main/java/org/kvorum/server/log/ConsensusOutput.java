@@ -36,6 +36,11 @@ public interface ConsensusOutput {
     /** Sends messages to other members. */
     void send(List<Message> messages);
 
+    /** Returns whether proposals to this leader should be bound to its term. A wrong result only loses them. */
+    default boolean acceptsBoundProposals(long leader) {
+        return false;
+    }
+
     /** Called when reads have received their index. */
     void read(List<ReadState> reads);
 

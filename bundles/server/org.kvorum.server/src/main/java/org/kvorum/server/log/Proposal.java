@@ -12,8 +12,12 @@ public interface Proposal {
     /** Returns whether its response is still pending; called before it is proposed late. */
     boolean isWanted();
 
-    /** Called when it was sent to the leader of the term, which may lose it. */
-    void proposed(long term);
+    /**
+     * Called when it was sent to the leader of the term, which may lose it.
+     *
+     * @param bound whether no other leader can append it
+     */
+    void proposed(long term, boolean bound);
 
     /** Called when it will not be proposed. */
     void dropped(ErrorCode error);
@@ -26,8 +30,8 @@ public interface Proposal {
         }
 
         @Override
-        public void proposed(long term) {
-            proposals.proposed(requestId, term);
+        public void proposed(long term, boolean bound) {
+            proposals.proposed(this, term, bound);
         }
 
         @Override
@@ -44,7 +48,7 @@ public interface Proposal {
         }
 
         @Override
-        public void proposed(long term) {}
+        public void proposed(long term, boolean bound) {}
 
         @Override
         public void dropped(ErrorCode error) {}

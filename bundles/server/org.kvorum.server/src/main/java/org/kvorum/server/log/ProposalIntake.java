@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.LongPredicate;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.EntryType;
@@ -17,7 +18,8 @@ import org.kvorum.raft.RaftRole;
 /**
  * Collects the proposals of this member and those that other members have forwarded, and passes them to Raft in
  * batches. So a busy cluster writes and sends a few large pieces instead of many small ones. Without a leader,
- * proposals wait for the next one, up to a limit. They also wait while this leader has too many unapplied entries.
+ * proposals wait for the next one, up to a limit. They also wait while this leader has too many unapplied entries, and
+ * while earlier ones may have to be proposed again.
  *
  * <p>All methods except {@link #add(Proposal)} must be called on the loop of the consensus.
  */
@@ -39,6 +41,7 @@ final class ProposalIntake {
     private final long memberId;
     private final Raft raft;
     private final long passedOnBytesMax;
+    private final LongPredicate acceptsBound;
 
     /** The memory of the forwarded proposals that have arrived or were stranded since they were last given to Raft. */
     private long passedOnBytes;
@@ -54,7 +57,7 @@ final class ProposalIntake {
 
     /**
      * Proposals that others sent to this member while it was the leader. If it no longer is, it forwards them to the
-     * next leader.
+     * next leader, unless they are bound to a term: their origins propose those again.
      */
     private final ArrayDeque<Message.Propose> strandedForOthers = new ArrayDeque<>();
 
@@ -63,7 +66,8 @@ final class ProposalIntake {
 
     private record Postponed(Message.Propose message, int attempts) {}
 
-    ProposalIntake(long memberId, Raft raft, long passedOnBytesMax) {
+    ProposalIntake(long memberId, Raft raft, long passedOnBytesMax, LongPredicate acceptsBound) {
+        this.acceptsBound = acceptsBound;
         this.passedOnBytesMax = passedOnBytesMax;
         this.memberId = memberId;
         this.raft = raft;
@@ -87,6 +91,14 @@ final class ProposalIntake {
             passedOn.add(message);
             passedOnBytes += Entry.heapBytes(message.entries());
         }
+    }
+
+    /** Adds proposals that an election has lost, ahead of all that wait. */
+    void addLost(List<? extends Proposal> lost) {
+        for (int i = lost.size() - 1; 0 <= i; i--) {
+            stranded.addFirst(lost.get(i));
+        }
+        due.set(true);
     }
 
     private static boolean isPlain(Message.Propose message) {
@@ -118,6 +130,7 @@ final class ProposalIntake {
             strandedForOthersBytes = 0;
         }
         passedOnBytes = 0;
+        long term = raft.hardState().term();
         var own = new ArrayList<Proposal>();
         for (var proposal = stranded.poll(); proposal != null; proposal = stranded.poll()) {
             if (proposal.isWanted()) {
@@ -127,12 +140,28 @@ final class ProposalIntake {
         for (var proposal = incoming.poll(); proposal != null; proposal = incoming.poll()) {
             own.add(proposal);
         }
-        var others = takePassedOn();
+        holdBack(own, term);
+        var others = takePassedOn(term);
         long leader = raft.softState().leader();
         if (leader != 0 && leader != memberId) {
             forward(own);
         } else if (!own.isEmpty() || !others.isEmpty()) {
             give(own, others);
+        }
+    }
+
+    /** Keeps the order of the writes across an election. An alarm does not wait for that. */
+    private void holdBack(List<Proposal> own, long term) {
+        for (var proposal : own) {
+            if (proposal instanceof Proposal.Tracked first) {
+                if (first.proposals().isUndecidedBefore(term)) {
+                    strand(own.stream()
+                            .filter(Proposal.Tracked.class::isInstance)
+                            .toList());
+                    own.removeIf(Proposal.Tracked.class::isInstance);
+                }
+                return;
+            }
         }
     }
 
@@ -149,8 +178,11 @@ final class ProposalIntake {
         }
     }
 
-    /** Returns the forwarded proposals that can be part of the batch. Passes the others to Raft one by one. */
-    private List<Message.Propose> takePassedOn() {
+    /**
+     * Returns the forwarded proposals that can be part of the batch. Passes the others to Raft one by one, except those
+     * that are bound to a term which this member does not lead.
+     */
+    private List<Message.Propose> takePassedOn(long term) {
         var plain = new ArrayList<Message.Propose>(passedOn.size());
         boolean leading = raft.softState().role() == RaftRole.LEADER;
         for (int i = postponed.size(); 0 < i; i--) {
@@ -158,6 +190,9 @@ final class ProposalIntake {
             step(again.message(), again.attempts() + 1, leading);
         }
         for (var message = passedOn.poll(); message != null; message = passedOn.poll()) {
+            if (message.term() != 0 && !(leading && message.term() == term)) {
+                continue;
+            }
             if (leading && isPlain(message)) {
                 plain.add(message);
             } else {
@@ -169,7 +204,8 @@ final class ProposalIntake {
 
     private void step(Message.Propose message, int attempt, boolean leading) {
         // Pass it on as a proposal of this member: Raft then returns a rejection, instead of appending an empty entry.
-        var outcome = raft.step(leading ? new Message.Propose(memberId, memberId, message.entries()) : message);
+        var outcome = raft.step(
+                leading ? new Message.Propose(memberId, memberId, message.term(), message.entries()) : message);
         if (isForAnotherLeader(outcome)) {
             strand(message);
         } else if (outcome == Outcome.CONF_CHANGE_REFUSED && attempt < ATTEMPTS_MAX) {
@@ -209,10 +245,12 @@ final class ProposalIntake {
         var entries = new ArrayList<Entry>(own.size());
         own.forEach(proposal -> entries.add(Entry.normal(0, 0, proposal.data())));
         others.forEach(message -> entries.addAll(message.entries()));
-        var outcome = raft.step(new Message.Propose(memberId, memberId, entries));
+        long term = raft.hardState().term();
+        long leader = raft.softState().leader();
+        boolean bound = leader == memberId || (leader != 0 && acceptsBound.test(leader));
+        var outcome = raft.step(new Message.Propose(memberId, memberId, bound ? term : 0, entries));
         if (outcome == Outcome.ACCEPTED) {
-            long term = raft.hardState().term();
-            own.forEach(proposal -> proposal.proposed(term));
+            own.forEach(proposal -> proposal.proposed(term, bound));
         }
         return outcome;
     }
@@ -221,7 +259,7 @@ final class ProposalIntake {
         return outcome == Outcome.NO_LEADER || outcome == Outcome.LEADER_TRANSFER;
     }
 
-    /** Keeps the oldest proposals, up to the limits. {@link #stranded} is empty at this point. */
+    /** Keeps the oldest proposals, up to the limits. */
     private void strand(List<Proposal> own) {
         long bytes = 0;
         for (var proposal : own) {

@@ -2,6 +2,9 @@
 package org.kvorum.server.log;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.LongFunction;
@@ -15,6 +18,9 @@ import org.kvorum.concurrent.Ticker;
 
 /**
  * The pending responses to proposals, by request id. Thread-safe. One periodic task ends those that have timed out.
+ *
+ * <p>Also knows which proposals an election has lost: see docs/internals/decisions/0017. That state belongs to the
+ * loop.
  *
  * @param <T> the type of the response
  */
@@ -30,11 +36,21 @@ public final class Proposals<T> {
     /** The error of every later proposal after {@link #end}, {@code null} before. */
     private volatile @Nullable ErrorCode end;
 
+    /** The last proposal that was bound to a term, and that term. */
+    private long lastBoundId;
+
+    private long lastBoundTerm;
+
     /** A pending response. */
     private static final class Waiting<T> {
         private final CompletableFuture<T> future = new CompletableFuture<>();
         private final long deadlineNanos;
-        private volatile long term;
+
+        /** The term in which it was sent to the leader; 0 while it waits for that. */
+        private long term;
+
+        /** The proposal, if it can only be an entry of {@link #term}, and this member would see that entry. */
+        private Proposal.@Nullable Tracked bound;
 
         Waiting(long deadlineNanos) {
             this.deadlineNanos = deadlineNanos;
@@ -72,14 +88,48 @@ public final class Proposals<T> {
     }
 
     /** Records the term in which the request was sent to the leader. */
-    void proposed(long requestId, long term) {
-        var entry = waiting.get(requestId);
+    void proposed(Proposal.Tracked proposal, long term, boolean bound) {
+        var entry = waiting.get(proposal.requestId());
         if (entry != null) {
             entry.term = term;
+            if (bound) {
+                entry.bound = proposal;
+                lastBoundId = proposal.requestId();
+                lastBoundTerm = term;
+            }
         }
     }
 
-    /** Fails the requests that were sent to leaders of earlier terms: they were lost with these leaders. */
+    /** Returns whether the last bound proposal belongs to an earlier term, and may still turn out to be lost. */
+    boolean isUndecidedBefore(long term) {
+        var last = lastBoundTerm < term ? waiting.get(lastBoundId) : null;
+        return last != null && last.bound != null;
+    }
+
+    /**
+     * Returns the proposals that can never commit, oldest first. They keep their deadlines. Loop only.
+     *
+     * @param appliedTerm the term of an applied entry. The requests up to that entry must have their responses
+     */
+    List<Proposal.Tracked> takeLost(long appliedTerm) {
+        var lost = new ArrayList<Proposal.Tracked>();
+        for (var entry : waiting.values()) {
+            if (entry.bound != null && entry.term < appliedTerm) {
+                lost.add(entry.bound);
+                entry.bound = null;
+                entry.term = 0;
+            }
+        }
+        lost.sort(Comparator.comparingLong(Proposal.Tracked::requestId));
+        return lost;
+    }
+
+    /** Never takes the proposals that were sent so far for lost, because a snapshot may contain them. Loop only. */
+    public void unbindAll() {
+        waiting.values().forEach(entry -> entry.bound = null);
+    }
+
+    /** Fails the requests that were sent to leaders of earlier terms, with an unknown outcome. Loop only. */
     public void failOlderThan(long term) {
         waiting.forEach((id, entry) -> {
             if (entry.term != 0 && entry.term < term) {

@@ -173,14 +173,14 @@ public final class ReadIndexes {
             return;
         }
         long now = ticker.nanos();
-        if (asked.retryNanos - now > 0) {
-            retryAfter(Duration.ofNanos(asked.retryNanos - now));
-        } else if (asked.deadlineNanos - now < 0) {
+        if (asked.deadlineNanos - now < 0) {
             slow.increment();
             LOG.atWarn()
                     .addKeyValue("timeout", Duration.ofNanos(timeoutNanos))
                     .log("timed out waiting for read index response (local node might have slow network)");
-            end(ErrorCode.TIMEOUT);
+            timeOut();
+        } else if (asked.retryNanos - now > 0) {
+            retryAfter(Duration.ofNanos(asked.retryNanos - now));
         } else {
             LOG.atWarn()
                     .addKeyValue(
@@ -271,20 +271,21 @@ public final class ReadIndexes {
         }
     }
 
-    /** Fails the current round, because its leader is gone. */
-    public void leaderChanged() {
-        if (round != null) {
+    /** Repeats the current request at a new leader. The reads continue to wait. */
+    public void leaderElected() {
+        var current = round;
+        if (current != null) {
             failed.increment();
+            ask(current);
         }
-        end(ErrorCode.LEADER_CHANGED);
     }
 
-    private void end(ErrorCode error) {
+    private void timeOut() {
         assert loop.inLoop();
         var ended = round;
         if (ended != null) {
             round = null;
-            fail(ended.readers, error);
+            fail(ended.readers, ErrorCode.TIMEOUT);
         }
         scheduled.set(true);
         begin();

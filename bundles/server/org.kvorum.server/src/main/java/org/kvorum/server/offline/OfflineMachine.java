@@ -138,6 +138,9 @@ final class OfflineMachine implements AutoCloseable {
         public void termBegun(long index, long term) {}
 
         @Override
+        public void termPublished(long term) {}
+
+        @Override
         public void confChanged(Optional<ConfChange> change, CompletableFuture<ApplyResult> waiting) {}
     }
 }

@@ -26,7 +26,7 @@ final class InboxTest {
         }
         assertThat(inbox.offer(new Message.Heartbeat(1, 2, 1, 0, Bytes.EMPTY))).isTrue();
 
-        inbox.drain(new ProposalIntake(1, raft, 1), raft, 30_000);
+        inbox.drain(new ProposalIntake(1, raft, 1, leader -> false), raft, 30_000);
 
         assertThat(raft.ready().entries()).hasSize(3);
         assertThat(inbox.offer(appendAfter(3))).isTrue();

@@ -30,7 +30,7 @@ final class ProposalIntakeTest {
     private static ProposalIntake intake() {
         var log = new MemoryLog();
         log.setConfState(ConfState.of(List.of(1L, 2L), List.of()));
-        return new ProposalIntake(1, new Raft(RaftConfig.of(1, new Random(1)), log), 4 << 20);
+        return new ProposalIntake(1, new Raft(RaftConfig.of(1, new Random(1)), log), 4 << 20, id -> false);
     }
 
     @Test
@@ -61,7 +61,7 @@ final class ProposalIntakeTest {
         var log = new MemoryLog();
         log.setConfState(ConfState.of(List.of(1L, 2L, 3L), List.of()));
         var raft = new Raft(RaftConfig.of(1, random), log);
-        var follower = new ProposalIntake(1, raft, 4 << 20);
+        var follower = new ProposalIntake(1, raft, 4 << 20, id -> false);
         for (int i = 0; i < 100; i++) {
             var data = BIG.slice(0, random.nextInt(BIG.length()));
             follower.add(new Dropped(data, dropped));
@@ -96,7 +96,7 @@ final class ProposalIntakeTest {
             raft.campaign();
             store(raft, log);
             raft.applied(log.lastIndex());
-            var leader = new ProposalIntake(1, raft, 4 << 20);
+            var leader = new ProposalIntake(1, raft, 4 << 20, id -> false);
             var data = BIG.slice(0, 100);
             for (int i = 0; i < 100; i++) {
                 if (random.nextBoolean()) {
@@ -137,7 +137,7 @@ final class ProposalIntakeTest {
         }
 
         @Override
-        public void proposed(long term) {}
+        public void proposed(long term, boolean bound) {}
 
         @Override
         public void dropped(ErrorCode error) {

@@ -52,6 +52,21 @@ final class ReadIndexesTest {
         assertThat(unanswered).isCompletedExceptionally();
     }
 
+    @ParameterizedTest
+    @ValueSource(ints = {50, 400})
+    void eachNewLeaderGetsTheRequestUntilItsDeadline(int millisPerLeader) {
+        var read = indexes.read();
+        for (int millis = 0; millis < 2000; millis += millisPerLeader) {
+            run(millisPerLeader);
+            if (millis < 800) {
+                assertThat(read).isNotDone();
+                assertThat(asked).hasSize(1 + millis / millisPerLeader);
+            }
+            loop.execute(indexes::leaderElected);
+        }
+        assertThat(read).isCompletedExceptionally();
+    }
+
     private void run(int millis) {
         simulation.runFor(Duration.ofMillis(millis));
     }
