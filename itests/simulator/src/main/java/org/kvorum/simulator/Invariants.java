@@ -10,10 +10,12 @@ import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.storage.StorageException;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.command.Envelope;
 import org.kvorum.command.KeyRange;
 import org.kvorum.command.RangeRequest;
 import org.kvorum.env.sim.PowerFailure;
 import org.kvorum.raft.Entry;
+import org.kvorum.raft.EntryType;
 import org.kvorum.raft.MemoryLog;
 import org.kvorum.server.request.DiagnosticRequests;
 
@@ -28,6 +30,13 @@ final class Invariants {
     private final Map<String, Progress> progress = new HashMap<>();
     private final Map<String, Long> checkedIndexes = new HashMap<>();
     private final Map<Hashed, Integer> hashes = new HashMap<>();
+
+    /** The index of each committed request. */
+    private final Map<Request, Long> requests = new HashMap<>();
+
+    private long requestsCheckedTo;
+
+    private record Request(long id, int dataHash) {}
 
     private record Progress(int incarnation, long applied, long committed, long revision, long term) {}
 
@@ -55,6 +64,7 @@ final class Invariants {
         }
         checkLogMemory(machine, member.get());
         var status = member.get().status();
+        checkRequests(logOf(member.get()), status.appliedIndex());
         if (status.leader() == status.memberId()) {
             var other = leaders.putIfAbsent(status.term(), status.memberId());
             if (other != null && other != status.memberId()) {
@@ -85,6 +95,26 @@ final class Invariants {
         return ((DiagnosticRequests) Interception.unwrap(member.diagnostics()))
                 .consensus()
                 .log();
+    }
+
+    /** No request is applied twice. Entries that have left the memory before this check are not seen. */
+    private void checkRequests(MemoryLog log, long applied) {
+        long from = Math.max(requestsCheckedTo + 1, log.firstInMemory());
+        long to = Math.min(Math.min(applied, log.hardState().commit()), log.lastIndex());
+        if (to < from) {
+            return;
+        }
+        requestsCheckedTo = to;
+        for (var entry : log.entries(from, to + 1, Long.MAX_VALUE)) {
+            if (entry.type() == EntryType.NORMAL && !entry.data().isEmpty()) {
+                var request = new Request(
+                        Envelope.decode(entry.data()).requestId(), entry.data().hashCode());
+                var first = requests.put(request, entry.index());
+                if (first != null) {
+                    violated.accept(request + " is applied twice: at index " + first + " and " + entry.index());
+                }
+            }
+        }
     }
 
     /** All entries in memory except the oldest one fit in the budget. */

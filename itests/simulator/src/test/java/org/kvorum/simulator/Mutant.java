@@ -269,6 +269,81 @@ enum Mutant implements Sabotage {
         }
     },
 
+    /** The receiver takes a bound proposal for an ordinary one: it forwards it, or appends it in a later term. */
+    BOUND_PROPOSAL_IN_ANY_TERM(faults(Fault.LEADER_TRANSFER, Fault.PAUSE).and(CLIENTS, 7)) {
+        @Override
+        public MemberParts on(MemberParts parts, String machine) {
+            return parts.with(transports(
+                    parts,
+                    handler -> wrap(
+                            PeerHandler.class,
+                            handler,
+                            (method, arguments, call) ->
+                                    method.equals("process") && arguments[0] instanceof Message.Propose bound
+                                            ? call.with(new Message.Propose(bound.to(), bound.from(), bound.entries()))
+                                            : call.with(arguments)),
+                    (transport, handler) -> transport));
+        }
+    },
+
+    /** The last forwarded proposal counts as lost as soon as there is a new leader. */
+    PROPOSED_AGAIN_TOO_EARLY(faults(Fault.LEADER_TRANSFER)) {
+        @Override
+        public MemberParts on(MemberParts parts, String machine) {
+            var last = new ArrayDeque<Message.Propose>();
+            return parts.with(transports(
+                    parts,
+                    handler -> handler,
+                    (transport, handler) -> wrap(Transport.class, transport, (method, arguments, call) -> {
+                        if (method.equals("send") && arguments[0] instanceof List<?> messages) {
+                            messages.forEach(message -> sending(message, last, transport));
+                        }
+                        return call.with(arguments);
+                    })));
+        }
+
+        private static void sending(Object message, ArrayDeque<Message.Propose> last, Transport transport) {
+            if (message instanceof Message.Propose proposal) {
+                last.clear();
+                last.add(proposal);
+            } else if (message instanceof Message.AppendAccepted now
+                    && !last.isEmpty()
+                    && last.element().term() < now.term()) {
+                transport.send(List.of(new Message.Propose(
+                        now.to(), now.from(), now.term(), last.remove().entries())));
+            }
+        }
+    },
+
+    /** A proposal counts as lost although a snapshot may contain it. */
+    PROPOSED_AGAIN_AFTER_A_SNAPSHOT(faults(Fault.ONE_WAY_PARTITION, Fault.LEADER_TRANSFER)
+            .and(CLIENTS, 7)
+            .and(SNAPSHOT_COUNT, 15)
+            .and(Scenario.CATCH_UP_ENTRIES, 1)) {
+        @Override
+        public MemberParts on(MemberParts parts, String machine) {
+            return parts.with(wrap(Environment.class, parts.environment(), (method, arguments, call) -> {
+                var result = call.with(arguments);
+                return result instanceof EventLoop loop
+                        ? wrap(
+                                EventLoop.class,
+                                loop,
+                                (inner, given, run) -> inner.equals("execute") && unbinds(String.valueOf(given[0]))
+                                        ? null
+                                        : run.with(given))
+                        : result;
+            }));
+        }
+
+        private static boolean unbinds(String task) {
+            return task.contains("ApplyEffects")
+                    && StackWalker.getInstance()
+                            .walk(frames -> frames.anyMatch(
+                                    frame -> frame.getClassName().endsWith("ApplyEffects")
+                                            && frame.getMethodName().equals("install")));
+        }
+    },
+
     /** A durable engine returns before its writes are durable. */
     ENGINE_WITHOUT_SYNC(faults(POWER, BLACKOUT).and(SNAPSHOT_COUNT, 15)) {
         @Override
@@ -1205,7 +1280,7 @@ enum Mutant implements Sabotage {
         });
     }
 
-    private interface Change<T> {
+    interface Change<T> {
         T of(T original);
     }
 
@@ -1229,11 +1304,11 @@ enum Mutant implements Sabotage {
         });
     }
 
-    private interface Wiring {
+    interface Wiring {
         Transport wire(Transport transport, PeerHandler handler);
     }
 
-    private static TransportFactory transports(MemberParts parts, Change<PeerHandler> handlers, Wiring wiring) {
+    static TransportFactory transports(MemberParts parts, Change<PeerHandler> handlers, Wiring wiring) {
         return transports(parts.transports(), handlers, wiring);
     }
 

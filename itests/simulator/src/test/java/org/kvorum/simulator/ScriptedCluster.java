@@ -25,6 +25,7 @@ final class ScriptedCluster {
     private final Simulation simulation;
     private final SimNetwork network;
     private final SimTarget target;
+    private final Invariants invariants;
     private final List<String> arguments = new ArrayList<>();
     private final List<Machine> machines = new ArrayList<>();
 
@@ -51,6 +52,9 @@ final class ScriptedCluster {
         run = new Run(scenario, sabotage, false);
         simulation = run.simulation;
         target = run.target;
+        invariants = new Invariants(run.trace, violation -> {
+            throw new AssertionError(violation);
+        });
         var loop = simulation.newEnvironment("network").newEventLoop("network", cause -> {
             throw new AssertionError(cause);
         });
@@ -84,9 +88,6 @@ final class ScriptedCluster {
 
     /** Checks the invariants of all members. */
     void check() {
-        var invariants = new Invariants(run.trace, violation -> {
-            throw new AssertionError(violation);
-        });
         machines.forEach(invariants::check);
     }
 
