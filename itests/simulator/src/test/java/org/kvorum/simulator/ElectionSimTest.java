@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.simulator;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.kvorum.api.auth.ClientCall;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.kvorum.simulator.Interception.wrap;
 
@@ -58,6 +60,26 @@ final class ElectionSimTest {
     @EnumSource
     void requestsSurviveElectionsWithMoreSeeds(Condition condition) {
         LongStream.rangeClosed(1, SEEDS).forEach(seed -> new Trial(condition, seed).run());
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aLostWriteReturnsOnlyWhileItsClientWaits(boolean canceled) {
+        var cluster = new ScriptedCluster(1, 0, false);
+        var former = cluster.leader();
+        var name = cluster.machineOf(former).name();
+        cluster.machines().forEach(peer -> cluster.network().cut(name, peer.name()));
+        var call = new ClientCall("test/Put", false, "", () -> "");
+        var put = former.propose(new PutRequest(Bytes.utf8("key"), Bytes.EMPTY, 0, false, false, false), Caller.process().in(call));
+        if (canceled) {
+            call.cancel();
+        }
+        cluster.runFor(Duration.ofSeconds(4));
+        cluster.network().heal();
+        cluster.runFor(Duration.ofSeconds(2));
+
+        assertThat(cluster.succeeds(put)).isEqualTo(!canceled);
+        assertThat(cluster.leader().keys().count()).isEqualTo(canceled ? 0 : 1);
     }
 
     private enum Loss {

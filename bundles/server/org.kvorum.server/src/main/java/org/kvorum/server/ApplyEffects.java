@@ -86,6 +86,11 @@ record ApplyEffects(
     }
 
     @Override
+    public void entrySkipped() {
+        runtime.loops().raft().execute(proposals::unbindAll);
+    }
+
+    @Override
     public void termPublished(long term) {
         consensus.proposeLost(proposals, term);
         // Any other proposal to an earlier leader may be lost, or still on its way from there.

@@ -19,6 +19,7 @@ public final class ClientCall {
     private final Supplier<String> remoteAddress;
     private volatile @Nullable Receipt receipt;
     private volatile boolean ended;
+    private volatile boolean canceled;
     private volatile @Nullable Bytes trace;
     private @Nullable Executor loop;
 
@@ -142,5 +143,15 @@ public final class ClientCall {
     /** Returns whether {@link #end} was called. */
     public boolean hasEnded() {
         return ended;
+    }
+
+    /** Records that the client no longer waits for the response. Only for the edge. */
+    public void cancel() {
+        canceled = true;
+    }
+
+    /** Returns whether {@link #cancel} was called. */
+    public boolean isCanceled() {
+        return canceled;
     }
 }

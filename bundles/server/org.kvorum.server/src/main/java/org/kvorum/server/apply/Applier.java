@@ -80,6 +80,9 @@ public final class Applier {
         /** Called when the first entry of a leader's term is applied. */
         void termBegun(long index, long term);
 
+        /** Called instead of applying an entry, whose request therefore stays pending. */
+        default void entrySkipped() {}
+
         /** Called when the applied term has changed, after the responses to all requests that are applied. */
         void termPublished(long term);
 
@@ -286,6 +289,7 @@ public final class Applier {
                     .addKeyValue("log-index", entry.index())
                     .addKeyValue("bytes", entry.data().length())
                     .log("skipped a Raft log entry that is listed in --" + SkippedEntries.FLAG);
+            effects.entrySkipped();
             return;
         }
         var current = tracer.get();

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server.log;
 
+import java.util.function.BooleanSupplier;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.bytes.Bytes;
 
@@ -22,8 +23,12 @@ public interface Proposal {
     /** Called when it will not be proposed. */
     void dropped(ErrorCode error);
 
-    /** A proposal with a pending response on this member. */
-    record Tracked(Bytes data, long requestId, Proposals<?> proposals) implements Proposal {
+    /**
+     * A proposal with a pending response on this member.
+     *
+     * @param repeatable returns whether to propose it again after an election has lost it
+     */
+    record Tracked(Bytes data, long requestId, Proposals<?> proposals, BooleanSupplier repeatable) implements Proposal {
         @Override
         public boolean isWanted() {
             return proposals.isWaiting(requestId);

@@ -107,7 +107,7 @@ public final class Proposals<T> {
     }
 
     /**
-     * Returns the proposals that can never commit, oldest first. They keep their deadlines. Loop only.
+     * Returns the proposals that can never commit, oldest first. They keep their deadlines. Fails those that are not repeatable. Loop only.
      *
      * @param appliedTerm the term of an applied entry. The requests up to that entry must have their responses
      */
@@ -115,7 +115,11 @@ public final class Proposals<T> {
         var lost = new ArrayList<Proposal.Tracked>();
         for (var entry : waiting.values()) {
             if (entry.bound != null && entry.term < appliedTerm) {
-                lost.add(entry.bound);
+                if (entry.bound.repeatable().getAsBoolean()) {
+                    lost.add(entry.bound);
+                } else {
+                    entry.bound.dropped(ErrorCode.TIMEOUT_LEADER_FAILURE);
+                }
                 entry.bound = null;
                 entry.term = 0;
             }
@@ -124,7 +128,7 @@ public final class Proposals<T> {
         return lost;
     }
 
-    /** Never takes the proposals that were sent so far for lost, because a snapshot may contain them. Loop only. */
+    /** Never takes the proposals that were sent so far for lost, because a snapshot or a skipped entry may contain them. Loop only. */
     public void unbindAll() {
         waiting.values().forEach(entry -> entry.bound = null);
     }

@@ -1,6 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server.request;
 
+import java.util.function.BooleanSupplier;
+import org.kvorum.command.ClusterVersionSet;
+import org.kvorum.api.auth.ClientCall;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.AuthStore;
@@ -63,8 +66,19 @@ public record Proposer(
                 span.end(failure == null ? "" : String.valueOf(failure.getMessage()));
             }
         });
-        consensus.propose(new Proposal.Tracked(data, requestId, proposals));
+        consensus.propose(new Proposal.Tracked(data, requestId, proposals, repeatable(command, caller.call())));
         return future;
+    }
+
+    /**
+     * A write must not return after its client has given up and written something newer, nor a leader's decision after
+     * its term. What a canceled call still proposes is its cleanup, such as the release of a lock.
+     */
+    private static BooleanSupplier repeatable(Command command, @Nullable ClientCall call) {
+        if (command instanceof ClusterVersionSet) {
+            return () -> false;
+        }
+        return call == null || call.isCanceled() ? () -> true : () -> !call.isCanceled();
     }
 
     private Tracer.@Nullable Span span(Caller caller) {

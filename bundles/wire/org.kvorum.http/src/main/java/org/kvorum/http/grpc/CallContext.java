@@ -31,7 +31,6 @@ public abstract class CallContext implements RpcContext {
     private final ConnectionMemory.@Nullable Account memory;
     private final @Nullable String certificateUser;
     private @Nullable List<Runnable> onCancel;
-    private boolean cancelled;
     private volatile ConnectionMemory.@Nullable Claim claim;
     private volatile boolean released;
 
@@ -176,7 +175,7 @@ public abstract class CallContext implements RpcContext {
     @Override
     public final void onCancel(Runnable action) {
         synchronized (this) {
-            if (!cancelled) {
+            if (!counted.isCanceled()) {
                 if (onCancel == null) {
                     onCancel = new ArrayList<>(1);
                 }
@@ -188,18 +187,18 @@ public abstract class CallContext implements RpcContext {
     }
 
     @Override
-    public final synchronized boolean isCancelled() {
-        return cancelled;
+    public final boolean isCancelled() {
+        return counted.isCanceled();
     }
 
     /** Marks the call as canceled and runs the registered actions. Returns {@code false} if it was canceled before. */
     public final boolean cancel() {
         List<Runnable> actions;
         synchronized (this) {
-            if (cancelled) {
+            if (counted.isCanceled()) {
                 return false;
             }
-            cancelled = true;
+            counted.cancel();
             actions = onCancel == null ? List.of() : onCancel;
             onCancel = null;
         }
