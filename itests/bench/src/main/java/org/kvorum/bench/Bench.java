@@ -30,7 +30,7 @@ import picocli.CommandLine.HelpCommand;
             "  bench overview --kvorum ./kvorum --etcd /usr/bin/etcd --markdown result.md",
             "  bench compare --kvorum ./kvorum --etcd /usr/bin/etcd --rounds 5 --markdown result.md",
             "  bench compare --members 3 --loads put-1000,put-1000-leader,range-1000 --etcd /usr/bin/etcd",
-            "  bench failover --etcd /usr/bin/etcd --losses 10",
+            "  bench failover --etcd /usr/bin/etcd --faults kill,disk,loss --plot failover.png",
             "  bench kubernetes --nodes 1000 --etcd /usr/bin/etcd",
             "  bench large --gigabytes 1,5 --engines bbolt --etcd /usr/bin/etcd --temp DIRECTORY-ON-DISK",
             "  bench engines --temp DIRECTORY-ON-DISK      the storage engines by themselves",

@@ -14,6 +14,7 @@ import org.kvorum.bench.compare.Allocation;
 import org.kvorum.bench.compare.Cold;
 import org.kvorum.bench.compare.Comparison;
 import org.kvorum.bench.compare.Failover;
+import org.kvorum.bench.compare.Fault;
 import org.kvorum.bench.compare.Loads;
 import org.kvorum.bench.compare.Measurements;
 import org.kvorum.bench.compare.Overview;
@@ -622,9 +623,16 @@ final class CompareCommands {
 
     @Command(
             name = "failover",
-            description = "The longest time without a successful write after the leader is killed or stopped. Puts"
-                    + " are sent to the other members at a fixed interval, without waiting for"
-                    + " earlier ones. Then the old leader is started again.")
+            description = {
+                "What a fault of the leader means for the clients of the other members: the longest pause, failed puts,"
+                        + " the time until latency is normal, and leader changes. Each member gets puts at a"
+                        + " fixed interval, without waiting for earlier ones. Each fault gets a new cluster.",
+                "",
+                "Members run in network namespaces that vanish with this program. Packet faults need them,"
+                        + " and so ip, tc, unshare, nsenter, and root or user namespaces. The disk stall needs strace."
+                        + " A fault that is not possible is skipped with the reason, and the exit status is 1.",
+                ""
+            })
     static final class Loss extends Base {
         @Option(
                 names = "--rounds",
@@ -634,19 +642,39 @@ final class CompareCommands {
         private int rounds;
 
         @Option(
-                names = "--losses",
-                paramLabel = "N",
-                defaultValue = "10",
-                description = "Number of leader failures of each kind per cluster. Default: ${DEFAULT-VALUE}")
-        private int losses;
+                names = "--faults",
+                split = ",",
+                paramLabel = "NAME",
+                description =
+                        "kill, kill_loaded (under full load), term (SIGTERM), pause (SIGSTOP), isolate, disk (fsync"
+                                + " blocks), mtu (packets above 1,400 bytes are dropped), loss (20 %% of packets,"
+                                + " in each direction), link (to one follower), none (only full load)."
+                                + " Default: all")
+        private List<Fault> faults = List.of();
 
         @Option(
-                names = "--by",
-                split = ",",
-                paramLabel = "WAY",
-                defaultValue = "KILL,TERM",
-                description = "How the leader fails: ${COMPLETION-CANDIDATES}. Default: ${DEFAULT-VALUE}")
-        private List<Failover.Departure> departures = List.of();
+                names = "--duration",
+                paramLabel = "TIME",
+                defaultValue = "12s",
+                description = "Duration of each fault. Default: ${DEFAULT-VALUE}")
+        private Duration duration = Duration.ZERO;
+
+        @Option(
+                names = "--no-fault-duration",
+                paramLabel = "TIME",
+                defaultValue = "12s",
+                description = "Duration of the full load without a fault. Default: ${DEFAULT-VALUE}")
+        private Duration noFaultDuration = Duration.ZERO;
+
+        @Option(
+                names = "--value-size",
+                paramLabel = "BYTES",
+                defaultValue = "2000",
+                description = "Size of each value. Default: ${DEFAULT-VALUE}")
+        private int valueSize;
+
+        @Option(names = "--plot", paramLabel = "FILE", description = "Also draw each put of the first round as PNG")
+        private @Nullable Path plot;
 
         @Option(
                 names = "--heartbeat-interval",
@@ -665,7 +693,7 @@ final class CompareCommands {
         @Option(
                 names = "--interval",
                 paramLabel = "TIME",
-                defaultValue = "5ms",
+                defaultValue = "50ms",
                 description =
                         "Interval between two puts to a member; this is the precision of the result. Default: ${DEFAULT-VALUE}")
         private Duration interval = Duration.ZERO;
@@ -673,14 +701,14 @@ final class CompareCommands {
         @Option(
                 names = "--timeout",
                 paramLabel = "TIME",
-                defaultValue = "500ms",
+                defaultValue = "2s",
                 description = "Timeout of a put. Default: ${DEFAULT-VALUE}")
         private Duration timeout = Duration.ZERO;
 
         @Option(
                 names = "--settle",
                 paramLabel = "TIME",
-                defaultValue = "2s",
+                defaultValue = "4s",
                 description = "Time without faults before the leader fails. Default: ${DEFAULT-VALUE}")
         private Duration settle = Duration.ZERO;
 
@@ -705,7 +733,21 @@ final class CompareCommands {
 
         @Override
         Measurements measure(Comparison comparison) throws IOException, InterruptedException {
-            return comparison.failover(new Failover(losses, departures, interval, timeout, settle, VALUE_BYTES));
+            if (Security.tls() != null) {
+                throw new IOException("failover reads the servers' metrics without TLS: leave out --tls");
+            }
+            Failover.Results results = comparison.failover(new Failover(
+                    faults.isEmpty() ? List.of(Fault.values()) : faults,
+                    interval,
+                    timeout,
+                    settle,
+                    duration,
+                    noFaultDuration,
+                    valueSize));
+            if (plot != null && !results.impacts().isEmpty()) {
+                Plots.faults(results.impacts(), List.of(KVORUM, ETCD), timeout, plot);
+            }
+            return results.table();
         }
     }
 }

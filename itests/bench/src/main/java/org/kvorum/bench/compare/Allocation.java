@@ -2,11 +2,6 @@
 package org.kvorum.bench.compare;
 
 import java.io.IOException;
-import java.net.InetSocketAddress;
-import java.net.URI;
-import java.net.http.HttpClient;
-import java.net.http.HttpRequest;
-import java.net.http.HttpResponse;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +26,7 @@ public record Allocation(long requests, int valueBytes) {
 
     private static final Metric BYTES = new Metric("bytes/op", 0);
     private static final Metric CPU = new Metric("CPU µs/op", 0);
-    private static final String ALLOCATED = "go_memstats_alloc_bytes_total ";
+    private static final String ALLOCATED = "go_memstats_alloc_bytes_total";
     private static final int CLIENTS = 100;
     private static final int CONNECTIONS = 10;
     private static final Keys KEYS = new Keys("allocation/", 10_000);
@@ -65,20 +60,9 @@ public record Allocation(long requests, int valueBytes) {
 
     private static long allocated(Cluster cluster) throws IOException, InterruptedException {
         long sum = 0;
-        for (InetSocketAddress address : cluster.addresses()) {
-            sum += allocated(address);
+        for (int member = 0; member < cluster.size(); member++) {
+            sum += (long) cluster.metric(member, ALLOCATED);
         }
         return sum;
-    }
-
-    private static long allocated(InetSocketAddress address) throws IOException, InterruptedException {
-        URI page = URI.create("http://" + address.getAddress().getHostAddress() + ":" + address.getPort() + "/metrics");
-        return HttpClient.newHttpClient()
-                .send(HttpRequest.newBuilder(page).build(), HttpResponse.BodyHandlers.ofLines())
-                .body()
-                .filter(line -> line.startsWith(ALLOCATED))
-                .mapToLong(line -> (long) Double.parseDouble(line.substring(ALLOCATED.length())))
-                .findFirst()
-                .orElseThrow(() -> new IOException(page + " does not show " + ALLOCATED));
     }
 }

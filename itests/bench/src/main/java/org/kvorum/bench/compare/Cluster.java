@@ -145,6 +145,23 @@ public final class Cluster implements AutoCloseable {
         }
     }
 
+    /** Returns the value of a member's metric that has no labels. Does not work with TLS. */
+    double metric(int index, String name) throws IOException, InterruptedException {
+        URI page = URI.create(clientUrl(index) + "/metrics");
+        HttpRequest request = HttpRequest.newBuilder(page)
+                .version(HttpClient.Version.HTTP_1_1)
+                .timeout(READY_LIMIT)
+                .build();
+        return HttpClient.newHttpClient()
+                .send(request, HttpResponse.BodyHandlers.ofString())
+                .body()
+                .lines()
+                .filter(line -> line.startsWith(name + " "))
+                .mapToDouble(line -> Double.parseDouble(line.substring(name.length())))
+                .findFirst()
+                .orElseThrow(() -> new IOException(page + " has no metric " + name));
+    }
+
     /** Returns the client addresses of the members, in the order of their seats. */
     int size() {
         return seats.size();

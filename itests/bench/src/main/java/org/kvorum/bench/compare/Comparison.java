@@ -231,14 +231,24 @@ public final class Comparison {
         return measurements;
     }
 
-    /** Stops each cluster's leader repeatedly. Each round uses a new cluster. */
-    public Measurements failover(Failover failover) throws IOException, InterruptedException {
-        Measurements measurements = failover.measurements();
-        eachTurn(cluster -> {
-            failover.run(cluster, measurements, narrator);
-            cluster.stop();
-        });
-        return measurements;
+    /** Causes each fault in a new cluster of each server, in each round. */
+    public Failover.Results failover(Failover failover) throws IOException, InterruptedException {
+        Failover.Results results = failover.results();
+        try (Network network = Network.open(members)) {
+            for (Fault fault : failover.possible(network, narrator)) {
+                rounds.run((kind, round) -> {
+                    narrator.turn(kind, round);
+                    List<Seat> seats = network.place(Seat.free(members, Ticks.nanos()));
+                    try (var cluster =
+                            new Cluster(Failover.prepared(kind, fault), seats, home(kind), narrator::complain)) {
+                        failover.run(cluster, fault, network, results, narrator);
+                        cluster.kill();
+                    }
+                    delete(home(kind));
+                });
+            }
+        }
+        return results;
     }
 
     /** Lets each cluster repair itself. Each round uses a new cluster. */

@@ -3,6 +3,7 @@ package org.kvorum.bench.compare;
 
 import java.io.IOException;
 import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,13 +11,15 @@ import java.util.SplittableRandom;
 import org.kvorum.bench.h2.Security;
 
 /**
- * The name of a member and its loopback ports, which stay the same after a restart.
+ * The name of a member and its addresses, which stay the same after a restart.
  *
  * @param name in the cluster
  * @param clientPort the client port
  * @param peerPort the port for other members
+ * @param host its IP address
+ * @param launcher the command that runs a program where that address is; empty for this network namespace
  */
-record Seat(String name, int clientPort, int peerPort) {
+record Seat(String name, int clientPort, int peerPort, String host, List<String> launcher) {
 
     /**
      * The ports are below the range for outgoing connections. Otherwise a member that connects to a dead one could get
@@ -26,12 +29,28 @@ record Seat(String name, int clientPort, int peerPort) {
 
     private static final int PORT_MAX = 32_000;
 
+    /** Creates a seat on the loopback interface. */
+    Seat(String name, int clientPort, int peerPort) {
+        this(name, clientPort, peerPort, "127.0.0.1", List.of());
+    }
+
+    Seat at(String otherHost, List<String> otherLauncher) {
+        return new Seat(name, clientPort, peerPort, otherHost, otherLauncher);
+    }
+
+    @SuppressWarnings("AddressSelection") // the host is one address, not a name
+    InetSocketAddress clientAddress() {
+        return launcher.isEmpty()
+                ? new InetSocketAddress(InetAddress.getLoopbackAddress(), clientPort)
+                : new InetSocketAddress(host, clientPort);
+    }
+
     String clientUrl() {
-        return Security.scheme() + "://127.0.0.1:" + clientPort;
+        return Security.scheme() + "://" + host + ":" + clientPort;
     }
 
     String peerUrl() {
-        return Security.peerScheme() + "://127.0.0.1:" + peerPort;
+        return Security.peerScheme() + "://" + host + ":" + peerPort;
     }
 
     /** Returns seats for this number of members, on free ports. */

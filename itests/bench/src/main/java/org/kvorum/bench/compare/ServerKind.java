@@ -55,7 +55,8 @@ public record ServerKind(String name, Path program, List<String> extraArguments,
 
     /** Returns the command line of one member of a cluster with these seats. */
     List<String> command(Path dataDirectory, Seat seat, List<Seat> seats) {
-        List<String> command = new ArrayList<>(List.of(program.toString()));
+        List<String> command = new ArrayList<>(seat.launcher());
+        command.add(program.toString());
         command.addAll(identity(dataDirectory, seat, seats));
         command.addAll(List.of("--listen-client-urls", seat.clientUrl(), "--advertise-client-urls", seat.clientUrl()));
         command.addAll(List.of("--listen-peer-urls", PeerDelay.behindRelay(seat)));

@@ -2,7 +2,6 @@
 package org.kvorum.bench.compare;
 
 import java.io.IOException;
-import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -65,7 +64,7 @@ final class ServerProcess implements AutoCloseable {
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()));
         builder.environment().putAll(kind.variables());
         builder.environment().putAll(variables);
-        InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), seat.clientPort());
+        InetSocketAddress address = seat.clientAddress();
         String title = seats.size() == 1 ? kind.name() : kind.name() + " " + seat.name();
         return new ServerProcess(title, builder.start(), address, log, complaints);
     }
@@ -77,6 +76,10 @@ final class ServerProcess implements AutoCloseable {
 
     InetSocketAddress address() {
         return address;
+    }
+
+    long pid() {
+        return process.pid();
     }
 
     boolean isAlive() {

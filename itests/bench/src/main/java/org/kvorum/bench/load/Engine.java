@@ -25,6 +25,9 @@ import org.kvorum.bench.h2.Links;
 /** The connections to a server, for running loads one after the other. One thread at a time. */
 public final class Engine implements AutoCloseable {
 
+    /** The note of a result that counts the requests without a response. */
+    public static final String UNANSWERED = "requests never answered";
+
     private static final Duration UP_TIMEOUT = Duration.ofSeconds(10);
     private static final long REPORT_MILLIS = 1_000;
     private static final long LAST_ANSWERS_MILLIS = 10_000;
@@ -109,7 +112,7 @@ public final class Engine implements AutoCloseable {
         Map<String, Long> notes = new LinkedHashMap<>(load.notes());
         long unanswered = workers.stream().mapToLong(Worker::outstanding).sum();
         if (unanswered > 0) {
-            notes.put("requests never answered", unanswered);
+            notes.put(UNANSWERED, unanswered);
         }
         onEach(workers, Worker::cancelAll);
         return result(load.name(), plan, workers, before, after, notes);

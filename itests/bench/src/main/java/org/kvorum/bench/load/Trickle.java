@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SplittableRandom;
 import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
@@ -37,6 +38,12 @@ public final class Trickle implements AutoCloseable {
     private final List<Long> successes = new ArrayList<>();
     private final Map<String, Long> failures = new TreeMap<>();
     private final List<Writer> writers = new ArrayList<>();
+    private final List<Sent> sent = new ArrayList<>();
+
+    /** A put that has ended, with times on the clock of {@link Ticks}. */
+    public record Outcome(long sent, long ended, boolean ok) {}
+
+    private record Sent(long nanos, CompletableFuture<Outcome> outcome) {}
 
     private Trickle(Links links, Duration timeout, Keys keys, Values values) {
         this.links = links;
@@ -68,6 +75,21 @@ public final class Trickle implements AutoCloseable {
         synchronized (successes) {
             return List.copyOf(successes);
         }
+    }
+
+    /**
+     * Returns the puts that were due before a time in the past, when all of them have ended. Those for which there was
+     * no connection have failed.
+     */
+    public List<Outcome> awaitSentBefore(long nanos) {
+        List<Sent> all;
+        synchronized (sent) {
+            all = List.copyOf(sent);
+        }
+        return all.stream()
+                .filter(put -> put.nanos() < nanos)
+                .map(put -> put.outcome().join())
+                .toList();
     }
 
     /** Returns the number of failed puts by gRPC status. */
@@ -127,8 +149,14 @@ public final class Trickle implements AutoCloseable {
                 }
             }
             Http2Connection connection = link.current();
-            if (connection != null) {
-                Put put = new Put(connection, now);
+            CompletableFuture<Outcome> outcome = new CompletableFuture<>();
+            synchronized (sent) {
+                sent.add(new Sent(now, outcome));
+            }
+            if (connection == null) {
+                outcome.complete(new Outcome(now, now, false));
+            } else {
+                Put put = new Put(connection, now, outcome);
                 open.add(put);
                 connection.unary(put, Method.PUT, out -> {
                     PutLoad.write(out, keys, random.nextLong(keys.count()), values, random);
@@ -147,11 +175,13 @@ public final class Trickle implements AutoCloseable {
     private final class Put extends Call {
         private final Http2Connection connection;
         private final long startedNanos;
+        private final CompletableFuture<Outcome> outcome;
         private boolean ended;
 
-        Put(Http2Connection connection, long startedNanos) {
+        Put(Http2Connection connection, long startedNanos, CompletableFuture<Outcome> outcome) {
             this.connection = connection;
             this.startedNanos = startedNanos;
+            this.outcome = outcome;
         }
 
         @Override
@@ -163,6 +193,7 @@ public final class Trickle implements AutoCloseable {
         protected void onClosed(int grpcStatus, String message) {
             ended = true;
             count(grpcStatus, message);
+            outcome.complete(new Outcome(startedNanos, Ticks.nanos(), grpcStatus == GrpcStatus.OK));
         }
     }
 }

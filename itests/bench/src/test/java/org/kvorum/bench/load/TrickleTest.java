@@ -53,6 +53,9 @@ class TrickleTest {
                     new Values(8, 1))) {
                 await(() -> trickle.failures().getOrDefault("Canceled: cancelled by the client", 0L) > 5);
                 assertThat(trickle.successes()).isEmpty();
+                assertThat(trickle.awaitSentBefore(Ticks.nanos()))
+                        .hasSizeGreaterThan(5)
+                        .noneMatch(Trickle.Outcome::ok);
             }
         }
     }
