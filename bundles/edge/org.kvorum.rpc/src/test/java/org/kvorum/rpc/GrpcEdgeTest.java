@@ -13,6 +13,8 @@ import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ClientCalls;
 import io.grpc.stub.MetadataUtils;
 import io.grpc.stub.StreamObserver;
+import java.net.InetAddress;
+import java.net.Socket;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -28,6 +30,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.rpc.ApiMethod;
+import org.kvorum.api.client.rpc.MethodAccess;
+import org.kvorum.api.rpc.RpcMethod;
+import org.kvorum.api.rpc.RpcService;
+import org.kvorum.api.rpc.UnaryReply;
+import org.kvorum.bytes.Bytes;
 import org.kvorum.proto.etcdserverpb.*;
 import org.kvorum.rpc.fake.FakeMember;
 import org.kvorum.rpc.fake.FakePairs;
@@ -579,6 +586,40 @@ final class GrpcEdgeTest {
                 .isEqualTo(1);
         assertThat(fixture.metrics.value("etcd_server_client_requests_total", "unknown", "unary"))
                 .isEqualTo(2);
+    }
+
+    @Test
+    void countsAnAbandonedCallAtOnceAndOnlyAsCanceled() throws Exception {
+        var waiting = new LinkedBlockingQueue<UnaryReply>();
+        fixture.mounts.mount(new RpcService() {
+            @Override
+            public String name() {
+                return "etcdserverpb.KV";
+            }
+
+            @Override
+            public List<RpcMethod> methods() {
+                return List.of(new RpcMethod.Unary(
+                        "Put", MethodAccess.EVERYBODY, (context, request, reply) -> waiting.add(reply)));
+            }
+        });
+        var call = KVGrpc.newFutureStub(fixture.channel).put(put("a", "1"));
+        var overGrpc = waiting.take();
+        call.cancel(true);
+        try (var socket = new Socket(InetAddress.getLoopbackAddress(), fixture.port)) {
+            utf8("POST /v3/kv/put HTTP/1.1\r\nHost: a\r\nContent-Length: 2\r\n\r\n{}")
+                    .writeTo(socket.getOutputStream());
+            await(() -> !waiting.isEmpty());
+        }
+
+        await(() -> handledPuts("Canceled") == 2);
+        overGrpc.send(Bytes.EMPTY);
+        waiting.take().send(Bytes.EMPTY);
+        assertThat(handledPuts("OK")).isZero();
+    }
+
+    private double handledPuts(String code) {
+        return fixture.metrics.value("grpc_server_handled_total", code, "Put", "etcdserverpb.KV", "unary");
     }
 
     /** Otherwise, clients could fill the memory with them. */

@@ -156,7 +156,7 @@ final class GatewayStream extends GatewayCall
         synchronized (sending) {
             if (!closed) {
                 closed = true;
-                mounted.metrics().handled(StatusCode.CANCELED);
+                countOutcome(StatusCode.CANCELED);
             }
         }
         over();
@@ -234,7 +234,7 @@ final class GatewayStream extends GatewayCall
                 return;
             }
             closed = true;
-            mounted.metrics().handled(StatusCode.OK);
+            countOutcome(StatusCode.OK);
             if (begun) {
                 exchange.end();
             } else {
@@ -252,7 +252,7 @@ final class GatewayStream extends GatewayCall
                 return;
             }
             closed = true;
-            mounted.metrics().handled(error.code());
+            countOutcome(error.code());
             if (inLine) {
                 exchange.abort();
             } else if (begun) {

@@ -76,6 +76,9 @@ final class GatewayUnary extends GatewayCall implements UnaryReply, LargeMessage
 
     @Override
     public void disconnected() {
+        if (!answered.get()) {
+            countOutcome(StatusCode.CANCELED);
+        }
         abandon();
         cancel();
     }
@@ -111,7 +114,7 @@ final class GatewayUnary extends GatewayCall implements UnaryReply, LargeMessage
         if (answered.compareAndSet(false, true)) {
             stopDeadline();
             mounted.metrics().sent(response.length());
-            mounted.metrics().handled(StatusCode.OK);
+            countOutcome(StatusCode.OK);
             exchange.header("Grpc-Metadata-Content-Type", "application/grpc");
             exchange.respond(200, "application/json", Bytes.utf8(json));
         }
@@ -163,12 +166,12 @@ final class GatewayUnary extends GatewayCall implements UnaryReply, LargeMessage
             out.flush();
             exchange.end();
             mounted.metrics().sent((int) response.length());
-            mounted.metrics().handled(StatusCode.OK);
+            countOutcome(StatusCode.OK);
         } catch (IOException | RuntimeException | LinkageError e) {
             var error = RpcException.of(e);
             logDefect(error);
             exchange.abort();
-            mounted.metrics().handled(error.code());
+            countOutcome(error.code());
         }
     }
 
@@ -184,7 +187,7 @@ final class GatewayUnary extends GatewayCall implements UnaryReply, LargeMessage
         if (answered.compareAndSet(false, true)) {
             stopDeadline();
             mounted.metrics().sent(0);
-            mounted.metrics().handled(error.code());
+            countOutcome(error.code());
             JsonGateway.respond(exchange, error, false);
         }
     }

@@ -4,10 +4,12 @@ package org.kvorum.http.grpc;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.concurrent.atomic.AtomicIntegerFieldUpdater;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.auth.ClientCall;
+import org.kvorum.api.client.StatusCode;
 import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.api.rpc.LargeMessage;
 import org.kvorum.api.rpc.RpcContext;
@@ -22,6 +24,9 @@ import org.kvorum.sockets.UnexpectedErrors;
  * Thread-safe.
  */
 public abstract class CallContext implements RpcContext {
+    private static final AtomicIntegerFieldUpdater<CallContext> ENDED =
+            AtomicIntegerFieldUpdater.newUpdater(CallContext.class, "ended");
+
     final MountedMethod mounted;
     final Interceptor interceptor;
 
@@ -33,6 +38,9 @@ public abstract class CallContext implements RpcContext {
     private @Nullable List<Runnable> onCancel;
     private volatile ConnectionMemory.@Nullable Claim claim;
     private volatile boolean released;
+
+    @SuppressWarnings("UnusedVariable")
+    private volatile int ended;
 
     /**
      * Creates the state of a new call.
@@ -93,6 +101,13 @@ public abstract class CallContext implements RpcContext {
             var unused = identify();
         } else {
             memory.trust();
+        }
+    }
+
+    /** Counts the first outcome of the call. One that its client has left has failed, even if the handler succeeds. */
+    public final void countOutcome(StatusCode code) {
+        if (ENDED.compareAndSet(this, 0, 1)) {
+            mounted.metrics().handled(code);
         }
     }
 

@@ -68,7 +68,7 @@ abstract sealed class GrpcCall extends CallContext implements CallEvents permits
     /** Counts the end of the call. Returns its duration in nanoseconds. */
     final long handled(StatusCode code) {
         long nanos = methods.nanos() - startNanos;
-        mounted.metrics().handled(code);
+        countOutcome(code);
         mounted.metrics().took(nanos);
         return nanos;
     }

@@ -99,7 +99,7 @@ public final class MethodMetrics {
     }
 
     /** Called when a call has ended. */
-    public void handled(StatusCode code) {
+    void handled(StatusCode code) {
         Objects.requireNonNull(handled.get(code)).increment();
     }
 }

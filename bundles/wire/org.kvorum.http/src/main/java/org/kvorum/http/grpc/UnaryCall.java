@@ -87,6 +87,7 @@ final class UnaryCall extends GrpcCall implements UnaryReply, LargeMessageSender
 
     @Override
     public void onCancel() {
+        countOutcome(StatusCode.CANCELED);
         if (begun && request != null) {
             abandon(decodedBytes(request));
         }
