@@ -7,6 +7,7 @@ import static org.kvorum.admin.diagnosis.Finding.Severity.WARNING;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.kvorum.admin.diagnosis.Finding.Topic;
 
 /** Reports what could not be checked, so that a missing result is not mistaken for health. */
@@ -45,8 +46,17 @@ final class AccessChecks {
                         seen.endpoint(),
                         "It did not return the member list.",
                         "Specify a voting member in --endpoints."));
+            } else if (seen.inspection().isEmpty()
+                    && !seen.build().equals(Observation.buildOf(Optional.empty()))
+                    && !roster.health().reports().containsKey(seen.id())) {
+                findings.add(new Finding(
+                        WARNING,
+                        Topic.ACCESS,
+                        name,
+                        "Its progress is unknown: neither it nor a peer has reported that.",
+                        "Check again with a longer --command-timeout. If this persists, check its log output."));
             }
-            if (seen.measurements().isEmpty()) {
+            if (seen.measurements().isEmpty() && !roster.hasFaultyLink(seen.id())) {
                 findings.add(new Finding(
                         NOTE,
                         Topic.ACCESS,

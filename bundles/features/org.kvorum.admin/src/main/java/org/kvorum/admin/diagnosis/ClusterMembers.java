@@ -69,6 +69,16 @@ record ClusterMembers(
                 reports.merge(report.memberId(), report, (known, next) -> next.memberId() == seen.id() ? next : known);
             }
         }
+        // Without a login, the metrics still name the faulty links.
+        for (var seen : observations) {
+            seen.measurements()
+                    .map(Measurements::faultyLinks)
+                    .filter(links -> !links.isEmpty())
+                    .ifPresent(links -> reports.putIfAbsent(
+                            seen.id(),
+                            new MemberHealth(
+                                    seen.id(), 0, 0, 0, 0, false, false, 0, MemberHealth.Progress.UNKNOWN, links)));
+        }
         return reports;
     }
 
@@ -76,9 +86,25 @@ record ClusterMembers(
     static long leader(List<Observation> observations) {
         return observations.stream()
                 .filter(Observation::hasLeader)
-                .max(Comparator.comparingLong(seen -> seen.status().term()))
+                .max(Comparator.<Observation>comparingLong(seen -> seen.status().term())
+                        .thenComparing(Observation::leads))
                 .map(seen -> seen.status().leader())
                 .orElse(0L);
+    }
+
+    /** Returns the links that have a finding. Their effects need none. */
+    List<MemberLink> faultyLinks() {
+        return MemberLink.all(members, health).stream()
+                .filter(MemberLink::isAtFault)
+                .toList();
+    }
+
+    boolean hasFaultyLink(long id) {
+        return faultyLinks().stream().anyMatch(link -> link.endsAt(id));
+    }
+
+    boolean hasFaultyLink(long id, long other) {
+        return id != other && faultyLinks().stream().anyMatch(link -> link.endsAt(id) && link.endsAt(other));
     }
 
     boolean cannotCommit() {

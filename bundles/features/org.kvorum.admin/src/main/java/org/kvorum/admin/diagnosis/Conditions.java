@@ -143,7 +143,11 @@ record Conditions(ClusterObservations facts, List<Observation> observations, Clu
         if (otherwise.condition() != Condition.HEALTHY && otherwise.condition() != Condition.CONNECTED) {
             return otherwise;
         }
-        if (health.link(ClusterMembers.leader(observations), id).quality().isBroken()) {
+        long leader = ClusterMembers.leader(observations);
+        // The failure of the leader is no fault of its followers.
+        boolean led =
+                health.reports().containsKey(leader) || observations.stream().anyMatch(each -> each.id() == leader);
+        if (led && health.link(leader, id).quality().isBroken()) {
             return new Reason(Condition.CUT_OFF, "");
         }
         var report = health.reports().get(id);

@@ -2,9 +2,14 @@
 package org.kvorum.admin.diagnosis;
 
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.kvorum.api.member.MemberHealth.Quality;
 
 /** The fields of a diagnosis, as {@code kvorumctl doctor} and the console show them. */
 public record DiagnosisFields(Diagnosis diagnosis) {
@@ -21,6 +26,31 @@ public record DiagnosisFields(Diagnosis diagnosis) {
                                 .flatMap(other -> other.observation().stream())
                                 .anyMatch(seen -> seen.status().leader() == member.id()));
         return leads ? "leader" : "voter";
+    }
+
+    /** Returns a sentence with the number of links of each quality; empty if there are no links. */
+    public Optional<String> linkSummary() {
+        var counts = links().collect(Collectors.groupingBy(MemberLink::quality, TreeMap::new, Collectors.counting()));
+        var longest = links().filter(this::isTimed)
+                .map(MemberLink::roundTripMillis)
+                .max(Long::compare)
+                .map(millis -> "; round-trip times below " + (millis + 1) + " ms");
+        return counts.entrySet().stream()
+                .map(each -> each.getValue() + " " + word(each.getKey()))
+                .reduce((left, right) -> left + ", " + right)
+                .map(text -> "Links: " + text + longest.orElse("") + ".");
+    }
+
+    private Stream<MemberLink> links() {
+        return MemberLink.all(diagnosis.members(), diagnosis.health()).stream();
+    }
+
+    /** Only the probes between two Kvorum members are timed. */
+    private boolean isTimed(MemberLink link) {
+        long ends = diagnosis.health().reports().values().stream()
+                .filter(report -> report.isMeasured() && link.endsAt(report.memberId()))
+                .count();
+        return ends == 2 && link.quality() != Quality.UNKNOWN && !link.quality().isBroken();
     }
 
     /** Returns the name of a verdict, condition, severity or topic, as in JSON. */
@@ -51,6 +81,7 @@ public record DiagnosisFields(Diagnosis diagnosis) {
                         .filter(voter -> !diagnosis.members().contains(voter))
                         .map(this::json)
                         .toList());
+        json.put("links", links().map(this::json).toList());
         json.put(
                 "findings",
                 diagnosis.findings().stream().map(DiagnosisFields::json).toList());
@@ -79,6 +110,20 @@ public record DiagnosisFields(Diagnosis diagnosis) {
             json.put("revision", seen.status().revision());
             json.put("dbSize", seen.status().dbSizeBytes());
         });
+        return json;
+    }
+
+    private Map<String, Object> json(MemberLink link) {
+        var json = new LinkedHashMap<String, Object>();
+        json.put(
+                "members",
+                List.of(
+                        Long.toHexString(link.one().id()),
+                        Long.toHexString(link.other().id())));
+        json.put("quality", word(link.quality()));
+        if (isTimed(link)) {
+            json.put("roundTripMillis", link.roundTripMillis());
+        }
         return json;
     }
 

@@ -25,14 +25,24 @@ record DiagnosisSummary(Verdict verdict, ClusterMembers roster, int tolerated) {
     String text() {
         String voters = " of " + FindingFormat.count(roster.intendedVoters().size(), "voter") + " available, quorum is "
                 + roster.quorum() + ").";
-        String tolerance = " Failure tolerance: " + tolerated + " ("
+        boolean byLinks = roster.hasQuorum() && tolerated < roster.working() - roster.quorum();
+        String risk = "the next failure " + (byLinks ? "can cause" : "causes") + " quorum loss.";
+        String tolerance = " Failure tolerance: " + tolerated + (byLinks ? ", limited by faulty links (" : " (")
                 + Math.max(roster.working(), Math.min(roster.voting(), roster.quorum())) + voters;
         String members = failedMembers();
+        int links = roster.faultyLinks().size();
+        if (0 < links) {
+            members += (members.isEmpty() ? "" : "; ") + links + (links == 1 ? " link is" : " links are") + " faulty";
+        }
         return switch (verdict) {
-            case HEALTHY -> "The cluster is healthy." + tolerance;
+            case HEALTHY ->
+                (roster.health().reports().isEmpty()
+                                ? "No fault was found, but no member reports whether writes commit."
+                                : "The cluster is healthy.")
+                        + tolerance;
             case DEGRADED ->
                 (members.isEmpty() ? "" : members + ". ") + "The cluster is available, but "
-                        + (isAtRisk() ? "the next failure causes quorum loss." : "needs attention.") + tolerance;
+                        + (isAtRisk() ? risk : "needs attention.") + tolerance;
             case UNAVAILABLE ->
                 FindingFormat.because("The cluster cannot accept writes", whyUnavailable(members)) + tolerance;
             case QUORUM_LOST ->
@@ -56,7 +66,8 @@ record DiagnosisSummary(Verdict verdict, ClusterMembers roster, int tolerated) {
         var byCondition = roster.withPending()
                 // If no member has a leader, that is no fault of one.
                 .filter(member -> !member.works() && (member.condition() != Condition.LEADERLESS || roster.hasLeader()))
-                .collect(Collectors.groupingBy(MemberState::condition));
+                .collect(Collectors.groupingBy(
+                        member -> member.condition() == Condition.CUT_OFF ? Condition.LEADERLESS : member.condition()));
         return byCondition.keySet().stream()
                 .sorted(Comparator.reverseOrder())
                 .map(condition -> clause(condition, byCondition.getOrDefault(condition, List.of())))

@@ -90,11 +90,14 @@ final class HostChecks {
                 .anyMatch(member -> member.id() == id && member.condition() == MemberState.Condition.REPAIRING);
     }
 
-    /** Checks only connections to members that respond: one that is down has its own finding. */
+    /** Checks only connections to members that respond: one that is down has its own finding, as has a faulty link. */
     private void network(Observation seen, Measurements measured) {
         var missing = new ArrayList<Long>();
         var slow = new ArrayList<String>();
         for (var other : roster.observations()) {
+            if (roster.hasFaultyLink(seen.id(), other.id())) {
+                continue;
+            }
             var time = measured.roundTrips().getOrDefault(other.id(), Duration.ZERO);
             if (other.id() != seen.id() && !measured.connected().contains(other.id())) {
                 missing.add(other.id());
@@ -117,6 +120,7 @@ final class HostChecks {
         }
         for (var other : roster.members()) {
             if (other.observation().isPresent()
+                    && !roster.hasFaultyLink(seen.id(), other.id())
                     && measured.connected().contains(other.id())
                     && measured.failingUrls().contains(other.id())) {
                 findings.add(new Finding(

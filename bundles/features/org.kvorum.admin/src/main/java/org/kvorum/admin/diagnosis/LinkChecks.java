@@ -5,6 +5,8 @@ import static org.kvorum.admin.diagnosis.Finding.Severity.WARNING;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
 import org.kvorum.admin.diagnosis.Finding.Topic;
 import org.kvorum.api.member.MemberHealth;
 import org.kvorum.api.member.MemberHealth.Quality;
@@ -17,20 +19,9 @@ final class LinkChecks {
 
     static List<Finding> of(ClusterMembers roster) {
         var findings = new ArrayList<Finding>();
-        // A member that is down has its own finding.
-        var running = roster.members().stream()
-                .filter(each -> each.observation().isPresent()
-                        || roster.health().reports().containsKey(each.id()))
-                .toList();
-        for (int i = 0; i < running.size(); i++) {
-            var one = running.get(i);
-            for (var other : running.subList(i + 1, running.size())) {
-                var quality = roster.health().link(one.id(), other.id()).quality();
-                if (quality.isFaulty()) {
-                    findings.add(faulty("The link between " + one.name() + " and " + other.name(), quality));
-                }
-            }
-        }
+        roster.faultyLinks().stream()
+                .collect(Collectors.groupingBy(MemberLink::quality, TreeMap::new, Collectors.toList()))
+                .forEach((quality, links) -> findings.add(faulty(roster, quality, links)));
         long elections = roster.health().reports().values().stream()
                 .mapToLong(MemberHealth::elections)
                 .max()
@@ -47,24 +38,34 @@ final class LinkChecks {
         return findings;
     }
 
-    private static Finding faulty(String link, Quality quality) {
+    /** Several links with one common member point to the host of that member. */
+    private static Finding faulty(ClusterMembers roster, Quality quality, List<MemberLink> links) {
+        var where = roster.names(roster.members().stream()
+                .map(MemberState::id)
+                .filter(id -> 1 < links.size() && links.stream().allMatch(link -> link.endsAt(id))));
+        var between = links.stream()
+                .map(link -> link.one().name() + " and " + link.other().name())
+                .collect(Collectors.joining(", ", " between ", "."));
         return switch (quality) {
             case LOSSY ->
                 network(
-                        link + " loses or delays many packets.",
-                        "Check the network path for packet loss and congestion.");
+                        where,
+                        "Packet loss or delays" + between,
+                        "Check the network path for packet loss and congestion, and the CPU load of the hosts.");
             case DROPS_LARGE ->
                 network(
-                        link + " drops large packets: heartbeats pass, but entries do not.",
-                        "Check the MTU of both hosts, and of any tunnel or overlay network between them.");
+                        where,
+                        "Large packets are dropped" + between + " Heartbeats pass, but entries do not.",
+                        "Check the MTU of the hosts, and of any tunnel or overlay network between them.");
             default ->
                 network(
-                        link + " is down.",
+                        where,
+                        "No peer connection" + between,
                         "Check the peer URLs, the firewall, the routes, the MTU and the peer certificates.");
         };
     }
 
-    private static Finding network(String problem, String advice) {
-        return new Finding(WARNING, Topic.NETWORK, "", problem, advice);
+    private static Finding network(String where, String problem, String advice) {
+        return new Finding(WARNING, Topic.NETWORK, where, problem, advice);
     }
 }

@@ -8,6 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.kvorum.api.env.CpuDelays;
+import org.kvorum.api.member.MemberHealth;
 
 /**
  * The values from the metrics of a member.
@@ -18,6 +19,7 @@ import org.kvorum.api.env.CpuDelays;
  * @param cpuDelays the share of the last seconds in which it could not run, from 0 to 1; empty for etcd
  * @param connected the members to which it has a connection
  * @param failingUrls the connected members whose peer URL does not respond to it; empty for etcd
+ * @param faultyLinks its faulty links, by the id of the peer; empty for etcd
  * @param certificates the time until its certificates expire, by port: {@code client} or {@code peer}
  */
 public record Measurements(
@@ -27,6 +29,7 @@ public record Measurements(
         Map<CpuDelays.Cause, Double> cpuDelays,
         Set<Long> connected,
         Set<Long> failingUrls,
+        Map<Long, MemberHealth.Link> faultyLinks,
         Map<String, Duration> certificates) {
     /** Copies the collections. */
     public Measurements {
@@ -34,6 +37,7 @@ public record Measurements(
         cpuDelays = Map.copyOf(cpuDelays);
         connected = Set.copyOf(connected);
         failingUrls = Set.copyOf(failingUrls);
+        faultyLinks = Map.copyOf(faultyLinks);
         certificates = Collections.unmodifiableMap(new TreeMap<>(certificates));
     }
 }

@@ -82,8 +82,12 @@ final class MemberChecks {
         if (request.isPresent()) {
             return Optional.of(approval(request.get(), member.detail()));
         }
+        // A faulty link has its own finding.
+        if (roster.hasFaultyLink(member.id(), ClusterMembers.leader(roster.observations()))
+                || (member.works() && roster.hasFaultyLink(member.id()))) {
+            return Optional.empty();
+        }
         return switch (member.condition()) {
-            // A faulty link has its own finding.
             case HEALTHY, CUT_OFF -> Optional.empty();
             case LAGGING ->
                 about(

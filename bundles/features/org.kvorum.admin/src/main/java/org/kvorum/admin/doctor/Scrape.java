@@ -15,6 +15,8 @@ import org.kvorum.admin.diagnosis.Measurements;
 import org.kvorum.admin.diagnosis.Observation;
 import org.kvorum.api.env.CpuDelays.Cause;
 import org.kvorum.api.member.KvorumBuild;
+import org.kvorum.api.member.MemberHealth.Link;
+import org.kvorum.api.member.MemberHealth.Quality;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberStatus;
 import org.kvorum.client.net.HttpGetResponse;
@@ -27,6 +29,7 @@ import org.kvorum.client.net.HttpGetResponse;
  */
 record Scrape(MetricsPage metrics, Optional<ClockOffset> clock, Optional<Duration> certificateLeft) {
     private static final String BUILD = "kvorum_build_info";
+    private static final String LINK_FAULT = "kvorum_peer_link_fault";
     private static final String SYNCS = "etcd_disk_wal_fsync_duration_seconds";
     private static final String ROUND_TRIPS = "etcd_network_peer_round_trip_time_seconds";
     private static final double SLOWEST_SYNCS = 0.01;
@@ -119,7 +122,19 @@ record Scrape(MetricsPage metrics, Optional<ClockOffset> clock, Optional<Duratio
                 cpuDelays,
                 Set.copyOf(metrics.ids("etcd_network_active_peers", "Remote")),
                 Set.copyOf(metrics.ids("kvorum_network_peer_url_failing", "To")),
+                faultyLinks(),
                 certificates);
+    }
+
+    private Map<Long, Link> faultyLinks() {
+        var faults = metrics.by(LINK_FAULT, "To");
+        var qualities = Map.of(1.0, Quality.LOSSY, 2.0, Quality.DOWN, 3.0, Quality.DROPS_LARGE);
+        var links = new HashMap<Long, Link>();
+        for (long id : metrics.ids(LINK_FAULT, "To")) {
+            var fault = faults.getOrDefault(Long.toHexString(id), 0.0);
+            links.put(id, new Link(qualities.getOrDefault(fault, Quality.UNKNOWN), 0));
+        }
+        return links;
     }
 
     private Optional<Duration> syncTimeSince(Scrape earlier) {

@@ -37,6 +37,7 @@ final class DiagnosisSummaryTest {
         var asFollower = List.of(asLeader, event(2, "connection", true), event(3, "connection", false));
         return Stream.of(
                 Arguments.of(three(), NOTE, "The cluster is healthy. "),
+                Arguments.of(three().all(m -> m.kvorum = false), NOTE, "No fault was found, but no member reports"),
                 Arguments.of(
                         three().with(2, m -> m.certificate = Duration.ofDays(10)),
                         WARNING,
@@ -48,7 +49,8 @@ final class DiagnosisSummaryTest {
                 Arguments.of(three().down(3), CRITICAL, "m3 is down." + AT_RISK),
                 Arguments.of(
                         new Scene(5).down(3), WARNING, "m3 is down. The cluster is available, but needs attention."),
-                Arguments.of(three().down(1), CRITICAL, "m1 (the former leader) is down."),
+                Arguments.of(
+                        three().down(1), CRITICAL, "The cluster cannot accept writes: m1 (the former leader) is down."),
                 Arguments.of(
                         three().down(3).with(2, m -> m.history = List.of(asLeader)),
                         CRITICAL,

@@ -20,6 +20,7 @@ import org.kvorum.api.env.CpuDelays.Cause;
 import org.kvorum.api.kv.PrefixSize;
 import org.kvorum.api.member.MemberEvent;
 import org.kvorum.api.member.MemberFault;
+import org.kvorum.api.member.MemberHealth.Quality;
 import org.kvorum.api.member.RepairReport.State;
 import org.kvorum.api.member.SpaceStatus;
 import org.kvorum.api.member.SpaceStatus.DiskUsage;
@@ -125,8 +126,8 @@ final class DiagnosisTest {
                         "a sync takes 9s"),
                 row(
                         "behind",
-                        three().with(2, m -> m.applied = 99),
-                        "DEGRADED 1; WARNING LAG m2",
+                        three().with(2, m -> m.applied = 99).all(m -> m.kvorum = false),
+                        "DEGRADED 0; WARNING LAG m2",
                         "applied index 99, commit index 100"),
                 row(
                         "only pages of one",
@@ -461,8 +462,109 @@ final class DiagnosisTest {
                 row("beside etcd", backedUp().with(3, m -> m.kvorum = false), "HEALTHY 1", "s3://a is healthy"));
     }
 
+    private static Scene allLinks(Quality quality) {
+        return three().links(quality, 1, 2, 3).links(quality, 2, 3);
+    }
+
+    static Stream<Arguments> linksAndProgress() {
+        return Stream.of(
+                row(
+                        "all links drop large packets",
+                        allLinks(Quality.DROPS_LARGE),
+                        "UNAVAILABLE 0; CRITICAL QUORUM; WARNING NETWORK",
+                        "Large packets are dropped between m1 and m2, m1 and m3, m2 and m3."),
+                row(
+                        "a follower gets no large packets",
+                        three().links(Quality.DROPS_LARGE, 3, 1, 2).with(3, m -> m.lagMillis = 9000),
+                        "DEGRADED 0; WARNING NETWORK m3",
+                        "m3 is cut off from the leader; 2 links are faulty."),
+                row(
+                        "the leader loses packets",
+                        three().links(Quality.LOSSY, 1, 2, 3).with(1, m -> m.roundTrip = Duration.ofSeconds(1)),
+                        "DEGRADED 0; WARNING NETWORK m1",
+                        "Packet loss"),
+                row(
+                        "no link between the followers",
+                        three().links(Quality.DOWN, 2, 3),
+                        "DEGRADED 0; WARNING NETWORK",
+                        "can cause quorum loss. Failure tolerance: 0, limited by faulty links (3 of 3"),
+                row(
+                        "a partition",
+                        three().links(Quality.DOWN, 3, 1, 2).with(3, m -> m.leader = 0),
+                        "DEGRADED 0; WARNING NETWORK m3",
+                        "No peer connection between m1 and m3, m2 and m3."),
+                row(
+                        "a stalled member responds to no probe",
+                        three().with(3, m -> m.fault = STALL).links(Quality.LOSSY, 3, 1, 2),
+                        "DEGRADED 0; WARNING MEMBER m3",
+                        "m3 is stalled. "),
+                row(
+                        "nothing commits",
+                        three().with(1, m -> m.commitWaitMillis = 3000),
+                        "UNAVAILABLE 0; CRITICAL QUORUM",
+                        "its leader commits nothing"),
+                row(
+                        "nothing is applied",
+                        three().with(2, m -> m.lagMillis = 3000),
+                        "DEGRADED 0; WARNING LAG m2",
+                        "m2 is lagging"),
+                row("two elections", three().all(m -> m.elections = 2), "HEALTHY 1", ""),
+                row(
+                        "repeated elections",
+                        three().all(m -> m.elections = 3),
+                        "DEGRADED 1; WARNING QUORUM",
+                        "Repeated elections: 3"),
+                row(
+                        "no report",
+                        three().all(m -> m.inspected = false),
+                        "DEGRADED 1; WARNING ACCESS m1; WARNING ACCESS m2; WARNING ACCESS m3",
+                        "Its progress is unknown"));
+    }
+
+    /** Tries all qualities of three links: with full access, with only the leader's endpoint, and with only metrics. */
+    @Test
+    void verdictFollowsEveryPatternOfLinks() {
+        var qualities = List.of(Quality.GOOD, Quality.LOSSY, Quality.DOWN, Quality.DROPS_LARGE);
+        for (int pattern = 1; pattern < 64; pattern++) {
+            var links =
+                    List.of(qualities.get(pattern % 4), qualities.get(pattern / 4 % 4), qualities.get(pattern / 16));
+            var expected = links.get(0).isBroken() && links.get(1).isBroken() ? Verdict.UNAVAILABLE : Verdict.DEGRADED;
+            var blind = three().all(m -> m.inspected = false)
+                    .all(m -> m.leader = Observation.UNNAMED_LEADER)
+                    .with(1, m -> m.leader = 1);
+            var full = three();
+            for (var scene : List.of(full, three().hidden(2, 3), blind)) {
+                var diagnosis = scene.links(links.get(0), 1, 2)
+                        .links(links.get(1), 1, 3)
+                        .links(links.get(2), 2, 3)
+                        .diagnosis();
+
+                assertThat(diagnosis.verdict()).as("%s", links).isEqualTo(expected);
+                assertThat(diagnosis.failuresTolerated()).as("%s", links).isZero();
+            }
+            assertThat(full.diagnosis().findings())
+                    .as("one finding for each kind of fault in %s", links)
+                    .filteredOn(finding -> finding.topic() != Finding.Topic.QUORUM)
+                    .hasSameSizeAs(
+                            links.stream().filter(Quality::isFaulty).distinct().toList());
+        }
+    }
+
+    @Test
+    void showsOnlyWhatWasMeasuredOfALink() {
+        var mixed = new DiagnosisFields(
+                three().all(m -> m.kvorum = false).with(1, m -> m.kvorum = true).diagnosis());
+        var cut = new DiagnosisFields(three().links(Quality.DOWN, 3, 1, 2).diagnosis());
+
+        assertThat(new DiagnosisFields(new Scene(1).diagnosis()).linkSummary()).isEmpty();
+        assertThat(mixed.linkSummary()).contains("Links: 2 good, 1 unknown.");
+        assertThat(cut.linkSummary()).contains("Links: 1 good, 2 down; round-trip times below 2 ms.");
+        assertThat(cut.json().toString())
+                .contains("{members=[1, 2], quality=good, roundTripMillis=1}, {members=[1, 3], quality=down}");
+    }
+
     @ParameterizedTest(name = "{0}")
-    @MethodSource({"members", "dataAndRepairs", "hostsAndMembership", "space", "backup"})
+    @MethodSource({"members", "linksAndProgress", "dataAndRepairs", "hostsAndMembership", "space", "backup"})
     void findsExactlyThis(Scene scene, String expected, String words) {
         var diagnosis = scene.diagnosis();
 

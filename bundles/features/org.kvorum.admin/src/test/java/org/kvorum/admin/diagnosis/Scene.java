@@ -22,6 +22,9 @@ import org.kvorum.api.member.KvorumBuild;
 import org.kvorum.api.member.MaintenanceStatus;
 import org.kvorum.api.member.MemberEvent;
 import org.kvorum.api.member.MemberFault;
+import org.kvorum.api.member.MemberHealth;
+import org.kvorum.api.member.MemberHealth.Link;
+import org.kvorum.api.member.MemberHealth.Quality;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberStatus;
 import org.kvorum.api.member.RepairReport;
@@ -49,6 +52,10 @@ final class Scene {
         boolean kvorum = true;
         boolean autoRepair = true;
         boolean metrics = true;
+        boolean inspected = true;
+        long elections;
+        long lagMillis;
+        long commitWaitMillis;
         long cluster = 0xc1;
         long leader = 1;
         long committed = 100;
@@ -75,6 +82,7 @@ final class Scene {
         Optional<Duration> verificationAge = Optional.empty();
         List<String> backupProblems = List.of();
         final Set<Long> unreached = new HashSet<>();
+        final Map<Long, Link> faultyLinks = new HashMap<>();
     }
 
     Scene(int size) {
@@ -110,6 +118,18 @@ final class Scene {
     Scene down(long... ids) {
         LongStream.of(ids).forEach(id -> all(member -> member.unreached.add(id)));
         return hidden(ids);
+    }
+
+    /** Gives the links from one member to some others a fault. */
+    Scene links(Quality quality, long id, long... others) {
+        for (long other : others) {
+            with(id, member -> member.faultyLinks.put(other, new Link(quality, 1)));
+            with(other, member -> member.faultyLinks.put(id, new Link(quality, 1)));
+            if (quality == Quality.DOWN) {
+                with(id, member -> member.unreached.add(other)).with(other, member -> member.unreached.add(id));
+            }
+        }
+        return this;
     }
 
     Scene leaderless() {
@@ -217,6 +237,7 @@ final class Scene {
                 actor.cpu,
                 connected,
                 Set.of(),
+                actor.faultyLinks,
                 Map.of("peer", actor.certificate));
         var known = new HashMap<>(reports);
         known.putIfAbsent(id, report(RepairReport.State.HEALTHY, 2, pendingReplacements));
@@ -241,7 +262,10 @@ final class Scene {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.of(KvorumBuild.CURRENT),
-                List.of());
+                actors.entrySet().stream()
+                        .filter(each -> each.getValue().kvorum && !actor.unreached.contains(each.getKey()))
+                        .map(each -> health(each.getKey(), each.getValue()))
+                        .toList());
         return new Observation(
                 url(id),
                 new MemberStatus(
@@ -267,7 +291,28 @@ final class Scene {
                 actor.refusal,
                 Optional.of(new ClockOffset(actor.clock, actor.clock.plusSeconds(1))),
                 Optional.of(measurements).filter(unused -> actor.metrics),
-                Optional.of(inspection).filter(unused -> actor.kvorum));
+                Optional.of(inspection).filter(unused -> actor.kvorum && actor.inspected));
+    }
+
+    private MemberHealth health(long id, Actor actor) {
+        var links = new HashMap<>(actor.faultyLinks);
+        actors.keySet()
+                .forEach(other -> links.putIfAbsent(
+                        other, new Link(actor.unreached.contains(other) ? Quality.DOWN : Quality.GOOD, 1)));
+        links.remove(id);
+        var progress = new MemberHealth.Progress(
+                actor.lastIndex, actor.committed, actor.lagMillis, actor.commitWaitMillis, 0, 0, 1000);
+        return new MemberHealth(
+                id,
+                actor.cluster,
+                2,
+                actor.leader,
+                MemberStatus.DEFAULT_PRIORITY,
+                false,
+                false,
+                actor.elections,
+                progress,
+                links);
     }
 
     private static String url(long id) {

@@ -14,6 +14,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.kvorum.admin.diagnosis.ClockOffset;
 import org.kvorum.admin.diagnosis.Measurements;
 import org.kvorum.api.env.CpuDelays.Cause;
+import org.kvorum.api.member.MemberHealth.Link;
+import org.kvorum.api.member.MemberHealth.Quality;
 import org.kvorum.client.net.HttpGetResponse;
 
 final class ScrapeTest {
@@ -63,6 +65,8 @@ final class ScrapeTest {
                 etcd_network_peer_round_trip_time_seconds_bucket{To="4",le="0.2048"} 0
                 etcd_network_peer_round_trip_time_seconds_count{To="4"} 1
                 kvorum_tls_certificate_expiry_seconds{endpoint="peer"} 8.64e+04
+                kvorum_peer_link_fault{To="3"} 3
+                kvorum_peer_link_fault{To="4"} 0
                 etcd_other NaN
                 """).measurements(Optional.empty());
 
@@ -74,6 +78,7 @@ final class ScrapeTest {
                         Map.of(),
                         Set.of(0xfa00000000000002L),
                         Set.of(),
+                        Map.of(3L, new Link(Quality.DROPS_LARGE, 0)),
                         Map.of("peer", Duration.ofDays(1))));
     }
 

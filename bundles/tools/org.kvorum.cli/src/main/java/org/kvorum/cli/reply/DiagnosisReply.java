@@ -19,6 +19,7 @@ public record DiagnosisReply(Diagnosis diagnosis) implements Reply {
     public void simple(SimplePrinter simple) {
         paragraph(simple, "", diagnosis.summary());
         diagnosis.backup().ifPresent(simple::line);
+        new DiagnosisFields(diagnosis).linkSummary().ifPresent(simple::line);
         if (!diagnosis.members().isEmpty()) {
             simple.line("").output().text(table().framed(simple.style().columns()));
         }

@@ -88,7 +88,7 @@ final class DoctorFaultsTest {
                 fault(
                                 "requests time out after the streams are back",
                                 c -> c.links(Link.LOSING_REQUESTS, (from, to) -> true))
-                        .names("^quorum : ", "^network m1: No peer", "^network m2: No peer", "^network m3: No peer")
+                        .names("^quorum : ", "^network : No peer connection between m1 and m2, m1 and m3, m2 and m3")
                         .allows("^member m.: Unreachable")
                         .recovery(c -> {
                             c.heal();
@@ -96,6 +96,10 @@ final class DoctorFaultsTest {
                         })
                         .then(c -> c.ctl(
                                 " to cluster ", "member", "add", "m4", "--learner", "--peer-urls=http://127.0.0.1:1")),
+                fault("all links drop large packets", c -> c.links(Link.DROPPING_LARGE, (from, to) -> true))
+                        .names(
+                                "^quorum : ",
+                                "^network : Large packets are dropped between m1 and m2, m1 and m3, m2 and m3"),
                 fault("a link is slow", c -> c.links(Link.SLOW, (from, to) -> from + to == 5))
                         .names("^network m2: Slow network.* ms to m3\\.", "^network m3: Slow network.* ms to m2\\."),
                 fault(

@@ -6,9 +6,11 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.charset.StandardCharsets;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 
@@ -24,6 +26,8 @@ final class PeerProxy implements AutoCloseable {
         RESET,
         /** Keeps connections open, and transfers nothing. */
         SILENT,
+        /** Stalls a connection at the first piece of more than 1,400 bytes, as TCP does with a wrong MTU. */
+        DROPPING_LARGE,
         /** Closes streams, and never responds to a {@code POST /raft}, even after the link is open again. */
         LOSING_REQUESTS
     }
@@ -56,36 +60,41 @@ final class PeerProxy implements AutoCloseable {
                 var far = new Socket(InetAddress.getLoopbackAddress(), target)) {
             near.setTcpNoDelay(true);
             far.setTcpNoDelay(true);
-            var buffer = new byte[1 << 16];
-            int count = near.getInputStream().read(buffer);
-            var sender = FROM.matcher(new String(buffer, 0, Math.max(0, count), StandardCharsets.ISO_8859_1));
-            var from = sender.find() ? sender.group(1) : "";
-            daemon(() -> copy(from, far, near, new byte[1 << 16], 0));
-            return copy(from, near, far, buffer, count);
+            var from = new AtomicReference<>("");
+            daemon(() -> copy(from, far, near));
+            return copy(from, near, far);
         } finally {
             sockets.remove(near);
         }
     }
 
-    /** Copies the bytes that are in the buffer, and then all others. */
-    private boolean copy(String from, Socket source, Socket sink, byte[] buffer, int first)
+    /** Copies one direction. Requests that name their sender share connections with link probes, which do not. */
+    private boolean copy(AtomicReference<String> from, Socket source, Socket sink)
             throws IOException, InterruptedException {
         try (source;
                 sink) {
             var in = source.getInputStream();
-            for (int count = first; 0 <= count; count = in.read(buffer)) {
-                while (links.apply(from) == Link.SILENT && !listener.isClosed()) {
+            var buffer = new byte[1 << 16];
+            for (int count = in.read(buffer); 0 <= count; count = in.read(buffer)) {
+                var text = new String(buffer, 0, count, StandardCharsets.ISO_8859_1);
+                if (text.startsWith("GET /") || text.startsWith("POST /")) {
+                    var sender = FROM.matcher(text);
+                    from.set(sender.find() ? sender.group(1) : "");
+                }
+                var client = Objects.requireNonNull(from.get());
+                while ((links.apply(client) == Link.SILENT
+                                || (links.apply(client) == Link.DROPPING_LARGE && 1400 < count))
+                        && !listener.isClosed()) {
                     Thread.sleep(50);
                 }
-                var link = links.apply(from);
-                if (link == Link.LOSING_REQUESTS
-                        && new String(buffer, 0, count, StandardCharsets.ISO_8859_1).startsWith("POST /raft ")) {
+                var link = links.apply(client);
+                if (link == Link.LOSING_REQUESTS && text.startsWith("POST /raft ")) {
                     return in.readAllBytes().length == 0;
                 }
                 if (link == Link.RESET || link == Link.LOSING_REQUESTS) {
                     return false;
                 }
-                if (link == Link.SLOW && 0 < count) {
+                if (link == Link.SLOW) {
                     Thread.sleep(120);
                 }
                 sink.getOutputStream().write(buffer, 0, count);
