@@ -131,6 +131,7 @@ public final class ClusterView implements AutoCloseable {
                 .put("cluster", id(own.clusterId()))
                 .put("leader", own.leader() == 0 ? "" : id(own.leader()))
                 .put("term", own.term())
+                .put("faults", HealthMonitor.faults(member.diagnostics().health()))
                 .put("version", KvorumMember.ETCD_VERSION)
                 .put("clusterVersion", own.clusterVersion())
                 .put("revision", own.revision())

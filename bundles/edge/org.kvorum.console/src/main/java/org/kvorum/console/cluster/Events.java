@@ -119,7 +119,8 @@ final class Events {
 
     private static boolean isSame(MemberEvent event, MemberEvent other) {
         return event.action().equals(other.action())
-                && (!event.action().isEmpty() || event.text().equals(other.text()))
+                // Only an action on a member identifies an event without its text.
+                && (event.action().contains("/") || event.text().equals(other.text()))
                 && distanceMillis(event, other) <= SAME_MILLIS;
     }
 

@@ -2,6 +2,8 @@
 package org.kvorum.console.cluster;
 
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.jspecify.annotations.Nullable;
@@ -9,6 +11,7 @@ import org.kvorum.admin.diagnosis.ClusterObservations;
 import org.kvorum.admin.doctor.Doctor;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.env.Environment;
+import org.kvorum.api.member.ClusterHealth;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.concurrent.EventLoop;
@@ -59,6 +62,10 @@ public final class HealthMonitor implements AutoCloseable {
         if (closed) {
             return RequestException.failed(ErrorCode.STOPPED);
         }
+        if (last != null
+                && !last.faults().containsAll(faults(member.diagnostics().health()))) {
+            last = null;
+        }
         long age = environment.ticker().nanos() - lastNanos;
         if (last != null && age < FRESH_NANOS) {
             return CompletableFuture.completedFuture(last);
@@ -72,7 +79,25 @@ public final class HealthMonitor implements AutoCloseable {
         return last != null && age < USABLE_NANOS ? CompletableFuture.completedFuture(last) : running;
     }
 
+    /**
+     * Returns a tag for each fault in a view. A report is outdated as soon as there is a fault that it did not know.
+     */
+    static List<String> faults(ClusterHealth view) {
+        var faults = new ArrayList<String>();
+        for (var one : view.members()) {
+            if (!view.works(one.id()) || view.cannotCommit(one.id())) {
+                faults.add(ClusterView.id(one.id()));
+            }
+            view.members().stream()
+                    .filter(other -> one.id() < other.id()
+                            && view.link(one.id(), other.id()).quality().isFaulty())
+                    .forEach(other -> faults.add(ClusterView.id(one.id()) + "-" + ClusterView.id(other.id())));
+        }
+        return faults;
+    }
+
     private HealthReport examine() {
+        var faults = faults(member.diagnostics().health());
         var statusSources = new StatusSources(member, member.cluster().members(), own);
 
         var start = environment.clock().instant();
@@ -85,7 +110,7 @@ public final class HealthMonitor implements AutoCloseable {
                 () -> start.plusNanos(environment.ticker().nanos() - startNanos))) {
             facts = doctor.examine(false);
         }
-        var report = new HealthReport(facts, member.memberId());
+        var report = new HealthReport(facts, member.memberId(), faults);
         synchronized (this) {
             last = report;
             lastNanos = environment.ticker().nanos();

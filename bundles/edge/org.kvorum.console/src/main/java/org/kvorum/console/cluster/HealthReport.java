@@ -23,8 +23,9 @@ import org.kvorum.text.Json;
  * The result of one health check.
  *
  * @param ownId the member that has run it
+ * @param faults the {@linkplain HealthMonitor#faults faults} that this member knew when the check began
  */
-record HealthReport(ClusterObservations facts, long ownId) {
+record HealthReport(ClusterObservations facts, long ownId, List<String> faults) {
 
     /** The inspection of a member. */
     private record Reported(MemberInfo info, Inspection inspection) {}
@@ -46,6 +47,7 @@ record HealthReport(ClusterObservations facts, long ownId) {
         fields.forEach(json::put);
         json.put("backup", backup(told));
         json.put("space", space(told));
+        json.put("faults", faults);
         var logs = told.stream()
                 .sorted(Comparator.comparing(member -> member.info().id() != ownId))
                 .map(member ->

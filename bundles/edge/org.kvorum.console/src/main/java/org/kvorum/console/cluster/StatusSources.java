@@ -2,6 +2,7 @@
 package org.kvorum.console.cluster;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -22,6 +23,8 @@ import org.kvorum.concurrent.Futures;
  * @param members the member list at the beginning of the check
  */
 record StatusSources(KvorumMember member, List<MemberInfo> members, StatusSource own) implements Doctor.Members {
+    private static final Duration LINK_CHECK_INTERVAL = Duration.ofMillis(500);
+
     /** Returns an endpoint for each member. */
     List<String> endpoints() {
         return members.stream().map(this::endpoint).toList();
@@ -73,13 +76,30 @@ record StatusSources(KvorumMember member, List<MemberInfo> members, StatusSource
         if (asked.get().id() == member.memberId()) {
             return own.respond(query).toCompletableFuture();
         }
-        return member.cluster()
+        var reply = member.cluster()
                 .query(asked.get().id(), StatusSource.TOPIC, query, StatusSource.TIMEOUT)
-                .exceptionallyCompose(failure ->
+                .copy();
+        failOnBrokenLink(asked.get().id(), reply);
+        return reply.exceptionallyCompose(failure ->
                         failed("no response at " + String.join(", ", asked.get().peerUrls())))
                 .thenCompose(response -> response.map(CompletableFuture::completedFuture)
                         .orElseGet(() -> CompletableFuture.failedFuture(
                                 new Doctor.NotAskedException("it runs etcd, or its console has not started"))));
+    }
+
+    /** The verdict about a broken link must not wait for the responses that this link drops. */
+    private void failOnBrokenLink(long id, CompletableFuture<?> reply) {
+        own.loop().schedule(LINK_CHECK_INTERVAL, () -> {
+            if (member.diagnostics()
+                    .health()
+                    .link(member.memberId(), id)
+                    .quality()
+                    .isBroken()) {
+                reply.completeExceptionally(new IOException("the link is broken"));
+            } else if (!reply.isDone()) {
+                failOnBrokenLink(id, reply);
+            }
+        });
     }
 
     private static <T> CompletableFuture<T> failed(String reason) {

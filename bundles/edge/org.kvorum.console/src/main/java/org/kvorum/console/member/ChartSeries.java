@@ -17,11 +17,17 @@ record ChartSeries(String label, Reading reading) {
     private static final Selector WRITES = new Selector(REQUEST_TIMES, "type", Set.of("Put", "DeleteRange", "Txn"));
     private static final Selector READS = new Selector(REQUEST_TIMES, "type", Set.of("Range", "ReadonlyTxn"));
 
+    /** Only requests for keys: a cancellation is the normal end of a watch, or of the wait for a lock. */
+    private static final Selector FAILURES = new Selector(
+            "grpc_server_handled_total",
+            labels -> "etcdserverpb.KV".equals(labels.get("grpc_service")) && !"OK".equals(labels.get("grpc_code")));
+
     static final List<ChartSeries> ALL = List.of(
             calls("puts", "Put"),
             calls("ranges", "Range", "RangeStream"),
             calls("deletes", "DeleteRange"),
             calls("transactions", "Txn"),
+            new ChartSeries("failed", (before, now) -> now.rate(before, FAILURES)),
             quantile("write p50", WRITES, 0.5),
             quantile("write p99", WRITES, 0.99),
             quantile("read p50", READS, 0.5),

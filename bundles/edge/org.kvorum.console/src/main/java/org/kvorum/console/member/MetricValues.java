@@ -7,6 +7,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Predicate;
 import org.kvorum.api.telemetry.MetricFamily;
 import org.kvorum.api.telemetry.MetricsSnapshot;
 import org.kvorum.api.telemetry.Sample;
@@ -18,18 +19,19 @@ final class MetricValues {
     private final long millis;
     private final Map<String, MetricFamily> families = new HashMap<>();
 
-    /**
-     * Selects the series of a metric in which a label has one of some values.
-     *
-     * @param label empty for all series
-     */
-    record Selector(String name, String label, Set<String> values) {
+    /** Selects the series of a metric by their labels. */
+    record Selector(String name, Predicate<Map<String, String>> labels) {
+        /** Selects those in which a label has one of some values. */
+        Selector(String name, String label, Set<String> values) {
+            this(name, labels -> values.contains(labels.getOrDefault(label, "")));
+        }
+
         static Selector all(String name) {
-            return new Selector(name, "", Set.of());
+            return new Selector(name, labels -> true);
         }
 
         boolean includes(Sample sample) {
-            return label.isEmpty() || values.contains(sample.labels().getOrDefault(label, ""));
+            return labels.test(sample.labels());
         }
     }
 

@@ -5,7 +5,7 @@ import {address, go, parse} from './address.js';
 import {data, login, member} from './api.js';
 import {changes, may, publish, state} from './state.js';
 import {Part, empty, failed, fieldsOf, icon, iconButton, loading, notice} from './ui.js';
-import {verdictOf} from './verdict.js';
+import {isOutdated, verdictOf} from './verdict.js';
 
 /** The module of a page has its name, and is not loaded before the first paint. It exports the class of the page. */
 const PAGES = [
@@ -92,6 +92,9 @@ class Console extends Part {
     const renew = (name, parameters) => async request => {
       try {
         publish(name, await data(name, parameters(), request));
+        if (isOutdated(state)) {
+          publish('health', undefined);
+        }
       } catch (failure) {
         publish(name, undefined);
         throw failure;

@@ -33,7 +33,7 @@ class Chart extends Part {
     unit: {},
     /** The seconds that the axis covers. */
     span: {type: Number},
-    /** `times` in milliseconds, and `series`, each with a `label`, a `color` (a property of CSS) and `values`. */
+    /** `times` in milliseconds, and `series`, each with a `label`, a `color` (of CSS), `values`, and maybe a `dash`. */
     lines: {attribute: false},
     pointed: {state: true},
   };
@@ -91,8 +91,9 @@ class Chart extends Part {
           splits: (_, index, min, max) => ticks(max, base),
           values: (_, values) => values.map(value => (value ? format(value) : '0'))},
       ],
-      series: [{}, ...this.lines.series.map(line => color(line.color)).map(stroke => ({
+      series: [{}, ...this.lines.series.map(line => color(line.color)).map((stroke, at) => ({
         stroke,
+        dash: this.lines.series[at].dash,
         width: 1.75,
         points: {show: false, filter: isolated, size: 5, fill: stroke},
       }))],

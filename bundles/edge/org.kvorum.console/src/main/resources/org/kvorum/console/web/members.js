@@ -2,7 +2,7 @@
 import {html} from 'lit';
 import {address} from './address.js';
 import {action, decimal, member} from './api.js';
-import {condition, lag, role, space} from './roster.js';
+import {condition, conditionOf, lag, links, role, space} from './roster.js';
 import {may, memberName, state} from './state.js';
 import {Part, ask, count, empty, facts, heading, icon, notice, number, panel, revisionLink, size, tell} from './ui.js';
 
@@ -32,9 +32,12 @@ export default class Members extends Part {
   }
 
   expel({id}) {
-    const voters = state.cluster.members.filter(one => !one.learner && one.id !== id).length;
+    const rest = state.cluster.members.filter(one => !one.learner && one.id !== id);
+    const voters = rest.length;
+    const weak = rest.map(one => ({...one, ...conditionOf(one)})).filter(({tone}) => tone && tone !== 'good');
     const content = html`<p>The member is permanently removed, and stops. Its data cannot be used again.
-      Afterwards, the cluster needs ${Math.floor(voters / 2) + 1} of ${count(voters, 'voter')}.</p>`;
+      Afterwards, the cluster needs ${Math.floor(voters / 2) + 1} of ${count(voters, 'voter')}.</p>
+      ${weak.map(one => notice('warn', `${memberName(one.id)} is not healthy: ${one.word.toLowerCase()}.`))}`;
     const name = memberName(id);
     ask({title: `Remove ${name}`, content, action: 'Remove', danger: true}, async () => {
       await member('cluster/member/remove', {ID: decimal(id)});
@@ -160,6 +163,7 @@ export default class Members extends Part {
           ${shown.length
             ? html`<div class="grid cards">${shown.map(one => this.card(one))}</div>`
             : empty('server', 'Member not found', 'It may have been removed or replaced.')}
+          ${links(id)}
           ${id ? '' : this.cluster(cluster)}`;
       })}`;
   }

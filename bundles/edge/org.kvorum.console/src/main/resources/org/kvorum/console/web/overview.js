@@ -2,7 +2,7 @@
 import {html, svg} from 'lit';
 import {address} from './address.js';
 import './chart.js';
-import {NOSPACE, condition, lag, role, space, toneOf} from './roster.js';
+import {NOSPACE, condition, lag, links, role, space, toneOf} from './roster.js';
 import {RENEWAL, colorAt, readSamples} from './samples.js';
 import {memberName, state} from './state.js';
 import {Part, ago, capital, clock, count, duration, empty, icon, loading, notice, number} from './ui.js';
@@ -13,10 +13,10 @@ const SECONDS = 600;
 const DAY = 86400;
 const YEAR = 365 * DAY;
 const EVENTS_AT_FIRST = 6;
-const AVAILABLE = ['healthy', 'connected', 'leaderless'];
 const SEVERITIES = {critical: 'bad', warning: 'warn', note: 'info'};
 const EVENTS = {
   leader: 'crown',
+  placement: 'crown',
   repair: 'wrench',
   compaction: 'history',
   alarm: 'triangle-alert',
@@ -35,7 +35,8 @@ export default class Overview extends Part {
   start() {
     const renew = async signal => {
       const samples = await readSamples(SECONDS, signal);
-      this.samples = {requests: samples.byKind(), writes: samples.byMember(['write p99'])};
+      const missing = samples.members.filter(one => !one.reachable).map(one => one.name).join(', ');
+      this.samples = {missing, requests: samples.byKind(), writes: samples.byMember(['write p99'])};
     };
     this.repeat(renew, RENEWAL);
   }
@@ -44,14 +45,17 @@ export default class Overview extends Part {
   ring() {
     const {voters: ids = [], members = [], pendingReplacements = []} = state.health ?? {};
     const voters = ids.map(id => [...members, ...pendingReplacements].find(one => one.id === id));
-    const running = voters.filter(one => one.role !== 'learner' && AVAILABLE.includes(one.state)).length;
+    // If no member has a leader, that is no fault of one.
+    const led = voters.some(one => one.role === 'leader');
+    const available = one => toneOf(one.state) === 'good' || (one.state === 'leaderless' && !led);
+    const running = voters.filter(one => one.role !== 'learner' && available(one)).length;
     const gap = voters.length > 1 ? 22 : 0;
     const part = (one, index) => svg`<circle class=${toneOf(one.state)} r="40" pathLength="360"
       stroke-dasharray="${360 / voters.length - gap} 360"
       transform="rotate(${(360 * index) / voters.length + gap / 2 - 90})"></circle>`;
     const known = voters.length;
     return html`<svg class="ring" viewBox="-48 -48 96 96" role="img"
-      aria-label=${known ? `${running} of ${count(voters.length, 'voter')} running` : 'The voters are unknown'}>
+      aria-label=${known ? `${running} of ${count(voters.length, 'voter')} available` : 'The voters are unknown'}>
       ${voters.length ? voters.map(part) : svg`<circle r="40"></circle>`}
       <text y="2">${known ? `${running}/${voters.length}` : '…'}</text>
       <text y="17" class="small">voters</text>
@@ -74,7 +78,7 @@ export default class Overview extends Part {
     }
     return failuresTolerated
       ? shown(`${failuresTolerated === 1 ? 'voter' : 'voters'} can fail without quorum loss`)
-      : shown('The next failure causes quorum loss', voters.length < 3 ? 'warn' : 'bad');
+      : shown('The next failure can cause quorum loss', voters.length < 3 ? 'warn' : 'bad');
   }
 
   backupTile({backup, now}) {
@@ -176,8 +180,10 @@ export default class Overview extends Part {
       <div class="overview">
         <div class="stack">
           ${this.members(cluster)}
-          ${this.when(this.samples, ({requests, writes}) => html`<div class="grid">
-            ${chart('Requests', 'rate', requests)}${chart('Write latency, p99', 'millis', writes)}
+          ${links()}
+          ${this.when(this.samples, ({missing, requests, writes}) => html`<div class="grid">
+            ${chart(missing ? `Requests, without ${missing}` : 'Requests', 'rate', requests)}
+            ${chart('Write latency, p99', 'millis', writes)}
           </div>`)}
         </div>
         ${panel('Event log', health ? this.eventLog(health) : loading())}

@@ -13,6 +13,7 @@ const SLOW_MAX = 50;
 /** The title, the unit and the series of the charts that have one line for each member. */
 const CHARTS = [
   ['Throughput by member', 'rate', undefined],
+  ['Failed requests', 'rate', ['failed']],
   ['Write latency, p99', 'millis', ['write p99']],
   ['Read latency, p99', 'millis', ['read p99']],
   ['Write latency, median', 'millis', ['write p50']],

@@ -1,13 +1,24 @@
 // SPDX-License-Identifier: Apache-2.0
 // The ways to show a member, which the overview and the page of the members share.
 import {html} from 'lit';
-import {state} from './state.js';
-import {badge, bar, capital, count, icon, size} from './ui.js';
+import {memberName, state} from './state.js';
+import {badge, bar, capital, count, facts, icon, panel, size} from './ui.js';
 
 export const NOSPACE = 1;
 
 const NEARLY_FULL = 0.8;
-const TONES = {healthy: 'good', connected: 'good', waiting: 'warn', repairing: 'warn', leaderless: 'warn'};
+const TONES = {
+  healthy: 'good', connected: 'good', waiting: 'warn', repairing: 'warn', leaderless: 'warn', lagging: 'warn',
+};
+const WORDS = {failing: 'Repair failing', 'cut-off': 'Cut off'};
+const LINKS = {
+  good: ['good', 'Good'],
+  unstable: ['', 'Some delays'],
+  unknown: ['', 'Unknown'],
+  lossy: ['warn', 'Packet loss'],
+  down: ['bad', 'Down'],
+  'drops-large': ['bad', 'Drops large packets'],
+};
 
 /** Returns the tone of a state in doctor's report. */
 export const toneOf = found => TONES[found] ?? 'bad';
@@ -26,7 +37,7 @@ export function conditionOf(one) {
   if (found === 'healthy' && state.cluster.alarms.some(({member, alarm}) => member === one.id && alarm === NOSPACE)) {
     return {word: 'No space', tone: 'bad'};
   }
-  return {word: found === 'failing' ? 'Repair failing' : capital(found), tone: toneOf(found)};
+  return {word: WORDS[found] ?? capital(found), tone: toneOf(found)};
 }
 
 export function condition(one) {
@@ -47,10 +58,22 @@ export function lag(one) {
     return html`<span title=${progress.text}>${Math.floor((100 * progress.done) / progress.total)}% received</span>
       ${bar(`Repair progress of ${one.name}`, progress.done / progress.total, 'warn')}`;
   }
-  if (behind === undefined || !state.cluster.leader) {
+  const stuck = ['cut-off', 'lagging'].includes(diagnosed(one)?.state);
+  if (behind === undefined || (!behind && stuck) || !state.cluster.leader) {
     return '–';
   }
   return behind ? `${count(behind, 'entry', 'entries')} behind` : 'Up to date';
+}
+
+/** A panel with the links between all members, or with those of one. */
+export function links(id) {
+  const entry = ({members, quality, roundTripMillis: millis}) => [
+    members.map(each => memberName(each)).join(' – '),
+    html`${badge(...LINKS[quality])} <span class="small">${millis === undefined ? '' : `${millis || '< 1'} ms`}</span>`,
+  ];
+  const shown = state.health?.links.filter(link => !id || link.members.includes(id)) ?? [];
+  const legend = html`<span class="quiet small">Quality and round-trip time</span>`;
+  return shown.length ? panel('Links', facts(shown.map(entry), 'across links'), legend) : '';
 }
 
 /** The bar and its text show the same two numbers. */

@@ -16,6 +16,11 @@ const known = new Map();
 /** The colour of a member is the same in all charts, because the members are in the order of their names. */
 export const colorAt = index => `--series-${index % COLORS}`;
 
+/** A request over a broken link would delay all charts until its timeout. */
+const isCutOff = id =>
+  state.health?.links.some(({members, quality}) =>
+    ['down', 'drops-large'].includes(quality) && members.includes(id) && members.includes(state.cluster?.self));
+
 /** Reads the new samples of all members, and returns those of the last seconds. */
 export async function readSamples(seconds, signal) {
   while (!state.cluster) {
@@ -24,6 +29,9 @@ export async function readSamples(seconds, signal) {
   const members = state.cluster.members.map((one, index) => ({...one, color: colorAt(index)})).filter(one => one.name);
   for (const {id} of members) {
     const own = known.get(id) ?? {samples: new Map()};
+    if (own.reachable === false && isCutOff(id)) {
+      continue;
+    }
     const {reachable, times = [], values, top} = await data('history', {member: id, after: own.latest}, signal);
     times.forEach((time, at) =>
       own.samples.set(time, Object.fromEntries(Object.entries(values).map(([name, all]) => [name, all[at]]))),
@@ -58,10 +66,10 @@ class Samples {
     return {times: this.times, series: this.members.map(line)};
   }
 
-  /** Returns a line for each kind of request, with the sum of all members. */
+  /** Returns a line for each kind of request, and one for those that failed, with the sum of all members. */
   byKind() {
     const line = (label, at) => ({label, color: colorAt(COLORS - 1 - at), values: this.#sums(this.members, [label])});
-    return {times: this.times, series: KINDS.map(line)};
+    return {times: this.times, series: [...KINDS.map(line), {...line('failed', 0), color: '--bad-mark', dash: [5, 3]}]};
   }
 
   /** Returns the busiest `prefixes` or `users` of all members, as pairs of a name and a rate. */

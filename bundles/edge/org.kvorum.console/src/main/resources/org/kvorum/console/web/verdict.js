@@ -10,6 +10,10 @@ const VERDICTS = {
 
 const AT_RISK = {word: 'At risk', tone: 'bad'};
 
+/** Returns whether the verdict is "healthy", but the member has found a fault since that check began. */
+export const isOutdated = ({health, cluster}) =>
+  health?.verdict === 'healthy' && !!cluster?.faults.some(fault => !health.faults.includes(fault));
+
 /** Returns the verdict of doctor as a word, a tone and a summary; also while there is none, or it is overtaken. */
 export function verdictOf({health, cluster, lost}) {
   if (!health) {

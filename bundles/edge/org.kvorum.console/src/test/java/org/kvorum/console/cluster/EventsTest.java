@@ -49,6 +49,16 @@ final class EventsTest {
     }
 
     @Test
+    void transfersForTheSameReasonAreDifferentEvents() {
+        var logs = Stream.of(A, LEARNER)
+                .map(from -> new Events.Source(
+                        from,
+                        List.of(new MemberEvent(Instant.EPOCH, "placement", "speed", "from " + from.name(), true))));
+
+        assertThat(Events.merged(logs.toList())).hasSize(2);
+    }
+
+    @Test
     void anEventThatSeveralMembersHaveSeenIsShownOnce() {
         var own = List.of(compaction(3_000, "x"), compaction(1_000, "x"));
         var other = List.of(compaction(90_000, "x"), compaction(23_400, "x"), compaction(2_000, "y"));

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.within;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.telemetry.MetricFamily;
 import org.kvorum.api.telemetry.MetricsSnapshot;
@@ -39,6 +40,25 @@ final class MetricValuesTest {
         assertThat(now.rate(before, new MetricValues.Selector("x", "a", Set.of("1"))))
                 .isEqualTo(5);
         assertThat(now.rate(before, MetricValues.Selector.all("missing"))).isNaN();
+    }
+
+    @Test
+    void everyRequestForKeysThatDoesNotSucceedHasFailed() {
+        var failed = ChartSeries.ALL.stream()
+                .filter(series -> series.label().equals("failed"))
+                .findFirst()
+                .orElseThrow();
+
+        assertThat(failed.reading().of(outcomes(0), outcomes(1))).isEqualTo(3);
+    }
+
+    private static MetricValues outcomes(long count) {
+        var samples = Stream.of("KV", "Watch")
+                .<Sample>flatMap(service -> Stream.of("OK", "Canceled", "DeadlineExceeded", "Unavailable")
+                        .map(code -> new Sample.Value(
+                                Map.of("grpc_service", "etcdserverpb." + service, "grpc_code", code), (double) count)));
+        var family = new MetricFamily("grpc_server_handled_total", MetricFamily.Type.COUNTER, "help", samples.toList());
+        return new MetricValues(1000 * count, new MetricsSnapshot("m", List.of(family)));
     }
 
     @Test

@@ -85,6 +85,7 @@ final class ConsoleClusterTest {
         var health = awaitVerdictOfDoctor(follower(), 1);
 
         assertThat(texts(health, "members", "state")).containsExactly("healthy", "healthy", "healthy");
+        assertThat(texts(health, "links", "quality")).hasSize(3).doesNotContain("down", "drops-large");
         assertThat(health.has("backup")).isFalse();
         assertThat(health.get("events").getAsJsonArray().toString()).doesNotContain("was added");
     }
@@ -185,6 +186,7 @@ final class ConsoleClusterTest {
         for (var series : List.of("WAL fsync p99", "backend commit p99", "apply p99", "memory", "heap", "open files")) {
             assertThat(numbers(written, series)).as(series).isNotEmpty().allMatch(value -> value > 0);
         }
+        assertThat(numbers(written, "failed")).isNotEmpty();
         assertThat(numbers(written, "watches")).containsOnly(0.0);
         assertThat(read.getAsJsonArray("times")).allMatch(time -> time.getAsLong() % INTERVAL_MILLIS == 0);
     }

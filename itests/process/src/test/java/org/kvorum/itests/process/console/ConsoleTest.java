@@ -126,9 +126,12 @@ final class ConsoleTest {
         browser.find("[data-tile='Last verified backup']", "Test restore succeeded");
         browser.find("[data-tile='Out of space']", "left on m");
         cluster.members().forEach(each -> browser.find(".legend li", each.name()));
+        browser.find(".legend li", "failed");
+        browser.find(".links", " ms");
 
         leader.kill();
         browser.find(part(leader), "Down");
+        browser.find(".links .bad", "Down");
         browser.find(".hero.bad #verdict", leader.name() + " (the former leader) is down.");
         browser.find(".ring", "2/3");
         browser.find(".event-log", leader.name() + ", the leader, became unreachable");

@@ -57,7 +57,7 @@ final class ConsoleValuesTest {
     @TestFactory
     List<DynamicNode> scripts() throws IOException {
         var suites = new ArrayList<DynamicNode>();
-        for (var module : List.of("value", "kubernetes", "difference", "editor", "transfer")) {
+        for (var module : List.of("value", "kubernetes", "difference", "editor", "transfer", "verdict")) {
             var script = read("harness.js") + read(module + ".test.js") + "return Object.keys(window.tests[suite]);";
             var names = (List<?>) browser.run(script, module, read("kubernetes.jsonl"));
             assertThat(names).isNotEmpty();
