@@ -25,6 +25,34 @@ groups:
         annotations:
           summary: '{{ $labels.instance }} has no leader.'
           description: Writes fail. Check that a quorum of members is running, and that they can reach each other.
+      - alert: KvorumCannotCommit
+        expr: max by (cluster, namespace, job) (avg_over_time(kvorum_cluster_can_commit{job=~".*(kvorum|etcd).*"}[2m])) < 0.5
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: The cluster {{ $labels.job }} cannot commit writes.
+          description: It has no leader that can replicate entries to a quorum. kvorumctl doctor shows the cause.
+      - alert: KvorumNoFailureTolerance
+        expr: max by (cluster, namespace, job) (kvorum_cluster_failure_tolerance{job=~".*(kvorum|etcd).*"}) == 0 and on (cluster, namespace, job) sum by (cluster, namespace, job, instance) (etcd_network_known_peers{job=~".*(kvorum|etcd).*"}) >= 3
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: The next failure in {{ $labels.job }} can cause quorum loss.
+          description: Do not stop a member. kvorumctl doctor shows the members and links that do not work.
+      - alert: KvorumFaultyLink
+        expr: quantile_over_time(0.5, kvorum_peer_link_fault{job=~".*(kvorum|etcd).*"}[5m]) > 0 and on (cluster, namespace, job, To) label_replace(etcd_server_id{job=~".*(kvorum|etcd).*"}, "To", "$1", "server_id", "(.*)")
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: The link from {{ $labels.instance }} to the running member {{ $labels.To }} is faulty.
+          description: It is down, loses packets, or drops large ones (check the MTU). kvorumctl doctor shows which.
+      - alert: KvorumMemberLags
+        expr: kvorum_apply_lag_seconds{job=~".*(kvorum|etcd).*"} > 5
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: '{{ $labels.instance }} does not keep up with the committed entries.'
+          description: Its clients wait, and it does not count for the failure tolerance. Check its disk, CPU and links.
       - alert: KvorumManyLeaderChanges
         expr: increase(etcd_server_leader_changes_seen_total{job=~".*(kvorum|etcd).*"}[15m]) >= 4
         for: 5m

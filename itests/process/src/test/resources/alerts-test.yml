@@ -71,3 +71,45 @@ tests:
         eval_time: 20m
         exp_samples:
           - {labels: '{alertname="KvorumRepairBlocked", job="kvorum"}', value: 1}
+  - name: a leader commits nothing, and only the link to a running member is reported
+    interval: 1m
+    input_series:
+      - {series: 'up{job="kvorum", instance="a"}', values: 1+0x30}
+      - {series: 'kvorum_cluster_can_commit{job="kvorum", instance="a"}', values: 0+0x30}
+      - {series: 'kvorum_cluster_can_commit{job="kvorum", instance="b"}', values: 0+0x30}
+      - {series: 'etcd_server_id{job="kvorum", instance="b", server_id="2"}', values: 1+0x30}
+      - {series: 'kvorum_peer_link_fault{job="kvorum", instance="a", To="2"}', values: 3+0x30}
+      - {series: 'kvorum_peer_link_fault{job="kvorum", instance="a", To="3"}', values: 2+0x30}
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="KvorumCannotCommit", job="kvorum"}', value: 1}
+          - {labels: '{alertname="KvorumFaultyLink", job="kvorum"}', value: 1}
+  - name: one of three members is cut off
+    interval: 1m
+    input_series:
+      - {series: 'up{job="kvorum", instance="a"}', values: 1+0x30}
+      - {series: 'etcd_network_known_peers{job="kvorum", instance="a", Remote="1"}', values: 1+0x30}
+      - {series: 'etcd_network_known_peers{job="kvorum", instance="a", Remote="2"}', values: 1+0x30}
+      - {series: 'etcd_network_known_peers{job="kvorum", instance="a", Remote="3"}', values: 1+0x30}
+      - {series: 'kvorum_cluster_failure_tolerance{job="kvorum", instance="a"}', values: 0+0x30}
+      - {series: 'kvorum_cluster_can_commit{job="kvorum", instance="a"}', values: 1+0x30}
+      - {series: 'kvorum_cluster_can_commit{job="kvorum", instance="b"}', values: 0+0x30}
+      - {series: 'kvorum_apply_lag_seconds{job="kvorum", instance="b"}', values: 60+0x30}
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples:
+          - {labels: '{alertname="KvorumNoFailureTolerance", job="kvorum"}', value: 1}
+          - {labels: '{alertname="KvorumMemberLags", job="kvorum"}', value: 1}
+  - name: a single member needs no failure tolerance
+    interval: 1m
+    input_series:
+      - {series: 'up{job="kvorum", instance="a"}', values: 1+0x30}
+      - {series: 'etcd_network_known_peers{job="kvorum", instance="a", Remote="1"}', values: 1+0x30}
+      - {series: 'kvorum_cluster_failure_tolerance{job="kvorum", instance="a"}', values: 0+0x30}
+    promql_expr_test:
+      - expr: count by (alertname, job) (ALERTS{alertstate="firing"})
+        eval_time: 20m
+        exp_samples: []

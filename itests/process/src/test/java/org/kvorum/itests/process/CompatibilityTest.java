@@ -52,6 +52,8 @@ class CompatibilityTest {
             "kvorum_backup_verification_age_seconds",
             "kvorum_backup_writing",
             "kvorum_backup_written_bytes_total",
+            "kvorum_leader_placement_transfers_total",
+            "kvorum_peer_link_fault",
             "kvorum_repair_actions_total",
             "kvorum_repair_member_state",
             "kvorum_scrub_bytes_total",
