@@ -178,7 +178,7 @@ final class SimTransport implements Transport {
         network.overTcp(
                 machine,
                 target.machine(),
-                message instanceof Message.Append ? "appends" : "messages",
+                message instanceof Message.Append ? "appends" : message instanceof Message.TimeoutNow ? "" : "messages",
                 encoded.length(),
                 () -> network.carry(machine, target.machine(), repeatable, letter));
     }

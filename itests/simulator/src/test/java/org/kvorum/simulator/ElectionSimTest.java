@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.simulator;
 
-import org.junit.jupiter.params.provider.ValueSource;
-import org.kvorum.api.auth.ClientCall;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.kvorum.simulator.Interception.wrap;
 
@@ -18,7 +16,9 @@ import java.util.stream.LongStream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.api.auth.Caller;
+import org.kvorum.api.auth.ClientCall;
 import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.transport.PeerHandler;
@@ -70,7 +70,9 @@ final class ElectionSimTest {
         var name = cluster.machineOf(former).name();
         cluster.machines().forEach(peer -> cluster.network().cut(name, peer.name()));
         var call = new ClientCall("test/Put", false, "", () -> "");
-        var put = former.propose(new PutRequest(Bytes.utf8("key"), Bytes.EMPTY, 0, false, false, false), Caller.process().in(call));
+        var put = former.propose(
+                new PutRequest(Bytes.utf8("key"), Bytes.EMPTY, 0, false, false, false),
+                Caller.process().in(call));
         if (canceled) {
             call.cancel();
         }
@@ -281,7 +283,7 @@ final class ElectionSimTest {
                                             && method.equals("process")
                                             && arguments[0] instanceof Message.Propose proposal
                                             && proposal.term() != 0
-                                    ? Boolean.TRUE
+                                    ? true
                                     : call.with(arguments)),
                     (transport, handler) -> wrap(
                             Transport.class,

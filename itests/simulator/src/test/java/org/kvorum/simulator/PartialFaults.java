@@ -207,7 +207,11 @@ final class PartialFaults {
         }
     }
 
+    /** Like {@code Doctor}, waits for a transfer that may be running. */
     Diagnosis diagnose() {
+        if (members.stream().anyMatch(member -> member.leader() == 0)) {
+            cluster.runFor(STEP);
+        }
         var seen = ALL.stream()
                 .filter(each -> hosts.get(each) != Host.KILLED && hosts.get(each) != Host.PAUSED)
                 .map(each -> observe(members.get(each)))

@@ -93,7 +93,7 @@ final class Leader extends RoleBehavior {
     @Override
     void tick() {
         if (transferee != 0
-                && ++transferTicks == consensus.config().elections().electionTicks() / 2
+                && consensus.config().elections().electionTicks() / 2 <= ++transferTicks
                 && cutOff
                 && preferred.contains(transferee)) {
             // It may never catch up. The votes alone protect the committed entries; catching up (thesis, section 3.10)

@@ -28,7 +28,10 @@ public record ClusterHealth(List<MemberInfo> members, Map<Long, MemberHealth> re
         reports = Collections.unmodifiableMap(new TreeMap<>(reports));
     }
 
-    /** Returns the link between two members: the worse of what its two ends have measured. */
+    /**
+     * Returns the link between two members: the worse of what its two ends have measured, unless the other end refutes
+     * it.
+     */
     public Link link(long one, long other) {
         var forth = measured(one, other);
         var back = measured(other, one);
@@ -42,7 +45,7 @@ public record ClusterHealth(List<MemberInfo> members, Map<Long, MemberHealth> re
             // Raft works if only one end can connect, or if a peer URL is wrong.
             return better.quality().isFaulty() ? better : Link.UNKNOWN;
         }
-        return worse;
+        return better.quality() == Quality.LOSSY ? better : worse;
     }
 
     private @Nullable Link measured(long from, long to) {

@@ -21,6 +21,9 @@ public record MemberEvent(Instant time, String kind, String action, String text,
     /** The kind of the observations about the leader. */
     public static final String LEADER = "leader";
 
+    /** The kind of the leadership transfers that the member has started. Their action is the reason. */
+    public static final String PLACEMENT = "placement";
+
     private static final int TEXT_LENGTH_MAX = 1000;
 
     /** Truncates the time and the text, and replaces line breaks with spaces. */

@@ -114,7 +114,7 @@ public record Diagnosis(
         var all = roster.observations().stream()
                 .flatMap(seen -> seen.inspection().stream()
                         .flatMap(inspection -> inspection.events().stream())
-                        .filter(event -> event.isRepair() || event.kind().equals("placement"))
+                        .filter(event -> event.isRepair() || event.kind().equals(MemberEvent.PLACEMENT))
                         .map(event -> new Action(roster.name(seen.id()), event)))
                 .sorted(Comparator.comparing(action -> action.event().time()))
                 .toList();

@@ -35,6 +35,9 @@ public final class Doctor implements AutoCloseable {
     /** The time in which a member must apply what is committed, and over which its WAL fsyncs are measured. */
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
+    /** A leadership transfer is no fault, so a member without a leader is queried again after this time. */
+    private static final Duration TRANSFER = Duration.ofMillis(250);
+
     private final List<String> endpoints;
     private final ParallelRequests requests;
     private final Members members;
@@ -113,6 +116,9 @@ public final class Doctor implements AutoCloseable {
             throw AdminException.canceled();
         }
         visit(earlier.stream().map(Observation::endpoint).toList(), visits);
+        if (!observations(visits).stream().allMatch(Observation::hasLeader) && !members.awaitStop(TRANSFER)) {
+            visit(observations(visits).stream().map(Observation::endpoint).toList(), visits);
+        }
 
         var facts = new ClusterObservations(
                 observations(visits),

@@ -35,6 +35,7 @@ public final class Peer {
     private final Set<SnapshotUpload> uploads = new HashSet<>();
     private @Nullable ScheduledFuture<?> heartbeats;
     private @Nullable ScheduledFuture<?> probes;
+    private long timeoutNowTerm;
 
     /** Creates the peer without connecting to it. */
     public Peer(long id, List<MemberUrl> urls, boolean remote, TransportContext local) {
@@ -106,6 +107,13 @@ public final class Peer {
 
     /** Sends a message in the best available way: over its stream, the other stream, or as a single request. */
     public void send(Message message) {
+        if (message instanceof Message.TimeoutNow) {
+            // A leader repeats it on a faulty link, where the stream may wait seconds for a retransmission.
+            if (message.term() == timeoutNowTerm) {
+                var unused = pipeline.offer(message);
+            }
+            timeoutNowTerm = message.term();
+        }
         var offer = message instanceof Message.Append ? appends.offer(message) : StreamOutlet.Offer.DETACHED;
         if (offer == StreamOutlet.Offer.DETACHED) {
             offer = messages.offer(message);

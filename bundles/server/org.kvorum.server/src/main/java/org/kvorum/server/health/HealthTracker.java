@@ -68,6 +68,19 @@ public final class HealthTracker {
 
         /** Selects the peer URL. */
         int url;
+
+        private long match;
+        private long stuckTicks;
+
+        /** Counts a tick. Only the leader sees that a member without reports accepts no entries. */
+        MemberHealth checked(MemberHealth last, RaftStatus raft) {
+            var seen = raft.peers().get(last.memberId());
+            stuckTicks = seen != null && seen.match() == match && match < raft.lastIndex() ? stuckTicks + 1 : 0;
+            match = seen == null ? 0 : seen.match();
+            return last.isMeasured() || stuckTicks < 2 * LinkProbes.TICKS_PER_TIMEOUT
+                    ? last
+                    : MemberHealth.unmeasured(last.memberId(), last.clusterId(), MemberStatus.CANNOT_LEAD);
+        }
     }
 
     public HealthTracker(MemberRuntime runtime, Source source, LeaderPlacement placement) {
@@ -144,7 +157,7 @@ public final class HealthTracker {
         long commit = raft.hardState().commit();
         for (var peer : peers.values()) {
             if (peer.report != null && peer.probes.isCurrent()) {
-                reports.put(peer.report.memberId(), peer.report);
+                reports.put(peer.report.memberId(), peer.checked(peer.report, raft));
                 commit = Math.max(commit, peer.report.progress().commitIndex());
             }
             alert |= peer.probes.link().quality() != Quality.GOOD;

@@ -39,14 +39,13 @@ import org.slf4j.LoggerFactory;
  */
 public final class LeaderPlacement {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderPlacement.class);
-    private static final String EVENT = "placement";
     private static final Duration RECENT = Duration.ofMinutes(15);
     private static final Backoff BEFORE_REQUEST = new Backoff(Duration.ofSeconds(5), Duration.ofMinutes(5));
     private static final Duration DELAY_MAX = Duration.ofMinutes(1);
     private static final Duration LONG_AGO = Duration.ofHours(4);
 
     /** So many recent transfers because of links cause no backoff. */
-    private static final int FREE_TRANSFERS = 3;
+    private static final int FREE_TRANSFERS = 4;
 
     /** A load that slows down every leader must not rotate the leadership forever. */
     private static final Backoff COOLDOWN = new Backoff(Duration.ofSeconds(30), Duration.ofMinutes(32));
@@ -177,7 +176,7 @@ public final class LeaderPlacement {
      * fault. A leader that cannot commit has less to lose.
      */
     private Duration delay(Reason reason, ClusterHealth view, MemberHealth own) {
-        int recent = recent(reason, RECENT);
+        int recent = recent(reason, reason == Reason.CONNECTIVITY ? Duration.ofMinutes(2) : RECENT);
         if (own.leader() != own.memberId()) {
             return BEFORE_REQUEST.delay(recent);
         }
@@ -195,7 +194,7 @@ public final class LeaderPlacement {
     private int recent(Reason reason, Duration period) {
         long now = runtime.environment().clock().millis();
         return (int) events.events().stream()
-                .filter(event -> event.kind().equals(EVENT)
+                .filter(event -> event.kind().equals(MemberEvent.PLACEMENT)
                         && event.action().equals(name(reason))
                         && Math.abs(now - event.time().toEpochMilli()) < period.toMillis())
                 .count();
@@ -227,7 +226,11 @@ public final class LeaderPlacement {
                 + MemberInfo.label(view.members(), to.memberId()) + ": " + why + ".";
         var reason = name(transfer.reason());
         events.add(new MemberEvent(
-                runtime.environment().clock().instant(), EVENT, reason, text, transfer.reason() != Reason.PRIORITY));
+                runtime.environment().clock().instant(),
+                MemberEvent.PLACEMENT,
+                reason,
+                text,
+                transfer.reason() != Reason.PRIORITY));
         runtime.metrics()
                 .counter("kvorum_leader_placement_transfers_total", "Leadership transfers started.", "reason")
                 .add(1, reason);

@@ -158,6 +158,10 @@ final class LinkProbes {
     }
 
     private Quality quality() {
+        // Heavy loss causes gaps, especially in the large probes.
+        if (isDown() && isCurrent() && 2 <= Integer.bitCount(late) && silence < RARE_TICKS) {
+            return Quality.LOSSY;
+        }
         if (isDown()) {
             return isCurrent() && smallResponses == SMALL_MIN ? Quality.DROPS_LARGE : Quality.DOWN;
         }

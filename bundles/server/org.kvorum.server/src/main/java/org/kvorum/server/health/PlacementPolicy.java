@@ -80,7 +80,13 @@ record PlacementPolicy(ClusterHealth view, MemberHealth leader) {
             return Optional.empty();
         }
         long ofLeader = cost(leader, candidate, Set.of());
-        long atWorst = cost(candidate, leader, Set.of(Quality.UNKNOWN, Quality.UNSTABLE));
+        // A lossy link is too close to a broken one to replace a leader that commits.
+        long atWorst = cost(
+                candidate,
+                leader,
+                view.isWellConnected(leader.memberId())
+                        ? Set.of(Quality.UNKNOWN, Quality.UNSTABLE, Quality.LOSSY)
+                        : Set.of(Quality.UNKNOWN, Quality.UNSTABLE));
         boolean measured = leader.isMeasured() && candidate.isMeasured();
         if (measured && atWorst / LOSSY < ofLeader / LOSSY) {
             return Optional.of(atWorst / BROKEN < ofLeader / BROKEN ? Reason.CONNECTIVITY : Reason.LOSS);
@@ -125,9 +131,9 @@ record PlacementPolicy(ClusterHealth view, MemberHealth leader) {
         for (var other : view.members()) {
             if (other.id() != member.memberId() && other.id() != rival.memberId()) {
                 var quality = quality(member, other.id());
-                if (quality.isBroken() || (doubted.contains(quality) && quality == Quality.UNKNOWN)) {
+                if (quality.isBroken() || (doubted.contains(quality) && quality != Quality.UNSTABLE)) {
                     cost += other.learner() ? BROKEN_TO_LEARNER : BROKEN;
-                } else if (quality == Quality.LOSSY || (doubted.contains(quality) && quality == Quality.UNSTABLE)) {
+                } else if (quality == Quality.LOSSY || doubted.contains(quality)) {
                     cost += other.learner() ? 0 : LOSSY;
                 }
             }

@@ -75,7 +75,8 @@ public final class LeaderLeases {
     public record Cluster(long memberId, LongSupplier leader, Membership membership, Supplier<PeerClient> client) {}
 
     /**
-     * Read barriers, which confirm the leader at the time of the call. If that was another member, they wait for the first entry of its term, so the lessor is demoted by then.
+     * Read barriers, which confirm the leader at the time of the call. If that was another member, they wait for the
+     * first entry of its term, so the lessor is demoted by then.
      *
      * @param allApplied completes when it has also applied everything that was committed then
      * @param revokesApplied completes when it has applied at least the revokes that were committed then

@@ -107,7 +107,8 @@ public final class Proposals<T> {
     }
 
     /**
-     * Returns the proposals that can never commit, oldest first. They keep their deadlines. Fails those that are not repeatable. Loop only.
+     * Returns the proposals that can never commit, oldest first. They keep their deadlines. Fails those that are not
+     * repeatable. Loop only.
      *
      * @param appliedTerm the term of an applied entry. The requests up to that entry must have their responses
      */
@@ -128,7 +129,10 @@ public final class Proposals<T> {
         return lost;
     }
 
-    /** Never takes the proposals that were sent so far for lost, because a snapshot or a skipped entry may contain them. Loop only. */
+    /**
+     * Never takes the proposals that were sent so far for lost, because a snapshot or a skipped entry may contain them.
+     * Loop only.
+     */
     public void unbindAll() {
         waiting.values().forEach(entry -> entry.bound = null);
     }

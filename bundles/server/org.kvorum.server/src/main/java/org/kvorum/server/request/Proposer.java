@@ -1,13 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server.request;
 
-import java.util.function.BooleanSupplier;
-import org.kvorum.command.ClusterVersionSet;
-import org.kvorum.api.auth.ClientCall;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.AuthStore;
 import org.kvorum.api.auth.Caller;
+import org.kvorum.api.auth.ClientCall;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.env.MemoryBudget.Share;
 import org.kvorum.api.member.ApplyResult;
@@ -15,6 +14,7 @@ import org.kvorum.api.member.RequestException;
 import org.kvorum.api.telemetry.Tracer;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.AlarmRequest;
+import org.kvorum.command.ClusterVersionSet;
 import org.kvorum.command.Command;
 import org.kvorum.command.Envelope;
 import org.kvorum.server.apply.RequestTimes;

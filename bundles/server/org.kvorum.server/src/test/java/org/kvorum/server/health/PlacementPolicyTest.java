@@ -42,7 +42,9 @@ final class PlacementPolicyTest {
                             all.computeIfAbsent(
                                     Set.of(id, other),
                                     pair -> new Link(
-                                            random.nextInt(4) == 0 ? Quality.values()[random.nextInt(6)] : Quality.GOOD,
+                                            random.nextInt(4) == 0
+                                                    ? List.of(Quality.values()).get(random.nextInt(6))
+                                                    : Quality.GOOD,
                                             1L << random.nextInt(9))));
                 }
             }
