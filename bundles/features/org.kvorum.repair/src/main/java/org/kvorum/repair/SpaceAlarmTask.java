@@ -3,6 +3,7 @@ package org.kvorum.repair;
 
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
+import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.env.MemoryBudget.Share;
 import org.kvorum.api.extension.SupervisedMember;
 import org.kvorum.command.AlarmRequest;
@@ -52,10 +53,10 @@ final class SpaceAlarmTask implements MaintenanceTask {
         var unused = supervised
                 .member()
                 .propose(new AlarmRequest(AlarmRequest.DEACTIVATE, id, AlarmRequest.NOSPACE), Caller.process())
-                .whenComplete((done, failure) -> supervised.loop().execute(() -> ended(id, why, failure)));
+                .whenComplete((done, failure) -> supervised.loop().execute(() -> ended(id, why, done, failure)));
     }
 
-    private void ended(long id, String why, @Nullable Throwable failure) {
+    private void ended(long id, String why, @Nullable ApplyResult result, @Nullable Throwable failure) {
         clearing = false;
         if (failure != null) {
             LOG.atDebug().addKeyValue("reason", failure).log("cannot clear the alarm yet");
@@ -65,6 +66,10 @@ final class SpaceAlarmTask implements MaintenanceTask {
             // The alarm may be back before the next round.
             policy = policy.withoutAlarm(context.nanos());
             hasSpace = false;
+        }
+        if (result instanceof ApplyResult.Alarms cleared && cleared.alarms().isEmpty()) {
+            // Another member was faster. Until they have each other's reports, several can be the first.
+            return;
         }
         var reason = "cleared the NOSPACE alarm, because member " + Long.toHexString(id) + " " + why;
         context.journal().record("clear-nospace", reason);
