@@ -56,8 +56,8 @@ final class ClientStart extends ChannelDuplexHandler {
         var address = host + ":" + port;
         var boringSsl = loaded.alternative();
         var context = boringSsl != null && tls.choice().suitsServer(address) ? boringSsl : loaded.context();
-        // The JDK would resume an invalidated TLS 1.3 session, and verify nothing. Without a port, it caches none.
-        var handler = context.newHandler(ctx.alloc(), host, tls.verifies() ? -1 : port, tls.workers());
+        var handler =
+                context.newHandler(ctx.alloc(), host, SessionResumption.peerPort(tls.verifies(), port), tls.workers());
         if (boringSsl != null) {
             tls.choice().observe(address, handler, ctx.channel());
         }

@@ -164,7 +164,6 @@ sealed class PeerVerifier extends X509ExtendedTrustManager {
     public void checkServerTrusted(X509Certificate[] chain, String kind, Socket socket) throws CertificateException {
         var session = ((SSLSocket) socket).getHandshakeSession();
         verify(chain, ChainSearch.SERVER, Objects.requireNonNullElse(session.getPeerHost(), ""));
-        session.invalidate();
     }
 
     @Override

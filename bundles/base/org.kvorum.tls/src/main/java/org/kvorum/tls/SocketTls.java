@@ -132,8 +132,9 @@ public final class SocketTls {
      */
     public Socket handshake(Socket socket, String host, String protocol) throws IOException {
         var name = options.serverName().isEmpty() ? host : options.serverName();
-        var secure =
-                (SSLSocket) contexts.current().getSocketFactory().createSocket(socket, name, socket.getPort(), true);
+        var transport = SessionResumption.transport(!options.acceptsAll(), socket);
+        var secure = (SSLSocket)
+                contexts.current().getSocketFactory().createSocket(transport, name, transport.getPort(), true);
         var supported = List.of(secure.getSupportedCipherSuites());
         var parameters = secure.getSSLParameters();
         parameters.setProtocols(options.protocols().versions().toArray(String[]::new));

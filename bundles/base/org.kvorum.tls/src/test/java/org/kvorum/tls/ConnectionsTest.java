@@ -198,6 +198,39 @@ final class ConnectionsTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"TLS1.2", "TLS1.3"})
+    void everyKindOfClientVerifiesEveryConnection(String version) throws Exception {
+        var checks = new AtomicInteger();
+        var options = new ClientTlsOptions(
+                new TlsFiles("", "", authority.file().toString(), ""),
+                "",
+                false,
+                (certificate, address) -> checks.incrementAndGet(),
+                new TlsProtocols(List.of(), version, version),
+                List.of());
+        var clock = InstantSource.system();
+        var sockets = List.of(new SocketTls(options, clock), SocketTls.forApplication(options, List.of(), null, clock));
+        try (var echo = new EchoServer(open());
+                var member = new ClientTls(options, provider, clock)) {
+            for (int i = 0; i < 3; i++) {
+                assertThat(echo.ask(member)).isEqualTo("hello nobody");
+                assertThat(checks.getAndSet(0)).isOne();
+                for (var tls : sockets) {
+                    var raw = new Socket(
+                            echo.address().getAddress(), echo.address().getPort());
+                    try (var secure = tls.handshake(raw, "localhost", "h2")) {
+                        // The session ticket arrives before the response.
+                        secure.getOutputStream().write(1);
+                        assertThat(secure.getInputStream().read()).isOne();
+                    }
+                    assertThat(raw.isClosed()).isTrue();
+                    assertThat(checks.getAndSet(0)).isOne();
+                }
+            }
+        }
+    }
+
     @Test
     void acceptsOnlyAllowedNames() throws Exception {
         var files = files(server, authority.file(), "");
