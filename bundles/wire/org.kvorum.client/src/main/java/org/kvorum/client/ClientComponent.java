@@ -1,14 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.client;
 
-import java.nio.file.Path;
-import java.util.List;
-import java.util.Map;
-import org.kvorum.client.spi.ClientServices;
-import org.kvorum.text.GoDuration;
 import org.osgi.annotation.bundle.Capability;
 import org.osgi.framework.BundleContext;
-import org.osgi.framework.ServiceRegistration;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
@@ -17,26 +11,32 @@ import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.AttributeType;
 import org.osgi.service.metatype.annotations.Designate;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
+import org.osgi.util.tracker.ServiceTracker;
 
-/** Registers the services of a client for each configuration. It has no cost without one. */
+/**
+ * Registers the services of a client for each configuration. It receives them as a managed service, because the Service
+ * Component Runtime shows all properties of a component, also a password.
+ */
 @Component(
-        name = "org.kvorum.client",
+        name = ClientComponent.PID,
         service = {},
-        configurationPolicy = ConfigurationPolicy.REQUIRE)
+        configurationPolicy = ConfigurationPolicy.IGNORE)
 @Capability(
         namespace = "osgi.service",
         attribute = "objectClass:List<String>=\"org.kvorum.api.client.Client\"",
         effective = "active")
 @Designate(ocd = ClientComponent.Config.class, factory = true)
 public final class ClientComponent {
-    private final KvorumClient client;
-    private final List<ServiceRegistration<?>> registrations;
+    static final String PID = "org.kvorum.client";
+
+    private final ConfiguredClients clients;
+    private final ServiceTracker<?, ?> admins;
 
     /** The properties of a configuration. A {@code _} stands for a dot. */
     @ObjectClassDefinition(name = "Kvorum or etcd client")
     public @interface Config {
         @AttributeDefinition(description = "The name of this client, as the service property kvorum.client")
-        String name() default "default";
+        String name() default ConfiguredClients.NAME;
 
         @AttributeDefinition(required = false, description = "The endpoints of the cluster, such as https://host:2379")
         String[] endpoints() default {};
@@ -49,10 +49,10 @@ public final class ClientComponent {
 
         @AttributeDefinition(
                 description = "The interval for refreshing the endpoints from the member list; 0s disables it")
-        String sync_interval() default "0s";
+        String sync_interval() default ConfiguredClients.SYNC_INTERVAL;
 
         @AttributeDefinition(description = "The request timeout; 0s for no limit")
-        String timeout() default "10s";
+        String timeout() default ConfiguredClients.TIMEOUT;
 
         @AttributeDefinition(required = false, description = "A prefix for all keys and lock names")
         String namespace() default "";
@@ -75,25 +75,17 @@ public final class ClientComponent {
         String key() default "";
     }
 
-    /** Creates the client. The configuration does not become service properties, because it may have a password. */
+    /** Waits for configurations. Configuration Admin and its package may be installed later. */
     @Activate
-    public ClientComponent(BundleContext context, Config config) {
-        var builder = KvorumClient.builder()
-                .endpoints(config.endpoints() == null ? new String[0] : config.endpoints())
-                .discoverySrv(config.discovery_srv(), config.discovery_srv_name())
-                .syncEndpoints(GoDuration.parse(config.sync_interval()))
-                .timeout(GoDuration.parse(config.timeout()))
-                .user(config.user(), config.password())
-                .trustedCa(Path.of(config.cacert()))
-                .certificate(Path.of(config.cert()), Path.of(config.key()));
-        client = builder.connect();
-        registrations = ClientServices.register(
-                context, client.namespace(config.namespace()), Map.of("kvorum.client", config.name()));
+    public ClientComponent(BundleContext context) {
+        clients = new ConfiguredClients(context);
+        admins = new ServiceTracker<>(context, ConfiguredClients.API + "ConfigurationAdmin", clients);
+        admins.open(true);
     }
 
     @Deactivate
     void close() {
-        registrations.forEach(ServiceRegistration::unregister);
-        client.close();
+        admins.close();
+        clients.close();
     }
 }
