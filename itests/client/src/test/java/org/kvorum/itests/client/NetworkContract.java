@@ -12,12 +12,14 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +31,7 @@ import org.kvorum.api.client.Get;
 import org.kvorum.api.client.HeldLock;
 import org.kvorum.api.client.KvEntry;
 import org.kvorum.api.client.LockRequest;
+import org.kvorum.api.client.Put;
 import org.kvorum.api.client.Txn;
 import org.kvorum.api.client.WatchRequest;
 import org.kvorum.api.client.rpc.ApiMethod;
@@ -36,6 +39,7 @@ import org.kvorum.api.client.rpc.ResponseStream;
 import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.WireWriter;
+import org.kvorum.client.AuthAdmin;
 import org.kvorum.client.KvorumClient;
 import org.kvorum.client.net.Balancer;
 import org.kvorum.client.net.ConnectionOptions;
@@ -49,6 +53,7 @@ import org.kvorum.client.rpc.Credentials;
 import org.kvorum.client.rpc.RpcClient;
 import org.kvorum.client.rpc.Scheduler;
 import org.kvorum.client.spi.ClientRuntime;
+import org.kvorum.command.KeyRange;
 import org.kvorum.itests.support.Needs;
 import org.kvorum.itests.support.Program;
 import org.kvorum.itests.support.Relay;
@@ -304,6 +309,57 @@ abstract class NetworkContract extends ClientContract {
             root.keyValue().put(p + "k", "3").join();
             later.expect("k=3");
             assertThat(quiet).noneMatch(watching -> watching.ended().isDone());
+        }
+    }
+
+    /** The oracle is the same watch of a user who may read all keys. */
+    @Test
+    void aWatchNeedsPermissionOnlyForItsRanges(@TempDir Path directory) throws Exception {
+        try (var guarded = new Server(isEtcd(), directory, "http://127.0.0.1:PORT");
+                var root = patient(guarded.url()).user("root", "secret").connect();
+                var user = patient(guarded.url()).user("user", "secret").connect()) {
+            root.auth().addUser("user", "secret").join();
+            root.auth().addRole("reader").join();
+            root.auth().grantRole("user", "reader").join();
+            for (var name : List.of("a", "c")) {
+                root.auth()
+                        .grantPermission("reader", AuthAdmin.Permission.prefix(AuthAdmin.Access.READ, p + name))
+                        .join();
+            }
+            enableAuthentication(guarded);
+            var request = WatchRequest.prefix(p + "a")
+                    .and(KeyRange.prefix(Bytes.utf8(p + "c")))
+                    .and(KeyRange.single(Bytes.utf8(p + "a1")));
+            var denied = user.watch().watch(request.and(KeyRange.single(Bytes.utf8(p + "b"))), new Heard());
+            assertThat(failure(denied.created()).code()).isEqualTo(ErrorCode.PERMISSION_DENIED);
+
+            var live = new Heard();
+            root.watch().watch(request, heard).created().join();
+            user.watch().watch(request, live).created().join();
+            var random = new Random(1);
+            for (int i = 0; i < 60; i++) {
+                var value = "v" + i;
+                var puts = Stream.of("a1", "a2", "b", "c1")
+                        .filter(key -> random.nextInt(3) == 0)
+                        .map(key -> Put.of(p + key, value));
+                root.keyValue().txn(Txn.when().then(puts.toArray(Put[]::new))).join();
+                if (i == 30) {
+                    guarded.restart();
+                    root.keyValue().get(p).join();
+                }
+            }
+            long last = root.keyValue().put(p + "a", "end").join().revision();
+            var replayed = new Heard();
+            user.watch().watch(request.from(1), replayed);
+            for (var next = ""; !next.equals("a=end"); ) {
+                next = heard.next();
+                live.expect(next);
+                replayed.expect(next);
+            }
+            root.keyValue().compact(last, true).join();
+            var late = new Heard();
+            user.watch().watch(request.from(last - 2), late);
+            late.expect("compacted 2", "a=end");
         }
     }
 

@@ -80,6 +80,11 @@ final class SharedWatchStreams implements WatchSource {
     }
 
     @Override
+    public WatchSource unshared() {
+        return dedicated;
+    }
+
+    @Override
     public long knownRevision() {
         return history.position().revision();
     }

@@ -19,6 +19,7 @@ import org.kvorum.client.rpc.ResumingWatch;
 import org.kvorum.client.rpc.SerialExecutor;
 import org.kvorum.client.rpc.WatchResponse;
 import org.kvorum.client.rpc.WatchSource;
+import org.kvorum.concurrent.Cancellable;
 
 /**
  * A watch with a {@link WatchListener}. It notifies the listener of one revision at a time, and continues after a
@@ -30,14 +31,17 @@ public final class WatchSession implements Watch.Watching {
     private final WatchedKeys keys;
     private final WatchListener listener;
     private final SerialExecutor serial;
-    private final Executor futures;
+    private final ClientRuntime runtime;
     private final CompletableFuture<KvorumException> ended = new CompletableFuture<>();
     private final CompletableFuture<Void> created = new CompletableFuture<>();
     private final CompletableFuture<Void> over = new CompletableFuture<>();
     private volatile long next;
 
     /** These belong to {@link #serial}. */
-    private @Nullable ResumingWatch stream;
+    private Cancellable stream = () -> {};
+
+    /** Whether the user may not read the keys between the ranges. */
+    private boolean spanDenied;
 
     /** The client's writes since the call of {@code watch}; {@code null} once the first revision is known. */
     private @Nullable Supplier<CompletableFuture<Long>> earlyWrites;
@@ -46,7 +50,7 @@ public final class WatchSession implements Watch.Watching {
     WatchSession(
             WatchSource source, WatchRequest request, WatchListener listener, Executor threads, ClientRuntime runtime) {
         this.source = source;
-        this.futures = runtime.scheduler();
+        this.runtime = runtime;
         this.earlyWrites = request.startRevision() == 0 ? runtime.history().laterWrites() : null;
         this.request = request;
         this.keys = WatchedKeys.of(request);
@@ -66,12 +70,12 @@ public final class WatchSession implements Watch.Watching {
 
     @Override
     public CompletableFuture<Void> created() {
-        return ClientFuture.of(created.copy(), futures);
+        return ClientFuture.of(created.copy(), runtime.scheduler());
     }
 
     @Override
     public CompletableFuture<KvorumException> ended() {
-        return ClientFuture.of(ended.copy(), futures);
+        return ClientFuture.of(ended.copy(), runtime.scheduler());
     }
 
     /** Runs the action when the watch is closed or has ended. */
@@ -85,9 +89,7 @@ public final class WatchSession implements Watch.Watching {
         created.cancel(false);
         serial.execute(() -> {
             earlyWrites = null;
-            if (stream != null) {
-                stream.close();
-            }
+            stream.cancel();
         });
     }
 
@@ -115,10 +117,14 @@ public final class WatchSession implements Watch.Watching {
     }
 
     private void open() {
-        if (!over.isDone()) {
-            stream = new ResumingWatch(
-                            source, ResumingWatch.request(keys.span(), request.from(next)), serial, new Responses())
-                    .start();
+        if (over.isDone()) {
+            return;
+        }
+        if (spanDenied) {
+            stream = new MergedWatch(source, request.from(next), serial, runtime, new Responses())::close;
+        } else {
+            var create = ResumingWatch.request(keys.span(), request.from(next));
+            stream = new ResumingWatch(source, create, serial, new Responses()).start()::close;
         }
     }
 
@@ -132,6 +138,7 @@ public final class WatchSession implements Watch.Watching {
                 compacted(response.compactRevision());
             } else if (response.canceled()) {
                 ended(response.error());
+                return;
             } else if (!response.events().isEmpty()) {
                 changed(response.events());
             } else if (earlyWrites != null) {
@@ -144,8 +151,12 @@ public final class WatchSession implements Watch.Watching {
 
         @Override
         public void ended(KvorumException reason) {
-
-            endNow(reason);
+            if (reason.code() == ErrorCode.PERMISSION_DENIED && request.keys().size() > 1 && !spanDenied) {
+                spanDenied = true;
+                open();
+            } else {
+                endNow(reason);
+            }
         }
     }
 
@@ -159,7 +170,7 @@ public final class WatchSession implements Watch.Watching {
             next = afterCreation;
             return;
         }
-        Objects.requireNonNull(stream).close();
+        stream.cancel();
         var unused = firstWrite.thenAcceptAsync(
                 revision -> {
                     next = Math.min(revision, afterCreation);
