@@ -60,7 +60,7 @@ final class ConfigurationJson {
         }
     }
 
-    private static List<?> elements(Object value) {
+    static List<?> elements(Object value) {
         if (value.getClass().isArray()) {
             return IntStream.range(0, Array.getLength(value))
                     .mapToObj(i -> Array.get(value, i))

@@ -13,35 +13,35 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.Client;
-import org.kvorum.api.client.ErrorCode;
-import org.kvorum.api.client.Get;
-import org.kvorum.api.client.KvClient;
 import org.kvorum.api.client.KvEntry;
-import org.kvorum.api.client.KvorumException;
-import org.kvorum.client.recipe.RecipeSupervisor;
 import org.kvorum.client.rpc.SerialExecutor;
 import org.kvorum.client.spi.ClientRuntime;
-import org.kvorum.concurrent.Cancellable;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceRegistration;
-import org.osgi.service.cm.Configuration;
+import org.osgi.framework.hooks.service.EventListenerHook;
 import org.osgi.service.cm.ConfigurationAdmin;
-import org.osgi.service.cm.ConfigurationListener;
+import org.osgi.service.cm.SynchronousConfigurationListener;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicyOption;
+import org.osgi.service.component.runtime.ServiceComponentRuntime;
 import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.Designate;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
@@ -63,54 +63,55 @@ public final class SharedConfigurations implements Supplier<List<List<Object>>> 
     static final String PID = "org.kvorum.sharedconfig";
 
     private static final Logger LOG = LoggerFactory.getLogger(SharedConfigurations.class);
-    private static final Duration RETRY_DELAY = Duration.ofSeconds(1);
+    private static final Duration TICK = Duration.ofMillis(500);
 
-    /**
-     * Private properties: the PID of the subscription, and a key that has defined the configuration, with its cluster.
-     */
-    private static final String OWNER = ".kvorum.subscription",
-            KEY = ".kvorum.key",
-            CREATED = ".kvorum.create.revision",
-            CLUSTER = ".kvorum.cluster.id";
+    /** How often the keys and the components are checked without a known change. */
+    private static final int CHECK_TICKS = 10;
 
-    private final String subscription;
+    /** How long a component may be outdated before it is repaired. Its bundle may be starting. */
+    private static final int REPAIR_TICKS = 2;
 
-    private final Client client;
-    private final @Nullable Object localCluster;
     private final ClientRuntime runtime;
-    private final ConfigurationAdmin admin;
+    private final ServiceComponentRuntime scr;
     private final ConfigurationKeys keys;
-    private final RecipeSupervisor<?> cache;
-    private final ServiceRegistration<?> localChanges;
+    private final Problems problems;
+    private final SubscribedKeys source;
+    private final OwnConfigurations configurations;
+    private final Deliveries deliveries;
+    private final CurrentCondition condition;
+    private final List<ServiceRegistration<?>> registrations = new ArrayList<>();
     private final AtomicBoolean scheduled = new AtomicBoolean();
+    private final AtomicLong ticks = new AtomicLong();
 
-    /** The keys; {@code null} until they were read. */
-    private volatile @Nullable List<KvEntry> entries;
+    /** The PIDs with a local change whose event waits for the withdrawal of the condition. */
+    private final Set<String> editing = ConcurrentHashMap.newKeySet();
 
     private volatile boolean closed;
+    private volatile boolean retry;
 
-    /** The result of the last pass: the applied PIDs, and the problems. */
-    private volatile List<List<Object>> status = List.of();
+    /** The rows of the PIDs that had no problem in the last pass. */
+    private volatile List<List<Object>> status;
 
-    /** Applies the keys. The fields below belong to it. */
+    /** Runs the passes. The fields below belong to it. */
     private final Executor serial;
-
-    private Cancellable retry = () -> {};
-    private Map<String, String> reported = Map.of();
 
     private Map<String, Set<Long>> invalid = Map.of();
     private @Nullable Set<String> knownKeys;
+    private boolean wasCurrent;
 
     /** The PIDs whose deleted keys are not applied yet, with the invalid revisions that hold them back. */
     private final Map<String, Set<Long>> held = new HashMap<>();
 
-    /**
-     * What was written last, by PID. Configuration Admin cannot compare all values, and each update causes another
-     * pass.
-     */
-    private final Map<String, Written> written = new HashMap<>();
+    /** The read after which the history was last searched without success, by PID. */
+    private final Map<String, Long> searched = new HashMap<>();
 
-    private record Written(List<KvEntry> keys, String cluster, long changeCount) {}
+    /** The stamp for which failed components were last restarted, by PID. */
+    private final Map<String, Object> restarted = new HashMap<>();
+
+    private final Map<String, Repair> repairs = new HashMap<>();
+
+    /** How many steps were taken for a PID with outdated components, and when the last one was. */
+    private record Repair(int steps, long tick) {}
 
     /** The properties of a subscription. */
     @ObjectClassDefinition(name = "Kvorum shared configuration")
@@ -129,6 +130,11 @@ public final class SharedConfigurations implements Supplier<List<List<Object>>> 
                 required = false,
                 description = "The node whose overrides apply; by default, the name of the member")
         String node() default "";
+
+        @AttributeDefinition(
+                required = false,
+                description = "The name in the condition; by default, from the file name")
+        String name() default "";
     }
 
     /** Starts to follow the keys. */
@@ -137,39 +143,47 @@ public final class SharedConfigurations implements Supplier<List<List<Object>>> 
             BundleContext context,
             Config config,
             Map<String, Object> properties,
-            @Reference(name = "client") Map.Entry<Map<String, Object>, Client> service,
-            @Reference(name = "admin") ConfigurationAdmin admin) {
+            @Reference(
+                            name = "client",
+                            cardinality = ReferenceCardinality.AT_LEAST_ONE,
+                            policyOption = ReferencePolicyOption.GREEDY)
+                    List<Client> clients,
+            @Reference(name = "admin") ConfigurationAdmin admin,
+            @Reference(name = "scr") ServiceComponentRuntime scr)
+            throws InvalidSyntaxException {
         var node = config.node().isEmpty()
                 ? Objects.requireNonNullElse(context.getProperty("kvorum.config.name"), "")
                 : config.node();
         this.keys = new ConfigurationKeys(config.prefix(), split(config.pids()), split(config.groups()), node);
-        if (!keys.prefix().endsWith("/") || keys.allowed().isEmpty()) {
-            throw new IllegalArgumentException(PID + " needs a prefix that ends with a slash, and the allow list pids");
-        }
-        this.subscription = String.valueOf(properties.get(Constants.SERVICE_PID));
-        this.client = service.getValue();
-        this.localCluster = service.getKey().get(KvClient.CLUSTER_ID);
-        this.admin = admin;
+        var pid = String.valueOf(properties.get(Constants.SERVICE_PID));
+        var name = config.name().isEmpty() ? pid.substring(pid.indexOf('~') + 1) : config.name();
+        var client = clients.get(0);
+        this.scr = scr;
         this.runtime = ClientRuntime.of(client);
         this.serial = new SerialExecutor(runtime.scheduler().listeners());
-        // A local edit is reverted, and the deletion of a local configuration makes room for the shared one.
-        ConfigurationListener listener = event -> {
-            if (keys.allows(event.getPid())) {
-                schedule();
-            }
-        };
-        this.localChanges = context.registerService(ConfigurationListener.class, listener, null);
-        this.cache = RecipeSupervisor.follow(
-                client,
-                keys.prefix(),
-                now -> {
-                    entries = now;
-                    schedule();
-                },
-                error -> LOG.atWarn()
-                        .addKeyValue("prefix", keys.prefix())
-                        .addKeyValue("error", error.getMessage())
-                        .log("cannot read the shared configurations; keeping the last ones"));
+        this.status = List.of(row("", "waiting", "the keys were not read yet; the last configurations stay"));
+        this.problems = new Problems(name, runtime);
+        this.configurations = new OwnConfigurations(pid, admin, runtime);
+        this.source = new SubscribedKeys(client, keys.prefix(), problems, this::schedule);
+        this.deliveries = new Deliveries(context, admin, problems, this::schedule);
+        this.condition = new CurrentCondition(context, name, source, problems, runtime);
+        registrations.add(context.registerService(
+                Supplier.class,
+                problems,
+                FrameworkUtil.asDictionary(Map.of("kvorum.problems", "sharedconfig/" + name))));
+        if (!keys.prefix().endsWith("/") || keys.allowed().isEmpty()) {
+            problems.set(this, Map.of(pid, "needs a prefix that ends with a slash, and the allow list pids"));
+            return;
+        }
+        if (clients.size() > 1) {
+            problems.set(this, Map.of(pid, "several Client services match; select one with client.target"));
+            return;
+        }
+        SynchronousConfigurationListener listener = event -> changed(event.getPid());
+        EventListenerHook hook = (event, listeners) -> condition.beforeEvent(event);
+        registrations.add(context.registerService(SynchronousConfigurationListener.class, listener, null));
+        registrations.add(context.registerService(EventListenerHook.class, hook, null));
+        tick();
     }
 
     /** A {@code .cfg} file has only strings, so a list may be separated by commas. */
@@ -182,70 +196,45 @@ public final class SharedConfigurations implements Supplier<List<List<Object>>> 
                 .toList();
     }
 
-    private void schedule() {
-        if (!scheduled.getAndSet(true)) {
-            serial.execute(() -> {
-                scheduled.set(false);
-                var now = entries;
-                if (now != null && !closed) {
-                    apply(now);
-                }
-            });
+    private void tick() {
+        if (closed || runtime.closed().isPresent()) {
+            return;
+        }
+        if (ticks.incrementAndGet() % CHECK_TICKS == 0 || !source.isFollowing()) {
+            source.refresh();
+        }
+        if (retry) {
+            schedule();
+        }
+        var unused = runtime.schedule(TICK, this::tick);
+    }
+
+    /** Runs on the thread that has changed a configuration, before the components are notified. */
+    private void changed(String pid) {
+        if (keys.allows(pid)) {
+            if (configurations.isEdited(pid)) {
+                editing.add(pid);
+                LOG.atWarn()
+                        .addKeyValue("pid", pid)
+                        .log("a shared configuration was changed locally; change its key instead");
+                condition.withdraw();
+            }
+            deliveries.changed(pid);
+            editing.remove(pid);
+            schedule();
         }
     }
 
-    private void apply(List<KvEntry> now) {
-        var desired = keys.read(now, invalid);
-        var problems = new TreeMap<>(desired.problems());
-        attempt(keys.prefix(), problems, () -> {
-            var existing = new TreeMap<String, Configuration>();
-            Stream.ofNullable(admin.listConfigurations(null))
-                    .flatMap(Stream::of)
-                    .forEach(each -> existing.put(each.getPid(), each));
-            var own = new TreeMap<>(existing);
-            own.values().removeIf(each -> !isOwn(each));
-            holdBack(desired, now, own.values());
-            desired.configurations().forEach((pid, definition) -> {
-                if (existing.containsKey(pid) && !own.containsKey(pid)) {
-                    problems.put(pid, "a local configuration or another subscription has this PID, and wins");
-                } else if (!held.containsKey(pid)) {
-                    attempt(pid, problems, () -> update(pid, definition));
+    private void schedule() {
+        if (!closed && !scheduled.getAndSet(true)) {
+            serial.execute(() -> {
+                scheduled.set(false);
+                var state = source.state();
+                if (state.read() > 0 && !closed) {
+                    new Pass(state).run();
                 }
             });
-            own.forEach((pid, old) -> {
-                if (held.containsKey(pid)) {
-                    problems.put(pid, "its key was deleted together with the write of an invalid key");
-                } else if (keys.allows(pid)
-                        && !desired.configurations().containsKey(pid)
-                        && !desired.blocked().contains(pid)) {
-                    attempt(pid, problems, () -> deleteIfObsolete(pid, old, problems));
-                }
-            });
-        });
-        problems.forEach((name, problem) -> {
-            if (!problem.equals(reported.get(name)) && !closed) {
-                LOG.atWarn()
-                        .addKeyValue("name", name)
-                        .addKeyValue("reason", problem)
-                        .log("a shared configuration is not applied");
-            }
-        });
-        reported = problems;
-        var rows = new ArrayList<List<Object>>();
-        problems.forEach((name, problem) -> rows.add(List.of(keys.prefix(), name, "not applied", problem)));
-        desired.blocked()
-                .forEach(pid -> rows.add(
-                        List.of(keys.prefix(), pid, "not applied", "waits for the correction of an invalid key")));
-        desired.configurations().forEach((pid, definition) -> {
-            if (!problems.containsKey(pid) && written.containsKey(pid)) {
-                rows.add(List.of(
-                        keys.prefix(),
-                        pid,
-                        "applied",
-                        String.join(", ", definition.properties().keySet())));
-            }
-        });
-        status = List.copyOf(rows);
+        }
     }
 
     /**
@@ -253,30 +242,201 @@ public final class SharedConfigurations implements Supplier<List<List<Object>>> 
      */
     @Override
     public List<List<Object>> get() {
-        return entries == null
-                ? List.of(List.of(
-                        keys.prefix(), "", "waiting", "the keys were not read yet; the last configurations stay"))
-                : status;
+        var rows = new ArrayList<List<Object>>();
+        problems.byName().forEach((name, problem) -> rows.add(row(name, "not applied", problem)));
+        rows.addAll(status);
+        return rows;
+    }
+
+    private List<Object> row(String name, String state, String details) {
+        return List.of(keys.prefix(), name, state, details);
     }
 
     private interface Step {
         void run() throws IOException, InvalidSyntaxException, InterruptedException;
     }
 
-    /** A step that fails does not stop the others. It is retried in a later pass. */
-    private void attempt(String name, Map<String, String> problems, Step step) {
-        try {
-            if (!closed) {
-                step.run();
+    /** One comparison of the keys with the configurations, and of the configurations with the components. */
+    private final class Pass {
+        private final SubscribedKeys.State state;
+        private final ConfigurationKeys.Desired desired;
+        private final Map<String, String> found;
+        private final Map<String, Map<String, Object>> stored = new TreeMap<>();
+
+        /** The PIDs whose components may not have the configuration yet. */
+        private final Set<String> pending = new HashSet<>();
+
+        /** Whether some configuration is not current, and waiting will not change that. */
+        private boolean diverged;
+
+        Pass(SubscribedKeys.State state) {
+            this.state = state;
+            this.desired = keys.read(state.entries(), invalid);
+            this.found = new TreeMap<>(desired.problems());
+        }
+
+        void run() {
+            retry = false;
+            attempt(keys.prefix(), this::applyAll);
+            attempt(keys.prefix(), deliveries::sendMarkers);
+            problems.set(SharedConfigurations.this, found);
+            var rows = new ArrayList<List<Object>>();
+            desired.configurations().forEach((pid, definition) -> {
+                if (!found.containsKey(pid) && !found.containsKey(keys.prefix())) {
+                    var names = String.join(", ", definition.properties().keySet());
+                    rows.add(row(pid, pending.contains(pid) ? "pending" : "applied", names));
+                }
+            });
+            status = List.copyOf(rows);
+            if (diverged && condition.isRegistered()) {
+                condition.withdraw();
+            } else if (!diverged && pending.isEmpty() && deliveries.isComplete() && state.reachable() && !closed) {
+                wasCurrent = true;
+                condition.applied(state.read());
             }
-        } catch (IOException | InvalidSyntaxException | RuntimeException e) {
-            problems.put(name, "retrying after " + e);
-            retry.cancel();
-            if (runtime.closed().isEmpty()) {
-                retry = runtime.schedule(RETRY_DELAY, this::schedule);
+        }
+
+        /** A step that fails does not stop the others. It is retried in a later pass. */
+        private void attempt(String name, Step step) {
+            try {
+                if (!closed) {
+                    step.run();
+                }
+            } catch (IOException | InvalidSyntaxException | RuntimeException e) {
+                found.put(name, "retrying after " + e);
+                pending.add(name);
+                retry = true;
+            } catch (InterruptedException e) {
+                pending.add(name);
+                Thread.currentThread().interrupt();
             }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        }
+
+        private void diverge(String pid, String problem) {
+            found.put(pid, problem);
+            diverged = true;
+        }
+
+        private void applyAll() throws IOException, InvalidSyntaxException {
+            stored.putAll(configurations.list(null));
+            var ownKeys = new TreeMap<String, String>();
+            stored.forEach((pid, properties) -> {
+                if (configurations.isOwn(properties) && keys.allows(pid)) {
+                    ownKeys.put(pid, String.valueOf(properties.get(OwnConfigurations.KEY)));
+                }
+            });
+            holdBack(desired, state.entries(), ownKeys.values());
+            var pids = new TreeSet<>(ownKeys.keySet());
+            pids.addAll(desired.configurations().keySet());
+            desired.blocked().stream().filter(keys::allows).forEach(pids::add);
+            configurations.retain(pids);
+            Stream.of(searched, restarted, repairs)
+                    .forEach(each -> each.keySet().retainAll(pids));
+            var components = new ConfiguredComponents(scr, stored.keySet());
+            pids.forEach(pid -> attempt(pid, () -> apply(pid, components)));
+            state.deleted().forEach((key, revision) -> {
+                if (!ownKeys.containsValue(key)) {
+                    source.forget(key, revision);
+                }
+            });
+        }
+
+        private void apply(String pid, ConfiguredComponents components) throws IOException, InterruptedException {
+            var old = stored.get(pid);
+            var definition = desired.configurations().get(pid);
+            if (editing.contains(pid)) {
+                pending.add(pid);
+            } else if (old != null && !configurations.isOwn(old)) {
+                diverge(
+                        pid,
+                        "a local configuration or another subscription has this PID, and wins; delete one of them");
+            } else if (held.containsKey(pid) || desired.blocked().contains(pid)) {
+                found.put(pid, "waits for the correction of an invalid key");
+                var last = configurations.lastValid(pid);
+                if (last != null) {
+                    deliver(pid, last, components);
+                } else if (old != null || !wasCurrent) {
+                    diverged = true;
+                }
+            } else if (definition != null) {
+                deliver(pid, configurations.propertiesOf(definition), components);
+            } else if (old != null) {
+                deleteIfObsolete(pid, old);
+            }
+        }
+
+        private void deliver(String pid, Map<String, Object> properties, ConfiguredComponents components)
+                throws IOException {
+            pending.add(pid);
+            // A new configuration restarts its change count. If Felix SCR finds it while it processes the deletion of
+            // the old one, it keeps the old count, and ignores all updates up to that count.
+            if (!stored.containsKey(pid) && !deliveries.reachedComponents(pid)) {
+                return;
+            }
+            var stamp = configurations.ensure(pid, properties, stored.get(pid));
+            if (!deliveries.reachedComponents(pid)) {
+                return;
+            }
+            var findings = components.check(pid, stamp);
+            if (!findings.outdated().isEmpty()) {
+                repair(pid, properties, String.join(", ", findings.outdated()));
+                return;
+            }
+            pending.remove(pid);
+            repairs.remove(pid);
+            if (!findings.failed().isEmpty()) {
+                var names = findings.failed().stream().map(each -> each.name).collect(Collectors.joining(", "));
+                found.put(pid, "the activation of " + names + " has failed; scr:info shows the exception");
+                // Felix SCR does not activate a failed component again if it has a @Modified method.
+                if (!stamp.equals(restarted.put(pid, stamp))) {
+                    findings.failed().stream()
+                            .filter(each -> each.modified != null)
+                            .forEach(components::restart);
+                }
+            }
+        }
+
+        /** First writes the configuration again. Then deletes it, which resets the change count in Felix SCR. */
+        private void repair(String pid, Map<String, Object> properties, String names) throws IOException {
+            long now = ticks.get();
+            var repair = repairs.computeIfAbsent(pid, any -> new Repair(0, now));
+            if (repair.steps() == 2) {
+                diverge(pid, "not received by " + names + "; delete any targeted PID, or restart the bundle");
+                return;
+            }
+            retry = true;
+            if (now - repair.tick() < REPAIR_TICKS) {
+                return;
+            }
+            LOG.atWarn()
+                    .addKeyValue("pid", pid)
+                    .addKeyValue("components", names)
+                    .log("components have missed a shared configuration; applying it again");
+            if (repair.steps() == 0) {
+                configurations.write(pid, properties);
+            } else if (!found.containsKey(pid)) {
+                // While its key is invalid, it could not be created again.
+                condition.withdraw();
+                configurations.delete(pid);
+            }
+            repairs.put(pid, new Repair(repair.steps() + 1, now));
+        }
+
+        private void deleteIfObsolete(String pid, Map<String, Object> old) throws IOException, InterruptedException {
+            var key = String.valueOf(old.get(OwnConfigurations.KEY));
+            long created = Long.parseLong(String.valueOf(old.get(OwnConfigurations.CREATED)));
+            boolean search = state.reachable() && searched.getOrDefault(pid, 0L) != state.read();
+            if (state.deleted().containsKey(key) || (search && source.historyShowsDeletion(key, created))) {
+                if (!closed) {
+                    configurations.delete(pid);
+                }
+            } else {
+                searched.put(pid, state.read());
+                diverge(
+                        pid,
+                        "kept, because the cluster shows no deletion of " + key + "; check the prefix, the groups and"
+                                + " the node, put the key again, or delete the configuration locally");
+            }
         }
     }
 
@@ -284,16 +444,12 @@ public final class SharedConfigurations implements Supplier<List<List<Object>>> 
      * A deletion has no key that shows its revision. So if a key has disappeared while an invalid one has appeared,
      * they count as one transaction.
      */
-    private void holdBack(ConfigurationKeys.Desired desired, List<KvEntry> now, Collection<Configuration> own) {
+    private void holdBack(ConfigurationKeys.Desired desired, List<KvEntry> now, Collection<String> ownKeys) {
         var fresh = new HashSet<>(desired.invalidRevisions());
         invalid.values().forEach(fresh::removeAll);
         invalid = desired.invalid();
         var present = now.stream().map(KvEntry::keyText).collect(Collectors.toSet());
-        var before = knownKeys != null
-                ? knownKeys
-                : own.stream()
-                        .map(each -> String.valueOf(each.getProperties().get(KEY)))
-                        .toList();
+        var before = knownKeys != null ? knownKeys : ownKeys;
         for (var key : before) {
             if (!present.contains(key)) {
                 held.computeIfAbsent(key.substring(key.lastIndexOf('/') + 1), pid -> new HashSet<>())
@@ -304,78 +460,13 @@ public final class SharedConfigurations implements Supplier<List<List<Object>>> 
         held.values().removeIf(revisions -> Collections.disjoint(revisions, desired.invalidRevisions()));
     }
 
-    private boolean isOwn(Configuration configuration) {
-        var properties = configuration.getProperties();
-        return properties != null && subscription.equals(properties.get(OWNER));
-    }
-
-    private void deleteIfObsolete(String pid, Configuration old, Map<String, String> problems)
-            throws IOException, InterruptedException {
-        var key = Get.key(String.valueOf(old.getProperties().get(KEY))).keysOnly();
-        if (client.sync().get(key).first().isPresent()) {
-            problems.put(pid, "kept, because its key still exists; check the prefix, the groups and the node");
-        } else if (!existed(
-                key,
-                Long.parseLong(String.valueOf(old.getProperties().get(CREATED))),
-                old.getProperties().get(CLUSTER))) {
-            problems.put(pid, "kept, because this cluster never had its key; delete it locally if it is obsolete");
-            // A compaction will remove this evidence.
-            var properties = old.getProperties();
-            if (properties.remove(CLUSTER) != null) {
-                old.update(properties);
-            }
-        } else if (!closed && isOwn(old)) {
-            old.delete();
-            written.remove(pid);
-            LOG.atInfo().addKeyValue("pid", pid).log("deleted a shared configuration");
-        }
-    }
-
-    /** A key is also missing in an empty, restored or wrong cluster. But there it is missing in the history too. */
-    private boolean existed(Get key, long created, @Nullable Object cluster) throws InterruptedException {
-        try {
-            return client.sync()
-                    .get(key.at(created))
-                    .first()
-                    .filter(entry -> entry.createRevision() == created)
-                    .isPresent();
-        } catch (KvorumException e) {
-            if (e.code() != ErrorCode.COMPACTED && e.code() != ErrorCode.FUTURE_REVISION) {
-                throw e;
-            }
-            return e.code() == ErrorCode.COMPACTED && clusterId().equals(cluster);
-        }
-    }
-
-    private String clusterId() {
-        return Long.toHexString(
-                localCluster instanceof Long id ? id : runtime.history().clusterId());
-    }
-
-    private void update(String pid, ConfigurationKeys.Definition definition) throws IOException {
-        var properties = new HashMap<>(definition.properties());
-        properties.put(OWNER, subscription);
-        properties.put(KEY, definition.source().keyText());
-        var cluster = clusterId();
-        properties.put(CLUSTER, cluster);
-        properties.put(CREATED, definition.source().createRevision());
-        int tilde = pid.indexOf('~');
-        var configuration = tilde < 0
-                ? admin.getConfiguration(pid, "?")
-                : admin.getFactoryConfiguration(pid.substring(0, tilde), pid.substring(tilde + 1), "?");
-        if (configuration.getProperties() == null
-                || !new Written(definition.keys(), cluster, configuration.getChangeCount()).equals(written.get(pid))) {
-            if (configuration.updateIfDifferent(FrameworkUtil.asDictionary(properties))) {
-                LOG.atInfo().addKeyValue("pid", pid).log("applied a shared configuration");
-            }
-            written.put(pid, new Written(definition.keys(), cluster, configuration.getChangeCount()));
-        }
-    }
-
     @Deactivate
     void close() {
         closed = true;
-        localChanges.unregister();
-        cache.close();
+        problems.close();
+        source.close();
+        condition.close();
+        registrations.forEach(ServiceRegistration::unregister);
+        deliveries.close();
     }
 }
