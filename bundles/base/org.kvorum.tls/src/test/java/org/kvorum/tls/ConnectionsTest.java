@@ -220,6 +220,7 @@ final class ConnectionsTest {
                     var raw = new Socket(
                             echo.address().getAddress(), echo.address().getPort());
                     try (var secure = tls.handshake(raw, "localhost", "h2")) {
+                        assertThat(secure.getRemoteSocketAddress()).isEqualTo(raw.getRemoteSocketAddress());
                         // The session ticket arrives before the response.
                         secure.getOutputStream().write(1);
                         assertThat(secure.getInputStream().read()).isOne();
