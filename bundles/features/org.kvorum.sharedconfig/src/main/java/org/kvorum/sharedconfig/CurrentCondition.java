@@ -4,15 +4,19 @@ package org.kvorum.sharedconfig;
 import java.time.Duration;
 import java.util.Dictionary;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.client.spi.ClientRuntime;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.InvalidSyntaxException;
 import org.osgi.framework.ServiceEvent;
+import org.osgi.framework.ServiceReference;
 import org.osgi.framework.ServiceRegistration;
 
 /**
@@ -24,6 +28,7 @@ final class CurrentCondition {
     private static final String TYPE = "org.osgi.service.condition.Condition";
 
     private static final String ID = "osgi.condition.id";
+    private static final String LEADER = "kvorum.leader.";
     private static final String INACTIVE = "kvorum.inactive";
     private static final Duration CONFIRMATION_TIMEOUT = Duration.ofSeconds(1);
 
@@ -34,7 +39,10 @@ final class CurrentCondition {
     private final Problems problems;
     private final ClientRuntime runtime;
 
-    /** This object's monitor guards all state. */
+    /** The leaderships that have begun. Their later events may belong to a withdrawal, which must not wait. */
+    private final Set<ServiceReference<?>> leaderships = ConcurrentHashMap.newKeySet();
+
+    /** This object's monitor guards the remaining state. */
     private @Nullable ServiceRegistration<?> registration;
 
     private final Map<Long, CompletableFuture<Boolean>> confirmations = new HashMap<>();
@@ -49,6 +57,14 @@ final class CurrentCondition {
         this.keys = keys;
         this.problems = problems;
         this.runtime = runtime;
+    }
+
+    /** Call this once, after {@link #beforeEvent} has begun to receive events, and before the first read. */
+    void findLeaderships() throws InvalidSyntaxException {
+        var leading = context.getAllServiceReferences(TYPE, "(" + ID + "=" + LEADER + "*)");
+        if (leading != null) {
+            leaderships.addAll(List.of(leading));
+        }
     }
 
     /** Records that the components have the keys of a read. Does not wait for those that require the condition. */
@@ -104,11 +120,16 @@ final class CurrentCondition {
      * up, so a leadership waits until this condition is either confirmed or withdrawn.
      */
     void beforeEvent(ServiceEvent event) {
+        var service = event.getServiceReference();
         if (event.getType() != ServiceEvent.UNREGISTERING
-                && event.getServiceReference().getProperty(ID) instanceof String other
-                && other.startsWith("kvorum.leader.")
-                && !confirm().join()) {
-            withdraw();
+                && service.getProperty(ID) instanceof String other
+                && other.startsWith(LEADER)
+                && !leaderships.contains(service)) {
+            if (!confirm().join()) {
+                withdraw();
+            }
+            leaderships.removeIf(each -> each.getBundle() == null);
+            leaderships.add(service);
         }
     }
 

@@ -130,6 +130,15 @@ final class OwnConfigurations {
         }
     }
 
+    /** Deletes a configuration, but keeps its properties as the last valid ones, so that it can be created again. */
+    void reset(String pid, Map<String, Object> properties) throws IOException {
+        try {
+            delete(pid);
+        } finally {
+            expected.put(pid, properties);
+        }
+    }
+
     private Configuration open(String pid) throws IOException {
         int tilde = pid.indexOf('~');
         return tilde < 0

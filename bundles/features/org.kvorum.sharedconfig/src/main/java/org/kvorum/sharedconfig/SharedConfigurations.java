@@ -183,6 +183,7 @@ public final class SharedConfigurations implements Supplier<List<List<Object>>> 
         EventListenerHook hook = (event, listeners) -> condition.beforeEvent(event);
         registrations.add(context.registerService(SynchronousConfigurationListener.class, listener, null));
         registrations.add(context.registerService(EventListenerHook.class, hook, null));
+        condition.findLeaderships();
         tick();
     }
 
@@ -400,8 +401,15 @@ public final class SharedConfigurations implements Supplier<List<List<Object>>> 
         private void repair(String pid, Map<String, Object> properties, String names) throws IOException {
             long now = ticks.get();
             var repair = repairs.computeIfAbsent(pid, any -> new Repair(0, now));
-            if (repair.steps() == 2) {
+            // A targeted PID hides this one, so a repair would only restart the other components.
+            boolean targeted = stored.keySet().stream().anyMatch(other -> other.startsWith(pid + "|"));
+            if (repair.steps() == 2 || targeted) {
                 diverge(pid, "not received by " + names + "; delete any targeted PID, or restart the bundle");
+                return;
+            }
+            if (repair.steps() == 1 && (found.containsKey(pid) || !state.reachable())) {
+                // After a crash, only valid and readable keys can replace a deleted configuration.
+                diverge(pid, "not received by " + names + "; the repair waits until its keys are valid and readable");
                 return;
             }
             retry = true;
@@ -414,10 +422,12 @@ public final class SharedConfigurations implements Supplier<List<List<Object>>> 
                     .log("components have missed a shared configuration; applying it again");
             if (repair.steps() == 0) {
                 configurations.write(pid, properties);
-            } else if (!found.containsKey(pid)) {
-                // While its key is invalid, it could not be created again.
+            } else {
                 condition.withdraw();
-                configurations.delete(pid);
+                // The withdrawal waits for components. A subscription that has ended meanwhile creates nothing.
+                if (!closed) {
+                    configurations.reset(pid, properties);
+                }
             }
             repairs.put(pid, new Repair(repair.steps() + 1, now));
         }

@@ -122,6 +122,15 @@ final class SharedConfigurationTest {
     }
 
     @Test
+    void aTargetedPidIsReportedWithoutARepair() throws Exception {
+        putAndExpect("shared");
+        var before = stored("plain");
+        update("app.plain|app", Map.of("value", "targeted"));
+        await("a report", () -> problems().contains("not received by plain"));
+        assertThat(stored("plain")).isEqualTo(before);
+    }
+
+    @Test
     void componentsRecoverFromFailuresAndRestarts() throws Exception {
         for (var pid : List.of("plain", "modifiable")) {
             put(pid, "throw");
@@ -171,6 +180,8 @@ final class SharedConfigurationTest {
         put("singleton", "2");
         expect("singleton", "2");
         relay.cut();
+        leadership.setProperties(leadership.getReference().getProperties());
+        assertThat(isCurrent()).as("only a new leadership needs a quorum").isTrue();
         relay.heal();
         put("singleton", "3");
         expect("singleton", "3");
@@ -259,6 +270,21 @@ final class SharedConfigurationTest {
         assertThat(context.getAllServiceReferences(null, "(password=*)")).isNull();
         call(configuration("org.kvorum.client~b"), "Configuration", "delete");
         await("no client", () -> context.getAllServiceReferences(null, "(kvorum.client=b)") == null);
+    }
+
+    @Test
+    void aClientFollowsAPlainOrAFactoryConfiguration() throws Exception {
+        var context = framework.context();
+        for (var pid : List.of("org.kvorum.client", "org.kvorum.client~b")) {
+            for (var name : List.of("old", "new")) {
+                update(pid, Map.of("name", name, "endpoints", List.of(relay.url(), relay.url())));
+                await(name, () -> context.getAllServiceReferences(null, "(kvorum.client=" + name + ")") != null);
+            }
+            assertThat(context.getAllServiceReferences(null, "(kvorum.client=old)"))
+                    .isNull();
+            call(configuration(pid), "Configuration", "delete");
+            await("no client", () -> context.getAllServiceReferences(null, "(kvorum.client=new)") == null);
+        }
     }
 
     private void receive(Object component, Object value) {
