@@ -57,6 +57,22 @@ jobs:
           -Dsurefire.failIfNoSpecifiedTests=false -Dkvorum.seed=${{ github.run_id }} -Dkvorum.seeds=5000
           -Djunit.jupiter.execution.timeout.mode=disabled
 
+  osgi-life-cycle:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 120
+    steps:
+      - uses: actions/checkout@v4
+        with:
+          persist-credentials: false
+      - uses: actions/setup-java@v4
+        with:
+          distribution: temurin
+          java-version: 17
+          cache: maven
+      - run: >-
+          ./mvnw -B -ntp -Pfull -pl itests/osgi -am package -Dtest=LifeCycleSearchTest
+          -Dsurefire.failIfNoSpecifiedTests=false -Dkvorum.seed=${{ github.run_id }} -Dkvorum.seeds=500
+
   bounds:
     strategy:
       fail-fast: false

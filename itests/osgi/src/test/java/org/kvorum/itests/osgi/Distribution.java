@@ -68,7 +68,7 @@ final class Distribution {
         return !header(jar, "Fragment-Host").isEmpty();
     }
 
-    private static String header(Path jar, String name) {
+    static String header(Path jar, String name) {
         try (var file = new JarFile(jar.toFile(), false)) {
             Attributes attributes = file.getManifest().getMainAttributes();
             var value = attributes.getValue(name);
