@@ -2,7 +2,8 @@
 <!-- SPDX-License-Identifier: Apache-2.0 -->
 <!--
   Kvorum in Apache Karaf: `feature:repo-add mvn:org.kvorum/kvorum-features/VERSION/xml/features`, then `feature:install
-  kvorum`. For the configuration, see docs/extend/osgi.md.
+  kvorum`. For the configuration, see docs/extend/osgi.md. The default data directory is NAME.etcd in Karaf's base
+  directory. Do not choose one in Karaf's data directory, which `karaf clean` deletes.
 -->
 <features name="kvorum-${project.version}" xmlns="http://karaf.apache.org/xmlns/features/v1.6.0">
   <feature name="kvorum" version="${project.version}" description="A member of an etcd cluster">

@@ -38,7 +38,7 @@ final class FakeFramework {
             case "getServiceReferences" -> references((String) arguments[0], (String) arguments[1]);
             case "getService" -> ((Service<?>) arguments[0]).object;
             case "ungetService" -> true;
-            case "getBundle" -> null;
+            case "getBundle", "getProperty" -> null;
             case "registerService" -> register((Class<?>) arguments[0], (Dictionary<?, ?>) arguments[2], arguments[1]);
             case "equals" -> proxy == arguments[0];
             case "hashCode" -> System.identityHashCode(proxy);

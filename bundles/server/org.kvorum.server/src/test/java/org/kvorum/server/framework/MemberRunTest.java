@@ -50,7 +50,7 @@ final class MemberRunTest {
     }
 
     private MemberRun begin() {
-        return MemberRun.begin(framework.context(), RealParts.factories(), settings, exits::add);
+        return MemberRun.begin(framework.context(), RealParts.factories(), settings, true, exits::add);
     }
 
     private ServiceReference<StorageEngine> addEngine() {
