@@ -6,6 +6,7 @@
     <feature>kvorum-console</feature>
     <feature>kvorum-leader</feature>
     <feature>kvorum-sharedconfig</feature>
+    <feature>kvorum-shell</feature>
     <bundle>mvn:example/example.cluster/1.0.0</bundle>
   </feature>
 </features>

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package example.cluster;
 
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -21,6 +23,10 @@ public final class Job {
     public Job(
             @Reference(service = Condition.class, target = "(osgi.condition.id=kvorum.leader.job)")
                     Map<String, Object> leadership) {
+        if (Files.exists(Path.of(System.getProperty("karaf.base"), "broken"))) {
+            Events.add("job failed to start");
+            throw new IllegalStateException("this container has the file \"broken\"");
+        }
         token = (Long) leadership.get("kvorum.leader.token");
         Events.add("job activated, token " + token);
         timer.scheduleWithFixedDelay(this::write, 0, 1, TimeUnit.SECONDS);

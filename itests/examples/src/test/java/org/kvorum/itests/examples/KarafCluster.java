@@ -39,6 +39,7 @@ final class KarafCluster implements AutoCloseable {
     private final int[] clientPorts = FreePorts.of(3);
     private final int[] peerPorts = FreePorts.of(3);
     private final int[] proxyPorts = FreePorts.of(3);
+    private final int[] sshPorts = FreePorts.of(3);
     private final HttpClient http =
             HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
     private final Thread cleanup = new Thread(this::killAll);
@@ -60,13 +61,14 @@ final class KarafCluster implements AutoCloseable {
     String run(String arguments) throws IOException, InterruptedException {
         return checkout.run("""
                 export CLUSTER_DIR= ELECTION_TIMEOUT=%s CLIENT_PORTS='%s' PEER_PORTS='%s' ADVERTISED_PEER_PORTS='%s'
-                export REPOSITORIES='%s@id=built@snapshots,%s@id=local'
+                export SSH_PORTS='%s' REPOSITORIES='%s@id=built@snapshots,%s@id=local'
                 %s/cluster %s
                 """.formatted(
                         electionTimeout,
                         words(clientPorts),
                         words(peerPorts),
                         words(proxyPorts),
+                        words(sshPorts),
                         Checkout.setting("repository.built").toUri(),
                         Checkout.setting("repository.local").toUri(),
                         EXAMPLE,

@@ -42,6 +42,7 @@ import org.kvorum.itests.support.Program;
 final class KarafClusterExampleTest {
     private static final int ROUNDS = Integer.getInteger("kvorum.rounds", 0);
     private static final String ELECTION = "etc/org.kvorum.leader-job.cfg";
+    private static final String ELECTION_KEYS = "osgi/elections/job";
     private static final Pattern JOB_EVENT =
             Pattern.compile("(\\S+) (n\\d) (?:job|write) (activated|deactivated|refused), token (\\d+)");
 
@@ -88,6 +89,7 @@ final class KarafClusterExampleTest {
         configure("n1");
         settle();
 
+        transferPastABrokenContainer();
         rollingRestart(election);
         for (int i = 0; i < 2 * ROUNDS; i++) {
             stop(i % 2 == 0, election);
@@ -119,10 +121,42 @@ final class KarafClusterExampleTest {
         assertThat(candidates(other(next))).hasSize(2).doesNotContain(next);
         assertThat(values(other(next), "osgi/frameworks")).hasSize(2).doesNotContain(next);
         Files.writeString(cluster.directory.resolve(next).resolve(ELECTION), election);
-        cluster.run("start " + next);
-        settle();
+        cleanStart(next);
         stop(true, election);
         stop(false, election);
+    }
+
+    /** Starts a stopped container with {@code karaf clean}. Its member must still have its own data. */
+    private void cleanStart(String name) throws Exception {
+        var home = cluster.directory.resolve(name);
+        var cached = Files.createFile(home.resolve("data/mark"));
+        var durable = Files.createFile(home.resolve("kvorum/member/mark"));
+        cluster.run("clean " + name);
+        configure(other(name));
+        settle();
+        assertThat(cached).doesNotExist();
+        assertThat(durable).exists();
+        assertThat(home.resolve("data/log/karaf.log"))
+                .content()
+                .doesNotContain("in a cache of the container");
+    }
+
+    /** The job throws in the container that is next in line, so the third one gets it. */
+    private void transferPastABrokenContainer() throws Exception {
+        var old = singleton(false);
+        var queue = candidates("n1");
+        var broken = queue.get(1);
+        var file = Files.createFile(cluster.directory.resolve(broken).resolve("broken"));
+        assertThat(cluster.run("shell " + old.name() + " kvorum:elections transfer job"))
+                .containsIgnoringCase("new leader");
+        assertThat(successor(old).name()).isEqualTo(queue.get(2));
+        awaitLast(broken, "job ", "failed to start");
+        assertThat(cluster.directory.resolve(broken).resolve("data/log/karaf.log"))
+                .content()
+                .containsPattern("WARN .*example.cluster.Job");
+        Files.delete(file);
+        assertThat(cluster.run("shell " + broken + " kvorum:elections")).containsPattern("job\\W+" + queue.get(2));
+        settle();
     }
 
     private void stop(boolean raftLeader, String election) throws Exception {
@@ -161,7 +195,8 @@ final class KarafClusterExampleTest {
             return;
         }
         var lease = fields(
-                "lease", cluster.post(singleton.name(), "election/leader", "{\"name\":\"" + base64("job") + "\"}"));
+                "lease",
+                cluster.post(singleton.name(), "election/leader", "{\"name\":\"" + base64(ELECTION_KEYS) + "\"}"));
         var last = new int[] {Integer.MAX_VALUE};
         cluster.await("the lease is renewed", () -> {
             int before = last[0];
@@ -308,7 +343,7 @@ final class KarafClusterExampleTest {
     }
 
     private List<String> candidates(String member) throws Exception {
-        return values(member, "job");
+        return values(member, ELECTION_KEYS);
     }
 
     /** Returns the values of the keys in a directory, oldest first. */
