@@ -108,7 +108,8 @@
     <bundle>mvn:org.kvorum/org.kvorum.leader/${project.version}</bundle>
   </feature>
   <feature name="kvorum-sharedconfig" version="${project.version}" description="Configurations from keys">
-    <feature version="${project.version}">kvorum-client</feature>
+    <!-- It reports a subscription that cannot start. -->
+    <feature version="${project.version}">kvorum-leader</feature>
     <bundle dependency="true">mvn:org.apache.felix/org.apache.felix.cm.json/1.0.8</bundle>
     <bundle dependency="true">mvn:org.apache.felix/org.apache.felix.converter/1.0.14</bundle>
     <bundle dependency="true">mvn:org.apache.sling/org.apache.sling.commons.johnzon/1.2.16</bundle>

@@ -1,22 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.leader;
 
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
-import java.util.concurrent.Executor;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.Client;
-import org.kvorum.api.client.Get;
 import org.kvorum.api.client.KvEntry;
 import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.client.Put;
 import org.kvorum.client.recipe.RecipeSupervisor;
-import org.kvorum.client.rpc.Errors;
-import org.kvorum.client.rpc.SerialExecutor;
-import org.kvorum.client.spi.ClientRuntime;
+import org.kvorum.client.spi.ClientServices;
 import org.osgi.annotation.bundle.Capability;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
@@ -27,6 +23,9 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicyOption;
+import org.osgi.service.component.runtime.ServiceComponentRuntime;
 import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.Designate;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
@@ -49,15 +48,9 @@ import org.slf4j.LoggerFactory;
 public final class LiveFrameworks {
     private static final Logger LOG = LoggerFactory.getLogger(LiveFrameworks.class);
     private static final String NAMES = "kvorum.frameworks";
-    private static final Duration PROBE_INTERVAL = Duration.ofSeconds(1);
 
     private final BundleContext context;
-    private final Client client;
-    private final ClientRuntime runtime;
-    private final String key;
-    private final Duration timeout;
-    private final ConditionService connected;
-    private final Executor serial;
+    private final Connectivity connectivity;
     private final RecipeSupervisor<?> own;
     private final RecipeSupervisor<?> all;
 
@@ -78,34 +71,37 @@ public final class LiveFrameworks {
         @AttributeDefinition(description = "The prefix of the keys")
         String prefix() default "osgi/frameworks/";
 
-        @AttributeDefinition(min = "1", description = "How many seconds a crashed framework stays in the list")
-        int ttl() default 10;
+        @AttributeDefinition(description = "How long a crashed framework stays in the list")
+        String ttl() default "10s";
 
-        @AttributeDefinition(
-                min = "1",
-                description = "After how many seconds without a response this framework counts as disconnected")
-        int timeout() default 3;
+        @AttributeDefinition(description = "After how long without a response this framework counts as disconnected")
+        String timeout() default "3s";
     }
 
     /** Starts to announce and to probe. */
     @Activate
-    public LiveFrameworks(BundleContext context, Config config, @Reference(name = "client") Client client) {
-        if (config.prefix().isEmpty() || config.ttl() < 1 || config.timeout() < 1) {
-            throw new IllegalArgumentException(
-                    "org.kvorum.frameworks needs a prefix, and a ttl and a timeout of at least 1 second");
+    public LiveFrameworks(
+            BundleContext context,
+            Config config,
+            @Reference(
+                            name = "client",
+                            cardinality = ReferenceCardinality.AT_LEAST_ONE,
+                            policyOption = ReferencePolicyOption.GREEDY)
+                    List<Client> clients,
+            @Reference(name = "scr") ServiceComponentRuntime scr) {
+        if (config.prefix().isEmpty()) {
+            throw new IllegalArgumentException("org.kvorum.frameworks needs a prefix");
         }
         this.context = context;
-        this.client = client;
-        this.runtime = ClientRuntime.of(client);
-        this.key = config.prefix() + context.getProperty(Constants.FRAMEWORK_UUID);
-        this.timeout = Duration.ofSeconds(config.timeout());
-        this.connected = new ConditionService(context, "kvorum.connected");
-        this.serial = new SerialExecutor(runtime.scheduler().listeners());
+        var client = ClientServices.only(clients);
+        var key = config.prefix() + context.getProperty(Constants.FRAMEWORK_UUID);
+        var ttl = ClientServices.duration("ttl", config.ttl());
+        var timeout = ClientServices.duration("timeout", config.timeout());
         var put = Put.of(key, config.name().isEmpty() ? defaultName(context) : config.name());
-        this.own = RecipeSupervisor.register(client, put, Duration.ofSeconds(config.ttl()), LiveFrameworks::failed)
+        this.own = RecipeSupervisor.register(client, put, ttl, LiveFrameworks::failed)
                 .start(registration -> {});
         this.all = RecipeSupervisor.follow(client, config.prefix(), this::changed, LiveFrameworks::failed);
-        probe();
+        this.connectivity = new Connectivity(context, client, scr, key, timeout);
     }
 
     /** Returns the name of the framework's first member, or else its UUID. */
@@ -119,11 +115,16 @@ public final class LiveFrameworks {
     }
 
     private synchronized void changed(List<KvEntry> entries) {
-        var now = entries.stream().map(KvEntry::text).distinct().sorted().toList();
+        var now = entries.stream().map(KvEntry::text).sorted().toList();
         if (closed || (service != null && now.equals(names))) {
             return;
         }
         names = now;
+        if (Set.copyOf(now).size() < now.size()) {
+            LOG.atWarn()
+                    .addKeyValue("frameworks", now)
+                    .log("several frameworks have the same name; unless one has just restarted, set the property name");
+        }
         var properties =
                 FrameworkUtil.<String, Object>asDictionary(Map.of(NAMES, now, "kvorum.frameworks.count", now.size()));
         if (service == null) {
@@ -134,35 +135,10 @@ public final class LiveFrameworks {
         }
     }
 
-    private void probe() {
-        if (closed || runtime.closed().isPresent()) {
-            return;
-        }
-        var read = client.keyValue().get(Get.key(key).countOnly());
-        var limit = runtime.schedule(timeout, () -> read.cancel(false));
-        var unused = read.whenCompleteAsync(
-                (result, failure) -> {
-                    limit.cancel();
-                    if (failure == null) {
-                        connected.register(Map.of());
-                    } else if (connected.withdraw()) {
-                        LOG.atWarn()
-                                .addKeyValue(
-                                        "error",
-                                        read.isCancelled()
-                                                ? "no response"
-                                                : Errors.of(failure).getMessage())
-                                .log("this framework is not connected to a quorum");
-                    }
-                    runtime.schedule(PROBE_INTERVAL, this::probe);
-                },
-                serial);
-    }
-
     @Deactivate
     synchronized void close() {
         closed = true;
-        connected.close();
+        connectivity.close();
         if (service != null) {
             service.unregister();
         }

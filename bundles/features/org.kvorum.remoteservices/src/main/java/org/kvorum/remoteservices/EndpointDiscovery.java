@@ -3,7 +3,6 @@ package org.kvorum.remoteservices;
 
 import java.io.IOException;
 import java.io.StringReader;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -16,6 +15,7 @@ import org.kvorum.api.client.KvEntry;
 import org.kvorum.client.recipe.RecipeSupervisor;
 import org.kvorum.client.rpc.SerialExecutor;
 import org.kvorum.client.spi.ClientRuntime;
+import org.kvorum.client.spi.ClientServices;
 import org.osgi.annotation.bundle.Capability;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
@@ -26,6 +26,8 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.ConfigurationPolicy;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
+import org.osgi.service.component.annotations.ReferenceCardinality;
+import org.osgi.service.component.annotations.ReferencePolicyOption;
 import org.osgi.service.metatype.annotations.AttributeDefinition;
 import org.osgi.service.metatype.annotations.Designate;
 import org.osgi.service.metatype.annotations.ObjectClassDefinition;
@@ -64,20 +66,27 @@ public final class EndpointDiscovery {
                 description = "The prefix of the keys; whoever can write there offers services to this framework")
         String prefix() default "osgi/endpoints/";
 
-        @AttributeDefinition(min = "1", description = "How many seconds the endpoints of a crashed framework stay")
-        int ttl() default 10;
+        @AttributeDefinition(description = "How long the endpoints of a crashed framework stay")
+        String ttl() default "10s";
     }
 
     /** Starts to publish and to watch. */
     @Activate
-    public EndpointDiscovery(BundleContext context, Config config, @Reference(name = "client") Client client) {
-        if (config.prefix().isEmpty() || config.ttl() < 1) {
-            throw new IllegalArgumentException(
-                    "org.kvorum.remoteservices needs a prefix, and a ttl of at least 1 second");
+    public EndpointDiscovery(
+            BundleContext context,
+            Config config,
+            @Reference(
+                            name = "client",
+                            cardinality = ReferenceCardinality.AT_LEAST_ONE,
+                            policyOption = ReferencePolicyOption.GREEDY)
+                    List<Client> clients) {
+        if (config.prefix().isEmpty()) {
+            throw new IllegalArgumentException("org.kvorum.remoteservices needs a prefix");
         }
+        var client = ClientServices.only(clients);
         this.frameworkId = context.getProperty(Constants.FRAMEWORK_UUID);
-        this.publisher =
-                new EndpointPublisher(client, config.prefix() + frameworkId + "/", Duration.ofSeconds(config.ttl()));
+        this.publisher = new EndpointPublisher(
+                client, config.prefix() + frameworkId + "/", ClientServices.duration("ttl", config.ttl()));
         this.notifier = new EndpointNotifier(
                 context, new SerialExecutor(ClientRuntime.of(client).scheduler().listeners()));
         context.addBundleListener(publisher);

@@ -34,7 +34,7 @@ final class Candidates {
             "platform",
             List.of(),
             "elections",
-            List.of(),
+            List.of("list", "transfer"),
             "sharedconfig",
             List.of(),
             "top",

@@ -212,14 +212,9 @@ public final class KvorumCommands {
     }
 
     /** Shows the elections of the cluster singletons. */
-    @Descriptor("elections: shows the leader of each election in which this framework campaigns")
+    @Descriptor("elections [list | transfer NAME]: shows the leaders of the cluster singletons, or moves one")
     public void elections(CommandSession session, String[] words) {
-        own(
-                session,
-                "elections",
-                words,
-                given -> PlatformCommand.status(
-                        context, "elections", "election", "leader", "token", "candidates", "this framework"));
+        own(session, "elections", words, given -> ElectionsCommand.run(context, given));
     }
 
     /** Runs {@code endpoint status}, {@code health} and {@code hashkv}. */

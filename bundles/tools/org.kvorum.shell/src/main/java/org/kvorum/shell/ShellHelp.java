@@ -59,7 +59,7 @@ final class ShellHelp {
               storage status|list|switch        Show the storage engine, or move the data to another one
               discovery list                    Show the discovery modes
               config list|get|set|reset|...     Show and change settings
-              elections                         Show the leaders of the cluster singletons
+              elections [transfer NAME]         Show or move the cluster singletons
               sharedconfig                      Show the shared configurations
 
             Bundles

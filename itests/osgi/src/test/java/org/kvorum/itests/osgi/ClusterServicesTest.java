@@ -219,17 +219,19 @@ final class ClusterServicesTest {
         var file = configure(first, "org.kvorum.leader-jobs", "ttl=3600");
         await("the first leads", () -> active.containsKey(first));
         configure(second, "org.kvorum.leader-jobs", "ttl=10");
-        await("the second waits", () -> keys.range("jobs/").size() == 2);
+        await("the second waits", () -> keys.range("osgi/elections/jobs/").size() == 2);
         assertThat(status(second, "elections")).isEqualTo("[[jobs, a, " + tokens.get(0) + ", 2, candidate]]");
         Files.delete(file);
         await("the second leads, long before the TTL", () -> active.containsKey(second));
 
         configure(first, "org.kvorum.leader-jobs", "ttl=3600");
-        await("the first waits", () -> keys.range("jobs/").size() == 2);
+        await("the first waits", () -> keys.range("osgi/elections/jobs/").size() == 2);
         relay.cut();
         await("the first leads again", () -> active.containsKey(first));
         relay.heal();
-        await("the second campaigns again", () -> keys.range("jobs/").size() == 2);
+        await(
+                "the second campaigns again",
+                () -> keys.range("osgi/elections/jobs/").size() == 2);
         assertThat(twice).isFalse();
         assertThat(tokens).hasSizeGreaterThanOrEqualTo(3).isSorted().doesNotHaveDuplicates();
     }
