@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -14,6 +15,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.kvorum.itests.osgi.brought.singleton.Journal;
 
 /** The program as users start it: with all bundles on one class path, or with a class loader for each. */
 class LauncherTest {
@@ -88,6 +90,39 @@ class LauncherTest {
             assertThat(calls.call("test.Updater/Describe", ENDPOINT)).isEqualTo(original);
             assertThat(client.value("w/0")).hasValue("value");
         }
+    }
+
+    @Test
+    @Tag("full")
+    void noPluginStartsBeforeItsConfiguration() throws Exception {
+        var conf = Files.createDirectories(directory.resolve("conf"));
+        var plugins = Files.createDirectories(directory.resolve("plugins"));
+        var seat =
+                Seat.free(directory, "m").with("config-dir", conf.toString()).with("plugins-dir", plugins.toString());
+        var journal = Path.of(seat.dataDir() + ".journal");
+        var jar = TestBundles.makeOf(directory, "journal", Journal.class);
+        var target = "(osgi.condition.id=kvorum.leader.jobs)";
+        Files.writeString(conf.resolve("org.kvorum.leader-jobs.cfg"), "ttl=10s");
+        Files.writeString(conf.resolve("journal.cfg"), "osgi.ds.satisfying.condition.target=" + target);
+        Files.copy(jar, plugins.resolve("first.jar"));
+        var process = start(Distribution.home(), seat, "");
+        assertThat(awaitLines(journal)).containsOnly(target);
+        process.destroy();
+        process.waitFor();
+
+        // The file is newer than the stored configuration.
+        Files.delete(journal);
+        Files.writeString(conf.resolve("journal.cfg"), "osgi.ds.satisfying.condition.target=(osgi.condition.id=t*)");
+        start(Distribution.home(), seat, "-Dkvorum.isolated=true");
+        assertThat(awaitLines(journal)).containsOnly("(osgi.condition.id=t*)");
+    }
+
+    private static List<String> awaitLines(Path file) throws Exception {
+        var deadline = Instant.now().plus(KvorumFramework.TIMEOUT);
+        while (file.toFile().length() == 0 && Instant.now().isBefore(deadline)) {
+            Thread.sleep(20);
+        }
+        return Files.readAllLines(file);
     }
 
     /** Repeats the call until the response ends with this text, because calls may fail while the endpoint restarts. */

@@ -179,7 +179,7 @@ public final class OsgiContainer {
         LOG.debug("framework initialized");
         var bundles = installed(context, slot, connector);
         plugins.forget(context);
-        plugins.beforeStart(plugin -> platform.startIfNeededBy(plugin, context, jar -> location(jar, connector)));
+        plugins.beforeStart(plugin -> platform.prepareFor(plugin, context, jar -> location(jar, connector)));
         LOG.debug("bundles installed");
         framework.start();
         framework.adapt(FrameworkWiring.class).resolveBundles(bundles);

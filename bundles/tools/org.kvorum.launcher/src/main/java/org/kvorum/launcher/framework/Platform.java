@@ -54,6 +54,9 @@ final class Platform {
 
     private static final long POLL_MILLIS = 50;
 
+    private static final List<String> CONFIGURATION =
+            List.of("org.apache.felix.configadmin", "org.apache.felix.fileinstall");
+
     private final Distribution distribution;
     private final MemberSettings settings;
     private final TrustedPaths trust;
@@ -65,6 +68,9 @@ final class Platform {
 
     /** Whether the bundles were started. */
     private volatile boolean done;
+
+    /** The files that File Install watches. */
+    private volatile ConfigurationFiles files = new ConfigurationFiles(Path.of(""), "");
 
     private volatile @Nullable ServerSocketChannel shellSocket;
     private @Nullable ServiceRegistration<?> shellService;
@@ -84,12 +90,14 @@ final class Platform {
         var store = configurationStore().toAbsolutePath();
         // without a directory, it would watch "load" in the working directory
         var source = watched ? directory.toAbsolutePath() : scratch.resolve("none");
+        var filter = filter(watched ? unsafeFiles(directory) : List.of());
+        files = new ConfigurationFiles(source, filter);
         return Map.ofEntries(
                 Map.entry("felix.cm.dir", store.toString()),
                 Map.entry("felix.fileinstall.dir", source.toString()),
                 // by default, each start creates directories with random names, and tries forever if that fails
                 Map.entry("felix.fileinstall.tmpdir", scratch.toString()),
-                Map.entry("felix.fileinstall.filter", filter(watched ? unsafeFiles(directory) : List.of())),
+                Map.entry("felix.fileinstall.filter", filter),
                 Map.entry("felix.fileinstall.poll", "1000"),
                 Map.entry("felix.fileinstall.noInitialDelay", "true"),
                 // the files belong to the operator, so do not write them
@@ -209,8 +217,22 @@ final class Platform {
         startBundles(context, location);
     }
 
+    /** Starts the bundles that a plugin needs, and returns when Configuration Admin has all configurations. */
+    void prepareFor(Bundle plugin, BundleContext context, Function<Path, String> location) {
+        var changed = files.changed();
+        startIfNeededBy(plugin, context, location);
+        var stored = configurationStore().toFile().list();
+        if (!done && (!changed.isEmpty() || (stored != null && stored.length > 0))) {
+            // These two need no member, which may be waiting for this plugin.
+            install(context, location).stream()
+                    .filter(bundle -> CONFIGURATION.contains(String.valueOf(bundle.getSymbolicName())))
+                    .forEach(this::startBundle);
+        }
+        ConfigurationFiles.apply(changed, context);
+    }
+
     /** Starts the bundles if a plugin imports one of their packages, or lacks a package that they may have. */
-    void startIfNeededBy(Bundle plugin, BundleContext context, Function<Path, String> location) {
+    private void startIfNeededBy(Bundle plugin, BundleContext context, Function<Path, String> location) {
         if (done) {
             return;
         }
@@ -260,6 +282,18 @@ final class Platform {
         if (done) {
             return;
         }
+        var bundles = install(context, location);
+        for (var bundle : bundles) {
+            if (isStoppedWithin(PAUSE_MILLIS)) {
+                return;
+            }
+            startBundle(bundle);
+        }
+        done = true;
+        LOG.atDebug().addKeyValue("bundles", bundles.size()).log("platform started");
+    }
+
+    private List<Bundle> install(BundleContext context, Function<Path, String> location) {
         try {
             // Configuration Admin would let all users read it, and the data directory too if that is still missing.
             Files.createDirectories(
@@ -276,20 +310,17 @@ final class Platform {
                 logFailure(jar.getFileName().toString(), e);
             }
         }
-        for (var bundle : bundles) {
-            if (isStoppedWithin(PAUSE_MILLIS)) {
-                return;
+        return bundles;
+    }
+
+    private void startBundle(Bundle bundle) {
+        try {
+            if (bundle.adapt(BundleRevision.class).getTypes() != BundleRevision.TYPE_FRAGMENT) {
+                bundle.start(Bundle.START_TRANSIENT);
             }
-            try {
-                if (bundle.adapt(BundleRevision.class).getTypes() != BundleRevision.TYPE_FRAGMENT) {
-                    bundle.start(Bundle.START_TRANSIENT);
-                }
-            } catch (BundleException | IllegalStateException e) {
-                logFailure(bundle.getSymbolicName(), e);
-            }
+        } catch (BundleException | IllegalStateException e) {
+            logFailure(bundle.getSymbolicName(), e);
         }
-        done = true;
-        LOG.atDebug().addKeyValue("bundles", bundles.size()).log("platform started");
     }
 
     /** Logs a failure, unless the framework is stopping, which makes starts fail. */
