@@ -1,0 +1,396 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.itests.osgi;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.locks.LockSupport;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.kvorum.itests.osgi.brought.singleton.Scripted;
+import org.kvorum.itests.support.Relay;
+import org.osgi.framework.Bundle;
+import org.osgi.framework.BundleException;
+import org.osgi.framework.FrameworkUtil;
+import org.osgi.framework.InvalidSyntaxException;
+import org.osgi.util.tracker.ServiceTracker;
+
+/** Cluster singletons in two frameworks. The cases run at the same time, because they mostly wait. */
+@Tag("full")
+final class SingletonTest {
+    private static final String LEADER = "(osgi.condition.id=kvorum.leader.jobs)";
+    private static final String TARGET = "osgi.ds.satisfying.condition.target";
+    private static final String SINGLETON = "<property name='" + TARGET + "' value='" + LEADER + "'/>";
+    private static final String SERVICE = "<service><provide interface='java.lang.Cloneable'/></service>";
+    private static final String REFERENCE = "<reference name='needed' interface='java.lang.Cloneable'/>";
+    private static final String REQUIRE = "configuration-policy='require'";
+
+    @TempDir
+    private Path directory;
+
+    private interface Script {
+        void run(Node a, Node b) throws Exception;
+    }
+
+    @Test
+    void singletonsFollowTheirComponents() throws Exception {
+        var cases = new TreeMap<String, Script>();
+        cases.put("throws", SingletonTest::aFailedActivationMovesTheLeadership);
+        cases.put("alone", SingletonTest::theOnlyCandidateRetriesWithoutStoppingTheOthers);
+        cases.put("variants", SingletonTest::allKindsOfSingletonsMoveTogether);
+        cases.put("split", SingletonTest::whatCannotRunIsReported);
+        cases.put("tracker", SingletonTest::theLeadershipGoesToAServiceTracker);
+        cases.put("hang-activate", (a, b) -> aLossStopsTheOthers(a, b, "activate"));
+        cases.put("hang-deactivate", (a, b) -> aLossStopsTheOthers(a, b, "deactivate"));
+        cases.put("factory", SingletonTest::aLossStopsTheOtherFactoryConfigurations);
+        cases.put("timeout", SingletonTest::anActivationTimesOut);
+        cases.put("stopping", SingletonTest::theKeyStaysWhileABundleStops);
+        cases.put("clients", SingletonTest::twoClientsAreRefused);
+        cases.put("frameworks", SingletonTest::namesakesAreListedAndStayConnected);
+        var seat = Seat.at("127.0.0.1", directory, "member");
+        var pool = Executors.newCachedThreadPool();
+        try (var member = KvorumFramework.start(seat).awaitReady();
+                var keys = EtcdClient.of(member);
+                var libraries = new LightFramework.Libraries()) {
+            var runs = new ArrayList<Callable<Boolean>>();
+            cases.forEach((name, script) -> runs.add(() -> {
+                Thread.currentThread().setContextClassLoader(libraries);
+                keys.put(name + "/jobs/42", "an ordinary key");
+                try (var a = new Node(name, "a", seat, libraries);
+                        var b = new Node(name, "b", seat, libraries)) {
+                    script.run(a, b);
+                }
+                return true;
+            }));
+            assertThat(pool.invokeAll(runs)).allSatisfy(run -> assertThat(run).succeedsWithin(Duration.ZERO));
+        } finally {
+            pool.shutdownNow();
+        }
+    }
+
+    private static void aFailedActivationMovesTheLeadership(Node a, Node b) throws Exception {
+        a.failing.add("x");
+        a.deploy(singleton("x")).campaign("1h").awaitProblem("x cannot run in this framework");
+        b.deploy(singleton("x")).campaign("1h").awaitActive("x");
+        a.failing.clear();
+        b.bundle("app").stop();
+        a.awaitActive("x");
+        a.await(() -> a.problems().isEmpty());
+    }
+
+    private static void theOnlyCandidateRetriesWithoutStoppingTheOthers(Node a, Node b) throws Exception {
+        a.failing.add("y");
+        a.deploy(singleton("x"), singleton("y")).campaign("1h");
+        b.campaign("1h");
+        a.await(() -> Collections.frequency(a.events, "activate y") >= 3);
+        a.failing.clear();
+        a.awaitActive("x", "y");
+        assertThat(a.events).containsOnlyOnce("activate x");
+    }
+
+    private static void allKindsOfSingletonsMoveTogether(Node a, Node b) throws Exception {
+        String[] all = {"explicit", "provider", "user", "factory~1", "factory~2"};
+        for (var node : List.of(a, b)) {
+            node.framework.write("factory-1", TARGET + "=" + LEADER);
+            node.framework.write("factory-2", TARGET + "=(|(a=b)" + LEADER + ")");
+            node.framework.awaitFiles();
+            node.deploy(
+                            component(
+                                    "explicit",
+                                    "",
+                                    "<reference name='c' interface='org.osgi.service.condition.Condition'"
+                                            + " target='(&amp;(kvorum.leader.token>=1)" + LEADER + ")'/>"),
+                            component("provider", "immediate='true'", SINGLETON + SERVICE),
+                            component("user", "", SINGLETON + REFERENCE),
+                            component("unused", "", SINGLETON + SERVICE.replace("Cloneable", "Object")),
+                            component("factory", REQUIRE, ""))
+                    .campaign("1h");
+            a.awaitActive(all);
+        }
+        a.await(() -> a.status().endsWith("2, leader]]"));
+        assertThatThrownBy(b::transfer).hasMessageContaining("not the leader");
+        b.other = a;
+        assertThat(a.transfer()).isEqualTo("b");
+        b.awaitActive(all);
+        a.other = b;
+        b.bundle("org.apache.felix.scr").stop();
+        a.awaitActive(all);
+        b.bundle("org.apache.felix.scr").start();
+        a.bundle("org.kvorum.leader").stop();
+        b.awaitActive(all);
+        b.await(() -> b.problems().isEmpty());
+    }
+
+    private static void whatCannotRunIsReported(Node a, Node b) throws Exception {
+        String[] components = {
+            component("x", REQUIRE, SINGLETON),
+            component("y", "", SINGLETON + REFERENCE),
+            component("z", "enabled='false'", SINGLETON)
+        };
+        a.framework.write("x");
+        a.framework.awaitFiles();
+        a.deploy(components).campaign("1h").awaitActive("x");
+        b.framework.context().registerService(Cloneable.class, new int[0], null);
+        b.deploy(components).campaign("1h").awaitProblem("y does not run in the leader a");
+        a.awaitProblem("lacks the references [needed]");
+        a.awaitProblem("it is disabled");
+        assertThat(a.events).containsExactly("activate x");
+        b.other = a;
+        b.framework.write("x");
+        b.awaitActive("x", "y");
+    }
+
+    private static void theLeadershipGoesToAServiceTracker(Node a, Node b) throws Exception {
+        a.campaign("1h").awaitProblem("Nothing in the leader requires");
+        var tracker = new ServiceTracker<>(b.framework.context(), FrameworkUtil.createFilter(LEADER), null);
+        tracker.open();
+        b.campaign("1h").await(() -> tracker.size() == 1);
+    }
+
+    private static void aLossStopsTheOthers(Node a, Node b, String event) throws Exception {
+        String[] components = {singleton("x"), singleton("y"), singleton("z")};
+        a.hanging.add(event + " y");
+        a.deploy(components)
+                .campaign("5s")
+                .await(() -> a.events.containsAll(List.of("activate x", "activate y", "activate z")));
+        a.relay.cut();
+        b.deploy(components).campaign("1h").awaitActive("x", "y", "z");
+        a.await(() -> !a.active.contains("x") && !a.active.contains("z"));
+        a.awaitProblem("has not returned");
+        a.events.clear();
+        a.hanging.clear();
+        a.relay.heal();
+        a.await(() -> a.status().endsWith("2, candidate]]"));
+        assertThat(a.active).isEmpty();
+        assertThat(a.events).isSubsetOf("deactivate y");
+        b.bundle("app").uninstall();
+        a.awaitActive("x", "y", "z");
+    }
+
+    /** SCR does not deactivate a component that loses a reference during its constructor. */
+    private static void anActivationTimesOut(Node a, Node b) throws Exception {
+        a.hanging.add("activate x");
+        a.deploy(component("x", "init='2'", SINGLETON).replace("Scripted", "Constructed"))
+                .campaign("3")
+                .await(() -> a.events.contains("activate x"));
+        b.deploy(singleton("x")).campaign("1h").awaitActive("x");
+        a.hanging.clear();
+        a.await(() -> a.events.contains("deactivate x"));
+    }
+
+    private static void aLossStopsTheOtherFactoryConfigurations(Node a, Node b) throws Exception {
+        a.framework.write("f-1");
+        a.deploy(component("f", REQUIRE, SINGLETON)).campaign("5s").awaitActive("f~1");
+        a.hanging.add("activate f~2");
+        a.framework.write("f-2");
+        a.await(() -> a.events.contains("activate f~2"));
+        a.relay.cut();
+        b.campaign("1h");
+        a.awaitActive();
+        a.hanging.clear();
+        a.await(() -> a.events.contains("deactivate f~2"));
+    }
+
+    private static void theKeyStaysWhileABundleStops(Node a, Node b) throws Exception {
+        a.hanging.add("deactivate x");
+        a.deploy(singleton("x")).campaign("1h").awaitActive("x");
+        b.other = a;
+        b.deploy(singleton("x")).campaign("1h");
+        var stop = new FutureTask<>(() -> {
+            a.bundle("app").stop();
+            return true;
+        });
+        new Thread(stop).start();
+        a.awaitProblem("but x has not returned");
+        // Longer than the lock timeout of SCR.
+        Thread.sleep(6_000);
+        a.hanging.clear();
+        stop.get();
+        b.awaitActive("x");
+    }
+
+    private static void twoClientsAreRefused(Node a, Node b) throws Exception {
+        for (var node : List.of(a, b)) {
+            node.deploy(singleton("x")).campaign("1h").awaitActive("x");
+            node.framework.write("org.kvorum.client-other", "name=other", "endpoints=" + node.relay.url());
+            node.awaitActive();
+        }
+        a.awaitProblem("2 Client services match");
+        Files.delete(a.framework.file("org.kvorum.client-other"));
+        a.awaitActive("x");
+        a.bundle("app").stop();
+        b.framework.write("org.kvorum.leader-jobs", "client.target=(kvorum.client=default)");
+        b.awaitActive("x");
+    }
+
+    private static void namesakesAreListedAndStayConnected(Node a, Node b) throws Exception {
+        a.framework.write(
+                "org.kvorum.client-cluster", "endpoints=" + a.relay.url(), "namespace=frameworks/", "timeout=2s");
+        a.framework.awaitFiles();
+        for (var node : List.of(a, b)) {
+            node.framework.write("org.kvorum.frameworks", "name=same", "ttl=5s", "timeout=1h");
+        }
+        a.deploy(component("x", "", SINGLETON.replace("leader.jobs", "connected")))
+                .awaitActive("x");
+        var context = b.framework.context();
+        b.await(() -> context.getAllServiceReferences(null, "(kvorum.frameworks.count=2)") != null);
+        a.relay.cut();
+        b.await(() -> context.getAllServiceReferences(null, "(kvorum.frameworks.count=1)") != null);
+        assertThat(a.events).containsExactly("activate x");
+    }
+
+    private static String singleton(String name) {
+        return component(name, "", SINGLETON);
+    }
+
+    private static String component(String name, String attributes, String elements) {
+        return "<scr:component xmlns:scr='http://www.osgi.org/xmlns/scr/v1.5.0' name='" + name + "' " + attributes + ">"
+                + elements + "<implementation class='" + Scripted.class.getName() + "'/></scr:component>";
+    }
+
+    /** A framework, and what its components record. */
+    private final class Node implements AutoCloseable {
+        final Set<String> active = ConcurrentHashMap.newKeySet();
+        final Set<String> failing = ConcurrentHashMap.newKeySet();
+        final Set<String> hanging = ConcurrentHashMap.newKeySet();
+        final List<String> events = new CopyOnWriteArrayList<>();
+        final Path home;
+        final LightFramework framework;
+        final Relay relay;
+
+        /** The framework whose components must have stopped before one starts here. */
+        volatile @Nullable Node other;
+
+        Node(String namespace, String name, Seat member, LightFramework.Libraries libraries) throws Exception {
+            home = directory.resolve(namespace).resolve(name);
+            relay = new Relay(member.clientUrl());
+            framework = new LightFramework(home, libraries);
+            framework.write("org.kvorum.client-cluster", "endpoints=" + relay.url(), "namespace=" + namespace + "/");
+            framework.start();
+            BiConsumer<String, String> script = this::record;
+            framework.context().registerService(BiConsumer.class, script, null);
+            for (var jar : Distribution.platform()) {
+                if (Distribution.symbolicName(jar).equals("org.kvorum.leader")) {
+                    framework.install(jar).start();
+                }
+            }
+        }
+
+        private void record(String component, String event) {
+            events.add(event + " " + component);
+            while (hanging.contains(event + " " + component)) {
+                LockSupport.parkNanos(20_000_000);
+            }
+            if (event.equals("deactivate")) {
+                active.remove(component);
+                return;
+            }
+            if (failing.contains(component)) {
+                throw new IllegalStateException("an injected fault");
+            }
+            if (other != null && !other.active.isEmpty()) {
+                events.add("overlap");
+            }
+            active.add(component);
+        }
+
+        Node deploy(String... components) throws Exception {
+            var file = Files.writeString(home.resolve("all.xml"), "<all>" + String.join("", components) + "</all>");
+            framework
+                    .install(TestBundles.make(
+                            home,
+                            "app",
+                            Map.of(
+                                    "Private-Package",
+                                    Scripted.class.getPackageName(),
+                                    "-dsannotations",
+                                    "!*",
+                                    "-includeresource",
+                                    "OSGI-INF/all.xml=" + file,
+                                    "Service-Component",
+                                    "OSGI-INF/all.xml")))
+                    .start();
+            return this;
+        }
+
+        Node campaign(String ttl) throws IOException {
+            framework.write("org.kvorum.leader-jobs", "ttl=" + ttl, "candidate=" + home.getFileName());
+            return this;
+        }
+
+        Bundle bundle(String name) {
+            return Stream.of(framework.context().getBundles())
+                    .filter(each -> name.equals(each.getSymbolicName()))
+                    .findAny()
+                    .orElseThrow();
+        }
+
+        private Object service(String filter) throws InvalidSyntaxException {
+            return framework.context().getService(framework.context().getAllServiceReferences(null, filter)[0]);
+        }
+
+        String status() throws InvalidSyntaxException {
+            return ((Supplier<?>) service("(kvorum.status=elections)")).get().toString();
+        }
+
+        @SuppressWarnings("unchecked")
+        String transfer() throws InvalidSyntaxException {
+            return ((Function<Duration, String>) service("(kvorum.transfer=jobs)")).apply(KvorumFramework.TIMEOUT);
+        }
+
+        String problems() throws InvalidSyntaxException {
+            return framework.problems("election/jobs");
+        }
+
+        void awaitProblem(String text) throws Exception {
+            await(() -> problems().contains(text));
+        }
+
+        void awaitActive(String... components) throws Exception {
+            await(() -> active.equals(Set.of(components)));
+        }
+
+        void await(Callable<Boolean> condition) throws Exception {
+            var deadline = Instant.now().plus(LifeCycleScenario.TIMEOUT);
+            while (!condition.call()) {
+                if (Instant.now().isAfter(deadline)) {
+                    throw new AssertionError(home + " has recorded " + events + ", and reports " + problems());
+                }
+                Thread.sleep(50);
+            }
+        }
+
+        @Override
+        public void close() throws BundleException, IOException {
+            hanging.clear();
+            try (relay) {
+                framework.stop();
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+            }
+            assertThat(events).as("%s", home).doesNotContain("overlap");
+        }
+    }
+}
