@@ -3,9 +3,9 @@ package org.kvorum.repair;
 
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
-import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.env.MemoryBudget.Share;
 import org.kvorum.api.extension.SupervisedMember;
+import org.kvorum.api.member.ApplyResult;
 import org.kvorum.command.AlarmRequest;
 import org.kvorum.settings.Setting;
 import org.slf4j.Logger;

@@ -136,9 +136,7 @@ final class KarafClusterExampleTest {
         settle();
         assertThat(cached).doesNotExist();
         assertThat(durable).exists();
-        assertThat(home.resolve("data/log/karaf.log"))
-                .content()
-                .doesNotContain("in a cache of the container");
+        assertThat(home.resolve("data/log/karaf.log")).content().doesNotContain("in a cache of the container");
     }
 
     /** The job throws in the container that is next in line, so the third one gets it. */

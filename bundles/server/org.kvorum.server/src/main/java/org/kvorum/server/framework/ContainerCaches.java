@@ -77,7 +77,9 @@ final class ContainerCaches {
     }
 
     private static boolean hasLinkIn(Path cache, Path path, int depth) throws IOException {
-if (LINKS_MAX < depth) { throw new IOException("too many levels of symbolic links: " + path); }
+        if (LINKS_MAX < depth) {
+            throw new IOException("too many levels of symbolic links: " + path);
+        }
         var parent = path.getParent();
         if (parent == null) {
             return false;
