@@ -304,7 +304,9 @@ final class Campaign {
                     : outranked ? "another framework can run more components" : "no component can run";
             current.end(
                     reason,
-                    !activating.isEmpty() && failed.containsAll(activating)
+                    !activating.isEmpty()
+                                    && names(each -> failures.isOverdue(each, now))
+                                            .containsAll(activating)
                             ? Duration.ZERO
                             : settings.activationTimeout());
             changedAt = now;

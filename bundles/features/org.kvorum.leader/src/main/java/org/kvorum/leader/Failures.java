@@ -3,10 +3,12 @@ package org.kvorum.leader;
 
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.kvorum.leader.Dependent.State;
@@ -24,8 +26,15 @@ final class Failures {
     private final long activationTimeout;
     private final Map<String, Failure> failures = new HashMap<>();
 
-    /** Since when each component should have been running. */
-    private final Map<String, Long> due = new HashMap<>();
+    /** The fields below describe the current leadership. These components should be running, and are not. */
+    private final Map<String, Due> due = new HashMap<>();
+
+    private final Set<String> started = new HashSet<>();
+
+    /** The reasons of the components that are blocked, and have never started. */
+    private final Map<String, String> blocked = new HashMap<>();
+
+    private record Due(State state, long deadline) {}
 
     private static final class Failure {
         int version;
@@ -38,6 +47,9 @@ final class Failures {
         int count;
         long restartedAt;
         int restarts;
+
+        /** Each one doubles the activation timeout, so that a slow component starts in the end. */
+        int timeouts;
     }
 
     Failures(Duration ttl, Duration activationTimeout) {
@@ -45,37 +57,80 @@ final class Failures {
         this.activationTimeout = activationTimeout.toNanos();
     }
 
-    /** Records the state of the components. A new bundle, configuration or reference deletes a failure. */
+    /** Records the state of the components. A new bundle or configuration deletes a failure. */
     void observe(List<Dependent> components, boolean leading, long now) {
         var present = components.stream()
-                .filter(each -> each.state() != State.BLOCKED)
                 .collect(Collectors.toMap(Dependent::name, Dependent::version, (first, second) -> first));
         failures.entrySet().removeIf(each -> !Objects.equals(present.get(each.getKey()), each.getValue().version));
         due.keySet().removeIf(name -> !leading || !present.containsKey(name));
+        if (leading) {
+            blocked.clear();
+            components.forEach(each -> observeInLeader(each, now));
+            return;
+        }
         for (var each : components) {
-            if (!leading || each.state() == State.BLOCKED) {
-                continue;
-            }
-            if (each.runs()) {
-                due.remove(each.name());
-                // A delayed component may fail again at its next use, so it keeps its backoff.
-                failures.computeIfPresent(each.name(), (name, failure) -> {
-                    failure.current = false;
-                    return each.state() == State.ACTIVE ? null : failure;
-                });
-            } else if (each.state() == State.FAILED
-                    || now - due.computeIfAbsent(each.name(), name -> now) >= activationTimeout) {
-                var failure = failures.computeIfAbsent(each.name(), name -> new Failure());
-                failure.version = each.version();
-                failure.reason = each.reason();
-                failure.failedAt = now;
-                if (!failure.current) {
-                    failure.current = true;
-                    failure.count++;
-                    failure.restartedAt = now;
-                }
+            // A follower only predicts which services come with the condition. The leader has seen them.
+            var reason = blocked.get(each.name());
+            if (reason != null && each.state() == State.WAITING) {
+                fail(each, reason, now);
             }
         }
+        blocked.clear();
+        started.clear();
+    }
+
+    private void observeInLeader(Dependent component, long now) {
+        var name = component.name();
+        var state = component.state();
+        var failure = failures.get(name);
+        var before = due.remove(name);
+        if (component.runs()) {
+            if (started.add(name)) {
+                // The others may have waited for this one, so their timeouts restart.
+                due.values().removeIf(each -> now - each.deadline() < 0);
+            }
+            if (failure != null) {
+                failure.current = false;
+                // A delayed component may fail again at its next use, so it keeps its backoff.
+                if (state == State.ACTIVE) {
+                    failure.count = 0;
+                    failure.restarts = 0;
+                }
+            }
+        } else if (state == State.FAILED) {
+            fail(component, component.reason(), now);
+        } else if (state == State.BLOCKED) {
+            if (!started.contains(name)) {
+                blocked.put(name, component.reason());
+            }
+        } else if (before == null || (before.state() == State.WAITING && state == State.ACTIVATING)) {
+            due.put(name, new Due(state, now + (activationTimeout << (failure == null ? 0 : failure.timeouts))));
+        } else {
+            due.put(name, before);
+            if (isOverdue(component, now)) {
+                int added = current(component).isEmpty() ? 1 : 0;
+                fail(component, component.reason(), now).timeouts += added;
+            }
+        }
+    }
+
+    private Failure fail(Dependent component, String reason, long now) {
+        var failure = failures.computeIfAbsent(component.name(), name -> new Failure());
+        failure.version = component.version();
+        failure.reason = reason;
+        failure.failedAt = now;
+        if (!failure.current) {
+            failure.current = true;
+            failure.count++;
+            failure.restartedAt = now;
+        }
+        return failure;
+    }
+
+    /** Returns whether the current activation of a component has timed out. */
+    boolean isOverdue(Dependent component, long now) {
+        var expected = due.get(component.name());
+        return expected != null && now - expected.deadline() >= 0;
     }
 
     /** Returns why a component counts as unable to run. */
@@ -87,7 +142,9 @@ final class Failures {
 
     /** Returns the last failure of a component, also after its backoff. */
     Optional<String> last(Dependent component) {
-        return Optional.ofNullable(failures.get(component.name())).map(each -> each.reason);
+        return Optional.ofNullable(failures.get(component.name()))
+                .filter(each -> each.count > 0)
+                .map(each -> each.reason);
     }
 
     /**
