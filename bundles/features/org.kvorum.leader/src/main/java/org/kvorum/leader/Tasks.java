@@ -7,7 +7,7 @@ import org.slf4j.LoggerFactory;
 
 /** Runs what application code can block. Each task has its own thread, so that none waits for another. */
 final class Tasks {
-    static final String PREFIX = "kvorum-condition-";
+    private static final String PREFIX = "kvorum-condition-";
 
     private static final Logger LOG = LoggerFactory.getLogger(Tasks.class);
 

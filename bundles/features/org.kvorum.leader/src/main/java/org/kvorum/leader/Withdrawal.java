@@ -56,6 +56,9 @@ final class Withdrawal {
     /** Whether SCR has not been notified yet. */
     private boolean deferring;
 
+    /** When a step last found no restart pending. */
+    private long idleAt;
+
     /**
      * Starts the withdrawal.
      *
@@ -104,20 +107,28 @@ final class Withdrawal {
         }
         long start = ticker.nanos();
         var event = begin();
+        idleAt = ticker.nanos();
+        boolean warned = false;
         while (true) {
             boolean notified = Tasks.join(event, POLL);
             long elapsed = ticker.nanos() - start;
+            boolean slow = elapsed > SLOW.toNanos();
+            boolean finished = false;
             try {
-                boolean finished = step(notified, elapsed > SLOW.toNanos());
-                if (deferring && (finished || mustNotifyAll())) {
-                    deferring = false;
-                    event = condition.unregister();
-                } else if (finished) {
-                    stopped.complete(null);
-                    return;
-                }
+                finished = step(notified, slow);
             } catch (RuntimeException e) {
-                LOG.atDebug().setCause(e).log("failed to read the state of the components; retrying");
+                (slow && !warned ? LOG.atWarn() : LOG.atDebug())
+                        .addKeyValue("condition", dependents.id())
+                        .setCause(e)
+                        .log("failed to check that the components have stopped; if this lasts, restart this framework");
+                warned |= slow;
+            }
+            if (deferring && (finished || mustNotifyAll())) {
+                deferring = false;
+                event = condition.unregister();
+            } else if (finished) {
+                stopped.complete(null);
+                return;
             }
             LockSupport.parkNanos(Math.min(elapsed / 20, SLOW.toNanos() / 4));
         }
@@ -144,7 +155,7 @@ final class Withdrawal {
                                 == listener.getBundleContext().getBundle().getBundleId()));
     }
 
-    /** Restarts cannot stop the others if an activation blocks the thread of SCR, or shares their description. */
+    /** Restarts cannot stop the others if the thread of SCR is blocked, or an activation shares their description. */
     private boolean mustNotifyAll() {
         boolean blocked = activations.values().stream().flatMap(List::stream).anyMatch(each -> each.getName()
                         .equals("SCR Component Actor"))
@@ -153,7 +164,12 @@ final class Withdrawal {
                 .filter(Spec::injected)
                 .map(Spec::name)
                 .toList();
-        if (!blocked || (!endangered.isEmpty() && exclusive.getAsBoolean())) {
+        long now = ticker.nanos();
+        // A restart may only be slow, so a constructor gets its time: a dropped instance would run forever.
+        boolean stalled = !exclusive.getAsBoolean()
+                && now - idleAt > SLOW.toNanos()
+                && (endangered.isEmpty() || now - activationDeadline >= 0);
+        if (!(blocked || stalled) || (!endangered.isEmpty() && exclusive.getAsBoolean())) {
             return false;
         }
         if (!endangered.isEmpty()) {
@@ -191,7 +207,10 @@ final class Withdrawal {
                 }
             }
         }
-        var active = (slow || deferring) && !stopped.isDone() ? stillActive(notified) : List.<Spec>of();
+        var active = stopped.isDone() ? List.<Spec>of() : stillActive();
+        if (restarting.isEmpty()) {
+            idleAt = ticker.nanos();
+        }
         busy = Stream.of(pending, active, activations.keySet())
                 .flatMap(Collection::stream)
                 .map(Spec::name)
@@ -209,10 +228,9 @@ final class Withdrawal {
         return announced && pending.isEmpty() && activations.isEmpty();
     }
 
-    /** After the own event has returned, the threads of this bundle belong to other conditions. */
-    private List<Spec> stillActive(boolean notified) {
-        var stacks = new HashMap<>(Thread.getAllStackTraces());
-        stacks.keySet().removeIf(each -> notified && each.getName().startsWith(Tasks.PREFIX));
+    /** Any thread may be deactivating a component, also that of another condition. */
+    private List<Spec> stillActive() {
+        var stacks = Thread.getAllStackTraces();
         return dependents.known().stream()
                 .filter(type -> !dependents
                         .callers(type, Dependents.STILL_ACTIVE, stacks)
