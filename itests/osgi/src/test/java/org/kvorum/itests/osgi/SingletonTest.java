@@ -16,10 +16,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -67,6 +69,13 @@ final class SingletonTest {
         cases.put("factory", SingletonTest::aLossStopsTheOtherFactoryConfigurations);
         cases.put("timeout", SingletonTest::anActivationTimesOut);
         cases.put("stopping", SingletonTest::theKeyStaysWhileABundleStops);
+        cases.put("slow", SingletonTest::aSlowActivationSucceedsInTheEnd);
+        cases.put("chain", SingletonTest::eachActivationOfAChainHasItsOwnTimeout);
+        cases.put("stopping-hidden", (a, b) -> theKeyStaysDuringADeactivation(a, b, true));
+        cases.put("stopping-connected", (a, b) -> theKeyStaysDuringADeactivation(a, b, false));
+        cases.put("actor", SingletonTest::aLossDoesNotWaitForTheThreadOfScr);
+        cases.put("minimum", SingletonTest::aWrongPredictionHasABackoff);
+        cases.put("flicker", SingletonTest::aLostReferenceKeepsTheBackoff);
         cases.put("clients", SingletonTest::twoClientsAreRefused);
         cases.put("frameworks", SingletonTest::namesakesAreListedAndStayConnected);
         var seat = Seat.at("127.0.0.1", directory, "member");
@@ -231,6 +240,106 @@ final class SingletonTest {
         b.awaitActive("x");
     }
 
+    /** It runs on the thread of another condition. SCR hides the component when its bundle has stopped. */
+    private static void theKeyStaysDuringADeactivation(Node a, Node b, boolean hidden) throws Exception {
+        a.hanging.add("deactivate x");
+        a.framework.write("org.kvorum.frameworks", "timeout=1h");
+        a.deploy(component(
+                                "x",
+                                "",
+                                SINGLETON + "<reference name='c' interface='org.osgi.service.condition.Condition'"
+                                        + " target='(osgi.condition.id=kvorum.connected)'/>")
+                        .replace("Scripted", "Unrelated"))
+                .campaign("1h")
+                .awaitActive("x");
+        b.other = a;
+        b.deploy(singleton("x")).campaign("1h");
+        a.await(() -> a.status().endsWith("2, leader]]"));
+        Files.delete(a.framework.file("org.kvorum.frameworks"));
+        a.await(() -> a.events.contains("deactivate x"));
+        if (hidden) {
+            a.bundle("app").stop();
+        } else {
+            a.framework.transfer("jobs");
+        }
+        // Longer than two lock timeouts of SCR.
+        Thread.sleep(12_000);
+        a.hanging.clear();
+        b.awaitActive("x");
+    }
+
+    private static void aSlowActivationSucceedsInTheEnd(Node a, Node b) throws Exception {
+        for (var node : List.of(a, b)) {
+            node.activation = Duration.ofSeconds(9);
+            node.deploy(singleton("x")).campaign("2s");
+        }
+        a.await(() -> a.leadsWith("x") || b.leadsWith("x"));
+    }
+
+    private static void eachActivationOfAChainHasItsOwnTimeout(Node a, Node b) throws Exception {
+        var chain = new ArrayList<String>();
+        for (int i = 0; i < 16; i++) {
+            var previous = REFERENCE.replace("/>", " target='(component.name=x" + (i - 1) + ")'/>");
+            chain.add(component("x" + i, "immediate='true'", SINGLETON + SERVICE + (i == 0 ? "" : previous)));
+        }
+        a.activation = Duration.ofSeconds(2);
+        a.deploy(chain.toArray(String[]::new)).campaign("5s").await(() -> {
+            assertThat(a.problems()).doesNotContain("cannot run in this framework");
+            return a.active.size() == chain.size();
+        });
+    }
+
+    private static void aLossDoesNotWaitForTheThreadOfScr(Node a, Node b) throws Exception {
+        a.hanging.addAll(List.of("activate y", "activate unrelated"));
+        a.deploy(
+                        singleton("x"),
+                        component("y", REQUIRE, SINGLETON),
+                        component("unrelated", "enabled='false'", "").replace("Scripted", "Unrelated"))
+                .campaign("5s")
+                .awaitActive("x");
+        a.enable("unrelated");
+        a.framework.write("y");
+        a.await(() -> a.events.containsAll(a.hanging));
+        a.relay.cut();
+        a.awaitActive();
+        a.hanging.clear();
+        a.await(() -> a.events.contains("deactivate y"));
+        a.awaitActive("unrelated");
+    }
+
+    /** Only a leader finds out that the provider does not satisfy y. */
+    private static void aWrongPredictionHasABackoff(Node a, Node b) throws Exception {
+        var needed = "<property name='needed.cardinality.minimum' value='2'/>"
+                + REFERENCE.replace("/>", " cardinality='1..n'/>");
+        for (var node : List.of(a, b)) {
+            node.deploy(
+                            singleton("x"),
+                            component("provider", "immediate='true'", SINGLETON + SERVICE),
+                            component("y", "", SINGLETON + needed))
+                    .campaign("1h")
+                    .await(() -> node.events.contains("activate x"));
+        }
+        a.awaitProblem("y cannot run in this framework: it lacks the references [needed]");
+        Thread.sleep(5_000);
+        assertThat(b.events).doesNotContain("deactivate x");
+    }
+
+    private static void aLostReferenceKeepsTheBackoff(Node a, Node b) throws Exception {
+        var needed = a.framework.context().registerService(Cloneable.class, new int[0], null);
+        b.framework.context().registerService(Cloneable.class, new int[0], null);
+        for (var node : List.of(a, b)) {
+            node.failing.add("y");
+            node.deploy(singleton("x"), component("y", "", SINGLETON + REFERENCE))
+                    .campaign("1h")
+                    .awaitProblem("y cannot run in this framework");
+        }
+        needed.unregister();
+        Thread.sleep(3_000);
+        a.framework.context().registerService(Cloneable.class, new int[0], null);
+        Thread.sleep(5_000);
+        assertThat(b.events).doesNotContain("deactivate x");
+    }
+
     private static void twoClientsAreRefused(Node a, Node b) throws Exception {
         for (var node : List.of(a, b)) {
             node.deploy(singleton("x")).campaign("1h").awaitActive("x");
@@ -283,6 +392,8 @@ final class SingletonTest {
         /** The framework whose components must have stopped before one starts here. */
         volatile @Nullable Node other;
 
+        volatile Duration activation = Duration.ZERO;
+
         Node(String namespace, String name, Seat member, LightFramework.Libraries libraries) throws Exception {
             home = directory.resolve(namespace).resolve(name);
             relay = new Relay(member.clientUrl());
@@ -307,6 +418,9 @@ final class SingletonTest {
                 active.remove(component);
                 return;
             }
+            new CompletableFuture<Boolean>()
+                    .completeOnTimeout(true, activation.toMillis(), TimeUnit.MILLISECONDS)
+                    .join();
             if (failing.contains(component)) {
                 throw new IllegalStateException("an injected fault");
             }
@@ -358,6 +472,19 @@ final class SingletonTest {
         @SuppressWarnings("unchecked")
         String transfer() throws InvalidSyntaxException {
             return ((Function<Duration, String>) service("(kvorum.transfer=jobs)")).apply(KvorumFramework.TIMEOUT);
+        }
+
+        boolean leadsWith(String component) throws InvalidSyntaxException {
+            return active.contains(component) && status().endsWith("2, leader]]") && active.contains(component);
+        }
+
+        /** SCR activates the component on its own thread. */
+        void enable(String component) throws Exception {
+            var scr = service("(objectClass=*.ServiceComponentRuntime)");
+            var description = scr.getClass()
+                    .getMethod("getComponentDescriptionDTO", Bundle.class, String.class)
+                    .invoke(scr, bundle("app"), component);
+            scr.getClass().getMethod("enableComponent", description.getClass()).invoke(scr, description);
         }
 
         String problems() throws InvalidSyntaxException {
