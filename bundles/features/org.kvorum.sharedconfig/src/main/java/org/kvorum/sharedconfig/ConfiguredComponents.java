@@ -66,6 +66,15 @@ final class ConfiguredComponents {
         return findings;
     }
 
+    /** Returns the names of the components that have any shared version of a configuration. */
+    List<String> withSharedVersion(String pid) {
+        return byPid.getOrDefault(declaredPid(pid), List.of()).stream()
+                .filter(component -> scr.getComponentConfigurationDTOs(component).stream()
+                        .anyMatch(each -> each.properties.containsKey(OwnConfigurations.STAMP + pid)))
+                .map(component -> component.name)
+                .toList();
+    }
+
     /** Does not wait for the component. */
     void restart(ComponentDescriptionDTO component) {
         scr.disableComponent(component).onResolve(() -> scr.enableComponent(component));

@@ -335,11 +335,27 @@ public final class SharedConfigurations implements Supplier<List<List<Object>>> 
                     .forEach(each -> each.keySet().retainAll(pids));
             var components = new ConfiguredComponents(scr, stored.keySet());
             pids.forEach(pid -> attempt(pid, () -> apply(pid, components)));
+            stored.forEach((pid, properties) -> {
+                if (keys.allows(pid) && !properties.containsKey(OwnConfigurations.OWNER)) {
+                    checkLocal(pid, components);
+                }
+            });
             state.deleted().forEach((key, revision) -> {
                 if (!ownKeys.containsValue(key)) {
                     source.forget(key, revision);
                 }
             });
+        }
+
+        /** SCR can miss a local configuration that follows a deletion, too. A repair would have to change it. */
+        private void checkLocal(String pid, ConfiguredComponents components) {
+            var outdated = deliveries.reachedComponents(pid) ? components.withSharedVersion(pid) : List.<String>of();
+            if (!outdated.isEmpty()) {
+                diverge(
+                        pid,
+                        "the local configuration was not received by " + String.join(", ", outdated)
+                                + "; delete it, or restart the bundle");
+            }
         }
 
         private void apply(String pid, ConfiguredComponents components) throws IOException, InterruptedException {

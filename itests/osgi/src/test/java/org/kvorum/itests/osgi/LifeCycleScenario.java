@@ -413,6 +413,13 @@ final class LifeCycleScenario {
             if (component.fault == Fault.NO_REFERENCE || actual.equals(String.valueOf(expected))) {
                 return;
             }
+            if (files.contains(pid)
+                    && framework
+                            .problems("sharedconfig/app")
+                            .contains(pid + ": the local configuration was not received")) {
+                // A local configuration is never changed, so this is only reported.
+                return;
+            }
             boolean local = files.contains(pid) && actual.startsWith("local");
             boolean failed = component.value == null && component.activation == Fault.THROW;
             if (!local && !failed) {
