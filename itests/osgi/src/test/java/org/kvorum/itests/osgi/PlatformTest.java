@@ -313,9 +313,10 @@ class PlatformTest {
         configure("m", "log-level=debug\n");
 
         await("config get log-level", "debug");
+        // File Install applies the two files in any order.
+        await("the rejection is logged", () -> framework.log().stream()
+                .anyMatch(line -> line.contains("settings rejected") && line.contains("heartbeat-interval")));
         assertThat(shell.run("config members")).doesNotContain("\nn ");
-        assertThat(framework.log())
-                .anyMatch(line -> line.contains("settings rejected") && line.contains("heartbeat-interval"));
         assertThat(shell.run("put a b")).isEqualTo("OK\n");
     }
 
