@@ -151,8 +151,8 @@ public final class HealthTracker {
         var unused = isBusy();
         schedule();
         var members = source.membership().members();
-        boolean alert = probe(members);
         var raft = source.consensus().statusOnLoop();
+        boolean alert = probe(members, raft);
         var reports = new HashMap<Long, MemberHealth>();
         long commit = raft.hardState().commit();
         for (var peer : peers.values()) {
@@ -177,7 +177,7 @@ public final class HealthTracker {
      * Sends the probes that are due. Returns whether a link is suspected of loss. Then all are probed more often, so
      * that they can be compared.
      */
-    private boolean probe(List<MemberInfo> members) {
+    private boolean probe(List<MemberInfo> members, RaftStatus raft) {
         boolean alert = false;
         for (var report : view.reports().values()) {
             for (var link : report.links().values()) {
@@ -189,23 +189,19 @@ public final class HealthTracker {
             if (member.id() != source.memberId() && !member.peerUrls().isEmpty()) {
                 ids.add(member.id());
                 var peer = peers.computeIfAbsent(member.id(), id -> new Peer());
-                peer.probes.tick(alert).forEach(probe -> send(member, peer, probe));
+                peer.probes.tick(alert).forEach(probe -> send(member, peer, probe, own(raft)));
             }
         }
         peers.keySet().retainAll(ids);
         return alert;
     }
 
-    private void send(MemberInfo member, Peer peer, LinkProbes.Probe probe) {
+    private void send(MemberInfo member, Peer peer, LinkProbes.Probe probe, MemberHealth own) {
         long sentNanos = runtime.ticker().nanos();
         int url = peer.url % member.peerUrls().size();
         var unused = source.client()
                 .get()
-                .probe(
-                        member.peerUrls().get(url),
-                        own(source.consensus().statusOnLoop()),
-                        probe.paddingBytes(),
-                        probeTimeout)
+                .probe(member.peerUrls().get(url), own, probe.paddingBytes(), probeTimeout)
                 .whenComplete((response, failure) -> loop.execute(() -> {
                     var report = failure != null
                             ? null

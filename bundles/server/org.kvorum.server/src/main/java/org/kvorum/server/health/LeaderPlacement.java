@@ -176,19 +176,20 @@ public final class LeaderPlacement {
      * fault. A leader that cannot commit has less to lose.
      */
     private Duration delay(Reason reason, ClusterHealth view, MemberHealth own) {
-        int recent = recent(reason, reason == Reason.CONNECTIVITY ? Duration.ofMinutes(2) : RECENT);
         if (own.leader() != own.memberId()) {
-            return BEFORE_REQUEST.delay(recent);
+            return BEFORE_REQUEST.delay(recent(reason, RECENT));
         }
         long timeout = own.progress().timeoutMillis();
         if (view.cannotCommit(own.memberId())) {
             return Duration.ofMillis(timeout / 5);
         }
-        if (reason == Reason.LOSS) {
-            return new Backoff(Duration.ofMillis(timeout), RECENT).delay(recent(reason, LONG_AGO) - FREE_TRANSFERS);
-        }
-        return new Backoff(Duration.ofMillis(timeout), DELAY_MAX)
-                .delay(reason == Reason.CONNECTIVITY ? recent - FREE_TRANSFERS : recent);
+        int doublings =
+                switch (reason) {
+                    case CONNECTIVITY -> recent(reason, Duration.ofMinutes(2)) - FREE_TRANSFERS;
+                    case LOSS -> recent(reason, LONG_AGO) - FREE_TRANSFERS;
+                    case SPEED, PRIORITY -> recent(reason, RECENT);
+                };
+        return new Backoff(Duration.ofMillis(timeout), reason == Reason.LOSS ? RECENT : DELAY_MAX).delay(doublings);
     }
 
     private int recent(Reason reason, Duration period) {
