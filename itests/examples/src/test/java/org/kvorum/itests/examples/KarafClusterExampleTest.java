@@ -118,7 +118,8 @@ final class KarafClusterExampleTest {
     private void rollingRestart(String election) throws Exception {
         var next = candidates("n1").get(1);
         cluster.run("stop " + next);
-        assertThat(candidates(other(next))).hasSize(2).doesNotContain(next);
+        cluster.await(next + " has left", () -> !candidates(other(next)).contains(next));
+        assertThat(candidates(other(next))).hasSize(2);
         assertThat(values(other(next), "osgi/frameworks")).hasSize(2).doesNotContain(next);
         Files.writeString(cluster.directory.resolve(next).resolve(ELECTION), election);
         cleanStart(next);
@@ -141,6 +142,8 @@ final class KarafClusterExampleTest {
 
     /** The job throws in the container that is next in line, so the third one gets it. */
     private void transferPastABrokenContainer() throws Exception {
+        // A container whose bundle has started last may have left the queue for a moment.
+        settle();
         var old = singleton(false);
         var queue = candidates("n1");
         var broken = queue.get(1);
@@ -149,11 +152,14 @@ final class KarafClusterExampleTest {
                 .containsIgnoringCase("new leader");
         assertThat(successor(old).name()).isEqualTo(queue.get(2));
         awaitLast(broken, "job ", "failed to start");
-        assertThat(cluster.directory.resolve(broken).resolve("data/log/karaf.log"))
-                .content()
-                .containsPattern("WARN .*example.cluster.Job");
+        var log = cluster.directory.resolve(broken).resolve("data/log/karaf.log");
+        var warned = Pattern.compile("WARN .*example.cluster.Job").asPredicate();
+        cluster.await("the failure is logged", () -> warned.test(Files.readString(log, ISO_8859_1)));
         Files.delete(file);
-        assertThat(cluster.run("shell " + broken + " kvorum:elections")).containsPattern("job\\W+" + queue.get(2));
+        // The command shows no leader if its read takes two seconds.
+        var leads = Pattern.compile("job\\W+" + queue.get(2)).asPredicate();
+        var command = "shell " + broken + " kvorum:elections";
+        cluster.await("the shell shows the leader", () -> leads.test(cluster.run(command)));
         settle();
     }
 

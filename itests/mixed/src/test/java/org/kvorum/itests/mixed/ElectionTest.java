@@ -36,7 +36,7 @@ class ElectionTest {
 
     @Test
     void writesSurviveALeaderThatIsKilledAndRolledBackToEtcd() throws Exception {
-        try (var cluster = MixedCluster.found(directory, List.of(Kind.KVORUM, Kind.KVORUM, Kind.ETCD))) {
+        try (var cluster = found(Kind.KVORUM, Kind.KVORUM, Kind.ETCD)) {
             var leader = cluster.members().get(0);
             var origin = cluster.members().get(1).client().getKVClient();
             cluster.lead(leader);
@@ -62,7 +62,7 @@ class ElectionTest {
 
     @Test
     void onlyTheKvorumLeaderOfItsTermAppendsABoundProposal() throws Exception {
-        try (var cluster = MixedCluster.found(directory, List.of(Kind.OLDER_ETCD, Kind.ETCD, Kind.KVORUM))) {
+        try (var cluster = found(Kind.OLDER_ETCD, Kind.ETCD, Kind.KVORUM)) {
             var members = cluster.members();
             for (var leader : members) {
                 cluster.lead(leader);
@@ -83,6 +83,12 @@ class ElectionTest {
             }
             cluster.checkEqual();
         }
+    }
+
+    /** A pause of a member must not start a term. */
+    private MixedCluster found(Kind... kinds) {
+        var flags = List.of("--heartbeat-interval=250", "--election-timeout=5000");
+        return MixedCluster.found(directory, List.of(kinds), kind -> flags);
     }
 
     private static void send(MixedMember to, long clusterId, long from, long term) throws Exception {

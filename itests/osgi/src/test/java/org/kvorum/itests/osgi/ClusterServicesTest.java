@@ -220,7 +220,8 @@ final class ClusterServicesTest {
         await("the first leads", () -> active.containsKey(first));
         configure(second, "org.kvorum.leader-jobs", "ttl=10");
         await("the second waits", () -> keys.range("osgi/elections/jobs/").size() == 2);
-        assertThat(status(second, "elections")).isEqualTo("[[jobs, a, " + tokens.get(0) + ", 2, candidate]]");
+        var row = "[[jobs, a, " + tokens.get(0) + ", 2, candidate]]";
+        await("the second shows " + row, () -> status(second, "elections").equals(row));
         Files.delete(file);
         await("the second leads, long before the TTL", () -> active.containsKey(second));
 
@@ -417,7 +418,8 @@ final class ClusterServicesTest {
 
     private void aServiceIsCalledRemotely() throws Exception {
         for (var framework : List.of(first, second)) {
-            configure(framework, "org.kvorum.remoteservices", "ttl=3");
+            // A lease that expires during a pause would add events.
+            configure(framework, "org.kvorum.remoteservices", "ttl=10");
             try (var jars = Files.list(Path.of("target/aries"))) {
                 install(framework, jars.sorted().toList());
             }

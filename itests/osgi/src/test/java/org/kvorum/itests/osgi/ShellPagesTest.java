@@ -136,8 +136,7 @@ class ShellPagesTest {
             run(step);
         }
         shell().await("platform", shown -> !shown.contains("journal") && !shown.contains("junk"));
-        assertThat(log())
-                .contains("installed plugin", "started plugin", "plugin could not be loaded", "removed plugin");
+        awaitLog("installed plugin", "started plugin", "plugin could not be loaded", "removed plugin");
 
         anEngineInUseIsReplacedAndRemoved();
         aComponentFails();
@@ -193,7 +192,7 @@ class ShellPagesTest {
         assertThat(shell().await("platform", shown -> !shown.contains("newer.jar")))
                 .containsPattern("member +default +waiting +for its engine")
                 .containsPattern("engine +journal +missing");
-        assertThat(log()).contains("the member stopped because the bundle of its storage engine stopped");
+        awaitLog("the member stopped because the bundle of its storage engine stopped");
 
         Files.copy(built.resolve("journal.jar"), jar);
         shell().await("get kept", "kept\nyes\n"::equals);
@@ -204,6 +203,7 @@ class ShellPagesTest {
         var jar = TestBundles.makeOf(directory.resolve("plugins"), "test.stillborn", StillbornEngine.class);
 
         shell().await("platform", shown -> shown.matches("(?s).*test.stillborn.jar +failed .*never activated.*"));
+        awaitLog("a component of the plugin has failed");
         assertThat(log().lines())
                 .anyMatch(line -> line.contains("a component of the plugin has failed")
                         && line.contains("this engine is never activated"));
@@ -265,6 +265,15 @@ class ShellPagesTest {
 
     private String log() throws IOException {
         return Files.readString(directory.resolve("log"));
+    }
+
+    /** The shell may show a change before it is logged. */
+    private void awaitLog(String... texts) throws Exception {
+        long end = System.nanoTime() + KvorumFramework.TIMEOUT.toNanos();
+        while (!Stream.of(texts).allMatch(log()::contains) && System.nanoTime() - end < 0) {
+            Thread.sleep(20);
+        }
+        assertThat(log()).contains(texts);
     }
 
     private String runToEnd(String command, String input) throws Exception {

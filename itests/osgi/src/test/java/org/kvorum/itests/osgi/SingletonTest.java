@@ -141,7 +141,16 @@ final class SingletonTest {
         a.await(() -> a.status().endsWith("2, leader]]"));
         assertThatThrownBy(b::transfer).hasMessageContaining("not the leader");
         b.other = a;
-        assertThat(a.transfer()).isEqualTo("b");
+        a.await(() -> {
+            try {
+                assertThat(a.transfer()).isEqualTo("b");
+                return true;
+            } catch (IllegalStateException e) {
+                // The offer of b arrives by a watch, which may be behind the read of the status.
+                assertThat(e).hasMessageContaining("no other framework can run");
+                return false;
+            }
+        });
         b.awaitActive(all);
         a.other = b;
         b.bundle("org.apache.felix.scr").stop();
@@ -182,7 +191,7 @@ final class SingletonTest {
         String[] components = {singleton("x"), singleton("y"), singleton("z")};
         a.hanging.add(event + " y");
         a.deploy(components)
-                .campaign("5s")
+                .campaign("10s")
                 .await(() -> a.events.containsAll(List.of("activate x", "activate y", "activate z")));
         a.relay.cut();
         b.deploy(components).campaign("1h").awaitActive("x", "y", "z");
@@ -295,7 +304,7 @@ final class SingletonTest {
                         singleton("x"),
                         component("y", REQUIRE, SINGLETON),
                         component("unrelated", "enabled='false'", "").replace("Scripted", "Unrelated"))
-                .campaign("5s")
+                .campaign("10s")
                 .awaitActive("x");
         a.enable("unrelated");
         a.framework.write("y");
@@ -355,9 +364,9 @@ final class SingletonTest {
     }
 
     private static void namesakesAreListedAndStayConnected(Node a, Node b) throws Exception {
-        a.framework.write(
-                "org.kvorum.client-cluster", "endpoints=" + a.relay.url(), "namespace=frameworks/", "timeout=2s");
-        a.framework.awaitFiles();
+        var endpoints = "endpoints=" + a.relay.url();
+        a.framework.write("org.kvorum.client-cluster", endpoints, "namespace=frameworks/", "timeout=2s", "name=hasty");
+        a.await(() -> a.framework.context().getAllServiceReferences(null, "(kvorum.client=hasty)") != null);
         for (var node : List.of(a, b)) {
             node.framework.write("org.kvorum.frameworks", "name=same", "ttl=5s", "timeout=1h");
         }

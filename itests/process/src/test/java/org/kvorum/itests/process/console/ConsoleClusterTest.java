@@ -61,7 +61,9 @@ final class ConsoleClusterTest {
     @BeforeAll
     void start(@TempDir Path directory) {
         audit = directory.resolve("audit");
-        cluster = KvorumCluster.prepare(directory, 3, "--bcrypt-cost=4", "--quota-backend-bytes=" + QUOTA);
+        // Only the tests may move the leadership.
+        cluster = KvorumCluster.prepare(
+                directory, 3, "--bcrypt-cost=4", "--quota-backend-bytes=" + QUOTA, "--leader-placement=false");
         for (var member : cluster.members()) {
             var flags = new ArrayList<>(member.process().flags());
             flags.add("--audit-log=" + audit + member.name());
@@ -82,7 +84,13 @@ final class ConsoleClusterTest {
     @Test
     @Order(1)
     void theVerdictIsThatOfTheDoctor() {
-        var health = awaitVerdictOfDoctor(follower(), 1);
+        // A link counts as down for a while after a late start or a pause of a member.
+        var health = await("links that work", () -> {
+            var found = awaitVerdictOfDoctor(follower(), 1);
+            var links = texts(found, "links", "quality");
+            boolean broken = links.contains("down") || links.contains("drops-large");
+            return broken ? Optional.<JsonObject>empty() : Optional.of(found);
+        });
 
         assertThat(texts(health, "members", "state")).containsExactly("healthy", "healthy", "healthy");
         assertThat(texts(health, "links", "quality")).hasSize(3).doesNotContain("down", "drops-large");

@@ -63,6 +63,7 @@ final class ConsoleTest {
                 "--backup-to=file://" + backup,
                 "--backup-verify-interval=1h",
                 "--max-txn-ops=200",
+                "--leader-placement=false",
                 MemberProcess.failPointsFlag(directory));
     }
 
