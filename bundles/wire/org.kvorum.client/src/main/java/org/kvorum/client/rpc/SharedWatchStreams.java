@@ -4,6 +4,7 @@ package org.kvorum.client.rpc;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -81,7 +82,9 @@ final class SharedWatchStreams implements WatchSource {
 
     @Override
     public WatchSource unshared() {
-        return dedicated;
+        var metadata = new HashMap<>(CallOptions.REQUIRE_LEADER);
+        metadata.put(CallOptions.PROGRESS, "true");
+        return rpc.watches(metadata);
     }
 
     @Override

@@ -9,8 +9,10 @@ import java.util.List;
 import java.util.Queue;
 import org.kvorum.api.client.KeyEvent;
 import org.kvorum.api.client.KvorumException;
+import org.kvorum.api.client.StatusCode;
 import org.kvorum.api.client.WatchRequest;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.client.rpc.Errors;
 import org.kvorum.client.rpc.ResumingWatch;
 import org.kvorum.client.rpc.SerialExecutor;
 import org.kvorum.client.rpc.WatchResponse;
@@ -25,6 +27,11 @@ final class MergedWatch {
     /** A member ignores a progress request while the watcher is catching up. */
     private static final Duration PROGRESS_INTERVAL = Duration.ofMillis(100);
 
+    /**
+     * After so many intervals without progress, a warning is logged. The cause may be an outage, so the watch stays.
+     */
+    private static final int STALLED_INTERVALS = 300;
+
     private final List<Part> parts = new ArrayList<>();
     private final SerialExecutor serial;
     private final ClientRuntime runtime;
@@ -33,6 +40,7 @@ final class MergedWatch {
     /** All changes up to this revision were reported, or are before the start. */
     private long reported;
 
+    private long intervals;
     private boolean timerRuns;
     private boolean closed;
 
@@ -75,6 +83,7 @@ final class MergedWatch {
             events.removeIf(event -> event.entry().modRevision() <= reported);
             events.sort(Comparator.comparingLong(event -> event.entry().modRevision()));
             reported = complete;
+            intervals = 0;
             report(false, events);
         }
     }
@@ -86,6 +95,14 @@ final class MergedWatch {
         parts.stream().filter(part -> part.waiting.isEmpty()).forEach(part -> part.watch.requestProgress());
         if (!timerRuns) {
             timerRuns = true;
+            if (++intervals == STALLED_INTERVALS) {
+                Errors.log(
+                        "a watch of several ranges is stalled after revision " + reported,
+                        new KvorumException(
+                                StatusCode.UNAVAILABLE,
+                                "its progress requests get no response; check the cluster, or use one watch per range"
+                                        + " behind etcd's gRPC proxy"));
+            }
             var unused = runtime.schedule(
                     PROGRESS_INTERVAL,
                     () -> serial.execute(() -> {

@@ -6,16 +6,11 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Random;
-import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.KvorumException;
-import org.kvorum.client.rpc.Scheduler;
-import org.kvorum.concurrent.Cancellable;
 
 /** Renewals in virtual time. */
 final class LeaseKeeperTest {
@@ -80,46 +75,5 @@ final class LeaseKeeperTest {
         time.runUntil(500);
         assertThat(askedAt).isEmpty();
         assertThat(lease.lost()).isNotDone();
-    }
-
-    private static final class VirtualTime implements Scheduler {
-        private final TreeMap<Long, Runnable> tasks = new TreeMap<>();
-        private long now;
-
-        void runUntil(long seconds) {
-            while (!tasks.isEmpty() && tasks.firstKey() <= TimeUnit.SECONDS.toNanos(seconds)) {
-                now = tasks.firstKey();
-                tasks.pollFirstEntry().getValue().run();
-            }
-            now = TimeUnit.SECONDS.toNanos(seconds);
-        }
-
-        @Override
-        public Cancellable schedule(Duration delay, Runnable task) {
-            long at = now + delay.toNanos();
-            while (tasks.putIfAbsent(at, task) != null) {
-                at++;
-            }
-            long key = at;
-            return () -> tasks.remove(key, task);
-        }
-
-        @Override
-        public void execute(Runnable task) {
-            task.run();
-        }
-
-        @Override
-        public long nanos() {
-            return now;
-        }
-
-        @Override
-        public RandomGenerator random() {
-            return new Random(1);
-        }
-
-        @Override
-        public void close() {}
     }
 }
