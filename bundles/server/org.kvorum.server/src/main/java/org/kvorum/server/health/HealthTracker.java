@@ -203,7 +203,10 @@ public final class HealthTracker {
                 .get()
                 .probe(member.peerUrls().get(url), own, probe.paddingBytes(), probeTimeout)
                 .whenComplete((response, failure) -> loop.execute(() -> {
+                    // A proxy without its member responds like etcd, so only a Raft connection shows that one runs.
                     var report = failure != null
+                                    || (response.isEmpty()
+                                            && !source.connected().test(member.id()))
                             ? null
                             : response.orElseGet(() -> MemberHealth.unmeasured(
                                     member.id(), source.clusterId(), MemberStatus.DEFAULT_PRIORITY));
