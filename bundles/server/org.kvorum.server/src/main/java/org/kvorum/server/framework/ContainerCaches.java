@@ -11,7 +11,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.member.StartException;
 import org.kvorum.settings.MemberSettings;
 import org.kvorum.settings.Setting;
 import org.osgi.framework.Constants;
@@ -23,12 +22,11 @@ final class ContainerCaches {
     private static final Logger LOG = LoggerFactory.getLogger(ContainerCaches.class);
     private static final int LINKS_MAX = 40;
 
-    private final @Nullable String karafData;
     private final List<File> caches = new ArrayList<>();
 
     /** Takes the directories from the framework properties. */
     ContainerCaches(Function<String, @Nullable String> properties) {
-        karafData = properties.apply("karaf.data");
+        var karafData = properties.apply("karaf.data");
         if (karafData != null) {
             caches.add(new File(karafData));
         }
@@ -93,27 +91,5 @@ final class ContainerCaches {
 
     private static Path real(Path path) throws IOException {
         return path.toFile().getCanonicalFile().toPath();
-    }
-
-    /**
-     * Refuses to start a member empty while its data is still in Karaf's data directory, because only the setting was
-     * changed.
-     *
-     * @param main whether the framework properties define the member
-     */
-    void requireMoved(MemberSettings config, boolean main) {
-        if (karafData == null || mayHaveData(config.dataDirectory())) {
-            return;
-        }
-        var old = Path.of(karafData, main ? "kvorum" : config.get(Setting.NAME));
-        if (mayHaveData(old)) {
-            throw new StartException("the data directory " + config.dataDirectory() + " is empty, but " + old
-                    + " has the data of a member; move that directory to " + config.dataDirectory()
-                    + ", or rename it to start with an empty database");
-        }
-    }
-
-    private static boolean mayHaveData(Path directory) {
-        return !Files.notExists(directory.resolve("member/wal")) || !Files.notExists(directory.resolve("member/snap"));
     }
 }

@@ -59,8 +59,6 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
 
     private final BundleContext context;
     private final ExtensionParts parts;
-    private final boolean main;
-    private final ContainerCaches caches;
     private final IntConsumer exit;
     private final Disk disk;
     private final ServiceTracker<StorageEngine, StorageEngine> engines;
@@ -95,12 +93,10 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
     /** Whether the data directory cannot be read. This is reported once, not for each engine. */
     private boolean refused;
 
-    private MemberRun(BundleContext context, PartSource parts, MemberSettings config, boolean main, IntConsumer exit) {
+    private MemberRun(BundleContext context, PartSource parts, MemberSettings config, IntConsumer exit) {
         this.context = context;
         this.parts = new ExtensionParts(context, parts, config, this::offerEngines, this::extensionRemoved);
         this.config = config;
-        this.main = main;
-        this.caches = new ContainerCaches(context::getProperty);
         this.exit = exit;
         this.disk = parts.part(Environment.class).disk();
         this.watchdog = parts.part(Environment.class).newEventLoop("kvorum-start", this::broken);
@@ -112,13 +108,11 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
     /**
      * Starts to wait for the storage engine.
      *
-     * @param main whether the framework properties define the member
      * @param exit called with an exit status if the member fails or is removed from its cluster
      */
-    static MemberRun begin(
-            BundleContext context, PartSource parts, MemberSettings config, boolean main, IntConsumer exit) {
-        var run = new MemberRun(context, parts, config, main, exit);
-        run.caches.warn(config);
+    static MemberRun begin(BundleContext context, PartSource parts, MemberSettings config, IntConsumer exit) {
+        var run = new MemberRun(context, parts, config, exit);
+        new ContainerCaches(context::getProperty).warn(config);
         run.registries.open();
         run.tracers.open();
         run.parts.open();
@@ -205,7 +199,6 @@ final class MemberRun implements AutoCloseable, ServiceTrackerCustomizer<Storage
     /** Returns whether this engine holds the data, or is configured for a first start. */
     private boolean isWanted(StorageEngine engine) {
         try {
-            caches.requireMoved(config, main);
             return EngineRecord.engineOf(disk, config).equals(engine.name());
         } catch (StartException e) {
             refused = true;

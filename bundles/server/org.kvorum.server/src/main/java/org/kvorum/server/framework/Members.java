@@ -126,7 +126,7 @@ public final class Members implements ServiceTrackerCustomizer<MemberDefinition,
         // The framework returns null if it could not create the component.
         return current == null
                 ? null
-                : MemberRun.begin(context, parts, current.current(), main, status -> failed(main, status));
+                : MemberRun.begin(context, parts, current.current(), status -> failed(main, status));
     }
 
     @Override

@@ -2,7 +2,6 @@
 package org.kvorum.server.framework;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,7 +15,6 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.DisabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
-import org.kvorum.settings.MemberSettings;
 
 final class ContainerCachesTest {
     @TempDir
@@ -58,25 +56,5 @@ final class ContainerCachesTest {
 
     private static Path relative(Path path) {
         return Path.of("").toAbsolutePath().relativize(path);
-    }
-
-    @Test
-    void aMemberDoesNotStartEmptyWhileItsDataIsInTheCache() throws Exception {
-        var caches = new ContainerCaches(
-                Map.of("karaf.data", directory.resolve("data").toString())::get);
-        for (boolean main : List.of(true, false)) {
-            var old = directory.resolve(main ? "data/kvorum" : "data/n1");
-            var next = directory.resolve("durable-" + main);
-            var config = new MemberSettings(Map.of("name", "n1", "data-dir", next.toString()));
-            caches.requireMoved(config, main);
-
-            Files.createDirectories(old.resolve("member/wal"));
-            assertThatThrownBy(() -> caches.requireMoved(config, main))
-                    .hasMessageContainingAll(old.toString(), next.toString());
-            caches.requireMoved(new MemberSettings(Map.of("name", "n1", "data-dir", old.toString())), main);
-
-            Files.createDirectories(next.resolve("member/wal"));
-            caches.requireMoved(config, main);
-        }
     }
 }

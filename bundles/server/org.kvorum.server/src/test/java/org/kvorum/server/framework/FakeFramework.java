@@ -26,6 +26,8 @@ import org.osgi.framework.ServiceRegistration;
  * A framework with only a service registry. It calls listeners on the thread that registers or unregisters a service.
  */
 final class FakeFramework {
+    final Map<String, String> properties = new ConcurrentHashMap<>();
+
     private final List<Service<?>> services = new CopyOnWriteArrayList<>();
     private final Map<ServiceListener, Filter> listeners = new ConcurrentHashMap<>();
     private final AtomicInteger ids = new AtomicInteger();
@@ -38,7 +40,8 @@ final class FakeFramework {
             case "getServiceReferences" -> references((String) arguments[0], (String) arguments[1]);
             case "getService" -> ((Service<?>) arguments[0]).object;
             case "ungetService" -> true;
-            case "getBundle", "getProperty" -> null;
+            case "getBundle" -> null;
+            case "getProperty" -> properties.get((String) arguments[0]);
             case "registerService" -> register((Class<?>) arguments[0], (Dictionary<?, ?>) arguments[2], arguments[1]);
             case "equals" -> proxy == arguments[0];
             case "hashCode" -> System.identityHashCode(proxy);

@@ -4,6 +4,7 @@ package org.kvorum.server.framework;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.kvorum.server.LocalCluster.await;
 
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -50,11 +51,26 @@ final class MemberRunTest {
     }
 
     private MemberRun begin() {
-        return MemberRun.begin(framework.context(), RealParts.factories(), settings, true, exits::add);
+        return MemberRun.begin(framework.context(), RealParts.factories(), settings, exits::add);
     }
 
     private ServiceReference<StorageEngine> addEngine() {
         return framework.add(StorageEngine.class, new MemoryEngine(), Map.of());
+    }
+
+    @Test
+    void aNewMemberStartsBesideOthersInTheDataDirectoryOfKaraf() throws Exception {
+        framework.properties.put("karaf.data", directory.resolve("data").toString());
+        for (var other : List.of("kvorum", "m")) {
+            Files.createDirectories(directory.resolve("data/" + other + "/member/wal"));
+        }
+        try (var run = begin()) {
+            addEngine();
+            assertThat(exits).isEmpty();
+            mode.answers.get(0).complete(initialMembers);
+            await(() -> framework.count(KvorumMember.class) == 1);
+            assertThat(run).isNotNull();
+        }
     }
 
     @Test
