@@ -3,12 +3,15 @@ package org.kvorum.launcher.framework;
 
 import java.io.File;
 import java.io.IOException;
+import java.nio.file.DirectoryIteratorException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.TreeMap;
+import org.kvorum.text.FileFailure;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.InvalidSyntaxException;
 import org.slf4j.Logger;
@@ -27,26 +30,49 @@ final class ConfigurationFiles {
     private final Path directory;
     private final String pattern;
     private Map<File, String> stamps = Map.of();
+    private Map<File, String> listed = Map.of();
+    private boolean unreadable;
 
     ConfigurationFiles(Path directory, String pattern) {
         this.directory = directory;
         this.pattern = pattern;
     }
 
-    /** Returns the files that are new or modified since the last call, under the paths that File Install uses. */
-    List<File> changed() {
-        var before = stamps;
-        stamps = new TreeMap<>();
+    /** Lists the directory, and returns whether its files are known. A missing directory has none. */
+    boolean list() {
+        var found = new TreeMap<File, String>();
         try (var files = Files.newDirectoryStream(directory.toRealPath())) {
             for (var path : files) {
                 var file = path.toFile();
                 if (file.getName().matches(pattern)) {
-                    stamps.put(file, file.lastModified() + "/" + file.length());
+                    found.put(file, file.lastModified() + "/" + file.length());
                 }
             }
-        } catch (IOException e) {
-            LOG.atDebug().setCause(e).log("failed to list the configuration files");
+        } catch (NoSuchFileException e) {
+            LOG.atDebug().addKeyValue("directory", directory).log("the configuration directory does not exist");
+        } catch (IOException | DirectoryIteratorException e) {
+            if (!unreadable) {
+                LOG.atWarn()
+                        .addKeyValue("directory", directory)
+                        .addKeyValue("reason", FileFailure.reason(e))
+                        .log("cannot read the configuration directory; no plugin is started, updated or removed until"
+                                + " it is readable");
+            }
+            unreadable = true;
+            return false;
         }
+        unreadable = false;
+        listed = found;
+        return true;
+    }
+
+    /**
+     * Returns the files of the last {@link #list} that are new or modified since the last call, under the paths that
+     * File Install uses.
+     */
+    List<File> changed() {
+        var before = stamps;
+        stamps = listed;
         return stamps.entrySet().stream()
                 .filter(each -> !each.getValue().equals(before.get(each.getKey())))
                 .map(Map.Entry::getKey)

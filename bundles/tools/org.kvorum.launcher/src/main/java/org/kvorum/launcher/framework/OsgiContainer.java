@@ -179,6 +179,7 @@ public final class OsgiContainer {
         LOG.debug("framework initialized");
         var bundles = installed(context, slot, connector);
         plugins.forget(context);
+        plugins.changeOnlyIf(platform::listConfigurations);
         plugins.beforeStart(plugin -> platform.prepareFor(plugin, context, jar -> location(jar, connector)));
         LOG.debug("bundles installed");
         framework.start();
@@ -203,7 +204,7 @@ public final class OsgiContainer {
             plugins.start(context);
         }
         var unused = plugins.warnIfEngineIsMissing(config.get(Setting.STORAGE_ENGINE), context);
-        if (backsUp()) {
+        if (backsUp() && !plugins.isPostponed()) {
             requireBackupTarget(context);
         }
         plugins.watch(context, stopping::get);

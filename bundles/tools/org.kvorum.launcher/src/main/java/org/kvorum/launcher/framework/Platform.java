@@ -72,6 +72,9 @@ final class Platform {
     /** The files that File Install watches. */
     private volatile ConfigurationFiles files = new ConfigurationFiles(Path.of(""), "");
 
+    /** Whether the directory may exist, but was not accessible at startup. File Install then never watches it. */
+    private volatile boolean inaccessible;
+
     private volatile @Nullable ServerSocketChannel shellSocket;
     private @Nullable ServiceRegistration<?> shellService;
 
@@ -86,7 +89,15 @@ final class Platform {
     Map<String, String> settings(Path scratch) {
         var configurations = settings.get(Setting.CONFIG_DIR);
         var directory = configurations.isEmpty() ? distribution.home().resolve("conf") : Path.of(configurations);
-        boolean watched = Files.isDirectory(directory) && isSafe(directory);
+        boolean exists = Files.isDirectory(directory);
+        inaccessible = !exists && !Files.notExists(directory);
+        if (inaccessible) {
+            LOG.atWarn()
+                    .addKeyValue("directory", directory)
+                    .log("the configuration path is not an accessible directory, so no plugin is started; correct"
+                            + " --config-dir or its permissions, and restart the process");
+        }
+        boolean watched = exists && isSafe(directory);
         var store = configurationStore().toAbsolutePath();
         // without a directory, it would watch "load" in the working directory
         var source = watched ? directory.toAbsolutePath() : scratch.resolve("none");
@@ -215,6 +226,11 @@ final class Platform {
     void startNow(BundleContext context, Function<Path, String> location) {
         urgent = true;
         startBundles(context, location);
+    }
+
+    /** Looks for the files that {@link #prepareFor} applies, and returns whether they are known. */
+    boolean listConfigurations() {
+        return !inaccessible && files.list();
     }
 
     /** Starts the bundles that a plugin needs, and returns when Configuration Admin has all configurations. */

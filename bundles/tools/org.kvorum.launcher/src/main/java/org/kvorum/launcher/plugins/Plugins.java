@@ -65,6 +65,7 @@ public final class Plugins {
     private volatile Map<Path, PluginFile> shown = Map.of();
 
     private Consumer<Bundle> beforeStart = bundle -> {};
+    private BooleanSupplier configurationKnown = () -> true;
 
     /**
      * Creates the plugins without installing them.
@@ -122,9 +123,25 @@ public final class Plugins {
         beforeStart = action;
     }
 
+    /** Postpones all changes while the configuration of the plugins is unknown. Call it before {@link #start}. */
+    public void changeOnlyIf(BooleanSupplier configurationKnown) {
+        this.configurationKnown = configurationKnown;
+    }
+
+    /** Returns whether {@link #start} has left the plugins to {@link #watch}. Call it between the two. */
+    public boolean isPostponed() {
+        return !seen.equals(applied);
+    }
+
     /** Installs and starts all plugins; logs and returns those that failed. */
     public List<Refusal> start(BundleContext context) {
         seen = files();
+        if (!configurationKnown.getAsBoolean()) {
+            return seen.keySet().stream()
+                    .filter(Plugins::isJar)
+                    .map(jar -> new Refusal(jar, "the configuration directory is not readable"))
+                    .toList();
+        }
         apply(context, false);
         var refused = new ArrayList<Refusal>();
         for (var jar : report().entrySet()) {
@@ -165,7 +182,7 @@ public final class Plugins {
     void poll(BundleContext context) {
         var before = seen;
         seen = files();
-        if (seen.equals(before) && !seen.equals(applied)) {
+        if (seen.equals(before) && !seen.equals(applied) && configurationKnown.getAsBoolean()) {
             apply(context, true);
         }
     }

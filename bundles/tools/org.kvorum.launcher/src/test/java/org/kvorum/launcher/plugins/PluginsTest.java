@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.jar.Attributes;
 import java.util.jar.JarOutputStream;
@@ -129,6 +130,26 @@ class PluginsTest {
 
         Files.delete(directory.resolve("a.jar"));
         assertThat(after(plugins)).isEmpty();
+    }
+
+    @Test
+    void nothingChangesWhileTheConfigurationIsUnknown() throws IOException {
+        jar("a.jar", Map.of("Bundle-SymbolicName", "a"));
+        var known = new AtomicBoolean();
+        var plugins = new Plugins(List.of(directory), new TrustedPaths(storage));
+        plugins.changeOnlyIf(known::get);
+        assertThat(plugins.start(framework.getBundleContext())).hasSize(1);
+        assertThat(plugins.isPostponed()).isTrue();
+        assertThat(after(plugins)).isEmpty();
+        known.set(true);
+        assertThat(after(plugins)).isEqualTo(Map.of("a 0.0.0", Bundle.ACTIVE));
+
+        known.set(false);
+        jar("a.jar", Map.of("Bundle-SymbolicName", "a", "Bundle-Version", "2.0.10"));
+        jar("b.jar", Map.of("Bundle-SymbolicName", "b"));
+        assertThat(after(plugins)).isEqualTo(Map.of("a 0.0.0", Bundle.ACTIVE));
+        known.set(true);
+        assertThat(after(plugins)).isEqualTo(Map.of("a 2.0.10", Bundle.ACTIVE, "b 0.0.0", Bundle.ACTIVE));
     }
 
     @Test

@@ -1,0 +1,50 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.launcher.framework;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.kvorum.launcher.trust.TrustedPaths;
+import org.kvorum.settings.MemberSettings;
+
+/** A file in place of the directory makes the listing fail, also for root. */
+class PlatformTest {
+    @TempDir
+    private Path home;
+
+    private Platform platform() throws IOException {
+        var platform = new Platform(
+                new Distribution(home, List.of(), List.of()), new MemberSettings(Map.of()), new TrustedPaths(home));
+        var unused = platform.settings(home.resolve("scratch"));
+        return platform;
+    }
+
+    @Test
+    void onlyAMissingDirectoryMeansNoConfigurations() throws IOException {
+        assertThat(platform().listConfigurations()).isTrue();
+        Files.createFile(home.resolve("conf"));
+        assertThat(platform().listConfigurations()).isFalse();
+    }
+
+    @Test
+    void theConfigurationsAreUnknownUntilTheListingWorks() throws IOException {
+        var conf = Files.createDirectory(home.resolve("conf"));
+        var files = new ConfigurationFiles(conf, ".*");
+        Files.delete(conf);
+        assertThat(files.list()).isTrue();
+        Files.createFile(conf);
+        assertThat(files.list()).isFalse();
+
+        Files.delete(conf);
+        var file = Files.createFile(Files.createDirectory(conf).resolve("a.cfg"));
+        assertThat(files.list()).isTrue();
+        assertThat(files.changed()).containsExactly(file.toRealPath().toFile());
+        assertThat(files.changed()).isEmpty();
+    }
+}
