@@ -364,9 +364,11 @@ final class ClusterServicesTest {
         }
         assertThat(configuration(first, "app.db")).isEqualTo(database);
         assertThat(configuration(first, "app.queue~orders")).isNotEmpty();
-        assertThat(log()).contains("conf/app.bad");
-        assertThat(status(first, "sharedconfig"))
-                .contains("conf/app.bad, not applied", "app.db, not applied", "app.mark, applied");
+        // A pass writes the configurations first, and reports when the components have them.
+        for (var row : List.of("conf/app.bad, not applied", "app.db, not applied", "app.mark, applied")) {
+            await(row, () -> status(first, "sharedconfig").contains(row));
+        }
+        await("the invalid key is logged", () -> log().contains("conf/app.bad"));
         commit("app.bad", "");
         expect(first, "app.db", Map.of("port", 1L));
         expect(first, "app.queue~orders", Map.of());
