@@ -113,8 +113,16 @@ class LauncherTest {
         // The file is newer than the stored configuration.
         Files.delete(journal);
         Files.writeString(conf.resolve("journal.cfg"), "osgi.ds.satisfying.condition.target=(osgi.condition.id=t*)");
-        start(Distribution.home(), seat, "-Dkvorum.isolated=true");
+        process = start(Distribution.home(), seat, "-Dkvorum.isolated=true");
         assertThat(awaitLines(journal)).containsOnly("(osgi.condition.id=t*)");
+        process.destroy();
+        process.waitFor();
+
+        // The file is deleted while the process is stopped.
+        Files.delete(journal);
+        Files.delete(conf.resolve("journal.cfg"));
+        start(Distribution.home(), seat, "");
+        assertThat(awaitLines(journal)).containsOnly("(osgi.condition.id=true)");
     }
 
     private static List<String> awaitLines(Path file) throws Exception {

@@ -3,10 +3,13 @@ package org.kvorum.launcher.framework;
 
 import java.io.File;
 import java.io.IOException;
+import java.net.URI;
 import java.nio.file.DirectoryIteratorException;
 import java.nio.file.Files;
+import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.Dictionary;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -26,6 +29,8 @@ final class ConfigurationFiles {
 
     /** The class name as text, because the launcher and the bundles may load the class twice. */
     private static final String INSTALLER = "org.apache.felix.fileinstall.ArtifactInstaller";
+
+    private static final String CM = "org.osgi.service.cm.", FILE = "felix.fileinstall.filename";
 
     private final Path directory;
     private final String pattern;
@@ -77,6 +82,36 @@ final class ConfigurationFiles {
                 .filter(each -> !each.getValue().equals(before.get(each.getKey())))
                 .map(Map.Entry::getKey)
                 .toList();
+    }
+
+    /** Deletes the stored configurations whose files are gone. File Install misses a deletion before its start. */
+    void deleteObsolete(BundleContext context) {
+        try {
+            var found = context.getAllServiceReferences(CM + "ConfigurationAdmin", null);
+            if (found == null || !Files.isDirectory(directory)) {
+                return;
+            }
+            var admin = found[0];
+            var type = admin.getBundle().loadClass(CM + "Configuration");
+            var stored = (Object[]) admin.getBundle()
+                    .loadClass(CM + "ConfigurationAdmin")
+                    .getMethod("listConfigurations", String.class)
+                    .invoke(context.getService(admin), "(" + FILE + "=file:*)");
+            for (var each : Objects.requireNonNullElse(stored, new Object[0])) {
+                var properties =
+                        (Dictionary<?, ?>) type.getMethod("getProperties").invoke(each);
+                var file = directory.resolve(new File(URI.create(String.valueOf(properties.get(FILE)))).getName());
+                if (Files.notExists(file, LinkOption.NOFOLLOW_LINKS)) {
+                    type.getMethod("delete").invoke(each);
+                    LOG.atInfo().addKeyValue("file", file).log("deleted the configuration of a deleted file");
+                }
+            }
+        } catch (InvalidSyntaxException | ReflectiveOperationException | IllegalArgumentException e) {
+            LOG.atWarn()
+                    .addKeyValue(
+                            "error", Objects.requireNonNullElse(e.getCause(), e).toString())
+                    .log("cannot check the stored configurations; those of deleted files stay in effect");
+        }
     }
 
     /** Returns when Configuration Admin has the contents of the files. An equal configuration is not updated. */

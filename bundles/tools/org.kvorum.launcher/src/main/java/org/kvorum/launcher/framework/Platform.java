@@ -72,8 +72,13 @@ final class Platform {
     /** The files that File Install watches. */
     private volatile ConfigurationFiles files = new ConfigurationFiles(Path.of(""), "");
 
-    /** Whether the directory may exist, but was not accessible at startup. File Install then never watches it. */
+    /**
+     * Whether the directory is given or may exist, but was not accessible at startup. File Install then never watches
+     * it.
+     */
     private volatile boolean inaccessible;
+
+    private volatile boolean watched;
 
     private volatile @Nullable ServerSocketChannel shellSocket;
     private @Nullable ServiceRegistration<?> shellService;
@@ -90,14 +95,14 @@ final class Platform {
         var configurations = settings.get(Setting.CONFIG_DIR);
         var directory = configurations.isEmpty() ? distribution.home().resolve("conf") : Path.of(configurations);
         boolean exists = Files.isDirectory(directory);
-        inaccessible = !exists && !Files.notExists(directory);
+        inaccessible = !exists && !(configurations.isEmpty() && Files.notExists(directory));
         if (inaccessible) {
             LOG.atWarn()
                     .addKeyValue("directory", directory)
                     .log("the configuration path is not an accessible directory, so no plugin is started; correct"
                             + " --config-dir or its permissions, and restart the process");
         }
-        boolean watched = exists && isSafe(directory);
+        watched = exists && isSafe(directory);
         var store = configurationStore().toAbsolutePath();
         // without a directory, it would watch "load" in the working directory
         var source = watched ? directory.toAbsolutePath() : scratch.resolve("none");
@@ -330,9 +335,13 @@ final class Platform {
     }
 
     private void startBundle(Bundle bundle) {
+        boolean first = CONFIGURATION.get(0).equals(bundle.getSymbolicName()) && bundle.getState() != Bundle.ACTIVE;
         try {
             if (bundle.adapt(BundleRevision.class).getTypes() != BundleRevision.TYPE_FRAGMENT) {
                 bundle.start(Bundle.START_TRANSIENT);
+            }
+            if (first && watched) {
+                files.deleteObsolete(bundle.getBundleContext());
             }
         } catch (BundleException | IllegalStateException e) {
             logFailure(bundle.getSymbolicName(), e);

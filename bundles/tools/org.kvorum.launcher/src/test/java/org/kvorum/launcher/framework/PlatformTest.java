@@ -18,18 +18,20 @@ class PlatformTest {
     @TempDir
     private Path home;
 
-    private Platform platform() throws IOException {
+    private Platform platform(Map<String, String> flags) throws IOException {
         var platform = new Platform(
-                new Distribution(home, List.of(), List.of()), new MemberSettings(Map.of()), new TrustedPaths(home));
+                new Distribution(home, List.of(), List.of()), new MemberSettings(flags), new TrustedPaths(home));
         var unused = platform.settings(home.resolve("scratch"));
         return platform;
     }
 
     @Test
-    void onlyAMissingDirectoryMeansNoConfigurations() throws IOException {
-        assertThat(platform().listConfigurations()).isTrue();
+    void onlyAMissingDefaultDirectoryMeansNoConfigurations() throws IOException {
+        assertThat(platform(Map.of()).listConfigurations()).isTrue();
+        var misspelled = Map.of("config-dir", home.resolve("cnof").toString());
+        assertThat(platform(misspelled).listConfigurations()).isFalse();
         Files.createFile(home.resolve("conf"));
-        assertThat(platform().listConfigurations()).isFalse();
+        assertThat(platform(Map.of()).listConfigurations()).isFalse();
     }
 
     @Test
