@@ -10,6 +10,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -29,7 +32,11 @@ final class ConfiguredClients implements ServiceTrackerCustomizer<Object, Servic
     /** The defaults of {@link ClientComponent.Config}. */
     static final String NAME = "default", SYNC_INTERVAL = "0s", TIMEOUT = "10s";
 
+    /** A component that uses a client may block its registration. */
+    private static final long CLOSE_TIMEOUT_SECONDS = 5;
+
     private final BundleContext context;
+    private final Lock changing = new ReentrantLock();
     private final Map<String, Running> byPid = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
@@ -68,10 +75,15 @@ final class ConfiguredClients implements ServiceTrackerCustomizer<Object, Servic
         return switch (method.getName()) {
             case "updated", "deleted" -> {
                 var pid = arguments[0] instanceof String given ? given : ClientComponent.PID;
-                if (arguments[arguments.length - 1] instanceof Dictionary<?, ?> properties) {
-                    update(pid, properties);
-                } else {
-                    stop(pid);
+                changing.lock();
+                try {
+                    if (!closed && arguments[arguments.length - 1] instanceof Dictionary<?, ?> properties) {
+                        update(pid, properties);
+                    } else {
+                        stop(pid);
+                    }
+                } finally {
+                    changing.unlock();
                 }
                 yield null;
             }
@@ -130,8 +142,16 @@ final class ConfiguredClients implements ServiceTrackerCustomizer<Object, Servic
         }
     }
 
+    /** Waits for a registration in progress. Otherwise a listener may see the service go before it comes. */
     void close() {
         closed = true;
+        try {
+            if (changing.tryLock(CLOSE_TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+                changing.unlock();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
         byPid.keySet().forEach(this::stop);
     }
 
