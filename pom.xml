@@ -977,7 +977,7 @@
                   <arg>-XDcompilePolicy=simple</arg>
                   <arg>-XDstringConcat=inline</arg>
                   <arg>--should-stop=ifError=FLOW</arg>
-                  <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true</arg>
+                  <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:CustomInitializerAnnotations=org.osgi.service.component.annotations.Activate</arg>
                 </compilerArgs>
                 <annotationProcessorPaths>
                   <path>

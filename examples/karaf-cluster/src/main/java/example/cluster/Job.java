@@ -23,11 +23,16 @@ public final class Job {
     public Job(
             @Reference(service = Condition.class, target = "(osgi.condition.id=kvorum.leader.job)")
                     Map<String, Object> leadership) {
+        token = (Long) leadership.get("kvorum.leader.token");
+    }
+
+    /** The constructor starts nothing: if the leadership ends while it runs, the instance is never deactivated. */
+    @Activate
+    void start() {
         if (Files.exists(Path.of(System.getProperty("karaf.base"), "broken"))) {
             Events.add("job failed to start");
             throw new IllegalStateException("this container has the file \"broken\"");
         }
-        token = (Long) leadership.get("kvorum.leader.token");
         Events.add("job activated, token " + token);
         timer.scheduleWithFixedDelay(this::write, 0, 1, TimeUnit.SECONDS);
     }

@@ -19,11 +19,18 @@ import org.osgi.service.component.annotations.Reference;
 @Component(service = ClientLoops.class, immediate = true)
 public final class ClientLoops {
     private final CompletableFuture<EventLoops> loops = new CompletableFuture<>();
-    private final EventLoop maker;
+    private final Environment environment;
+    private EventLoop maker;
+
+    /** Creates the component. */
+    @Activate
+    public ClientLoops(@Reference Environment environment) {
+        this.environment = environment;
+    }
 
     /** Starts to create the loops. */
     @Activate
-    public ClientLoops(@Reference Environment environment) {
+    void start() {
         maker = environment.newEventLoop("kvorum-rpc-start", loops::completeExceptionally);
         maker.execute(() -> {
             var started = EventLoops.start(environment.processors());

@@ -16,6 +16,7 @@ import org.kvorum.api.client.StatusCode;
 import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.api.client.rpc.MethodAccess;
 import org.kvorum.api.client.rpc.RpcException;
+import org.kvorum.api.env.Environment;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MemberDefinition;
 import org.kvorum.api.rpc.RpcMethod;
@@ -34,7 +35,7 @@ final class ClientEndpointsTest {
 
     @Test
     void aServiceWithTwoRegistrationsStaysUntilBothAreGone() {
-        var loops = new ClientLoops(new TestEnvironment());
+        var loops = started(new TestEnvironment());
         var endpoints = new ClientEndpoints(framework(), new TestEnvironment(), loops);
         ServiceReference<RpcService> own = registered("n1");
         ServiceReference<RpcService> foreign = registered("n2");
@@ -59,7 +60,7 @@ final class ClientEndpointsTest {
     @Test
     void ignoresAMemberThatHasDisappearedAgain() {
         there = null;
-        var loops = new ClientLoops(new TestEnvironment());
+        var loops = started(new TestEnvironment());
 
         var served = new ClientEndpoints(framework(), new TestEnvironment(), loops).addingService(member);
 
@@ -69,7 +70,7 @@ final class ClientEndpointsTest {
 
     @Test
     void leavesNothingOpenIfTheLoopsCannotBeCreated() {
-        var loops = new ClientLoops(new NoLoops());
+        var loops = started(new NoLoops());
         var endpoints = new ClientEndpoints(framework(), new TestEnvironment(), loops);
 
         assertThatThrownBy(() -> endpoints.addingService(member)).isInstanceOf(CompletionException.class);
@@ -125,5 +126,11 @@ final class ClientEndpointsTest {
             failure.accept(new IllegalStateException("no more files"));
             return super.newEventLoop(name, failure);
         }
+    }
+
+    private static ClientLoops started(Environment environment) {
+        var loops = new ClientLoops(environment);
+        loops.start();
+        return loops;
     }
 }

@@ -7,6 +7,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Semaphore;
@@ -48,7 +49,7 @@ final class Campaign {
     /** SCR has no event for a failed activation, and announces other changes five seconds late. */
     private static final Duration POLL = Duration.ofSeconds(1), POLL_WHILE_CHANGING = Duration.ofMillis(100);
 
-    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30), RELEASE_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
 
     private final BundleContext context;
     private final Ticker ticker;
@@ -69,8 +70,13 @@ final class Campaign {
     private List<Dependent> components = List.of();
     private @Nullable CompletableFuture<HeldLock> attempt;
     private @Nullable Term term;
+
+    /** The earlier terms whose components have stopped, except for activations that have not returned. */
+    private final List<Term> unfinished = new ArrayList<>();
+
     private String attemptError = "";
     private boolean transferring;
+    private int successorRank;
     private long changedAt;
     private long preferredAt;
     private long announcedAt;
@@ -96,6 +102,10 @@ final class Campaign {
                     context,
                     dependents.id(),
                     Map.of(TOKEN, lock.revision(), KEY, lock.key().toStringUtf8()));
+        }
+
+        Optional<Withdrawal> withdrawal() {
+            return Optional.ofNullable(withdrawal);
         }
 
         synchronized Withdrawal end(String reason, Duration activationTimeout) {
@@ -179,9 +189,12 @@ final class Campaign {
     }
 
     private void step(long now) {
-        if (withdrawal().filter(Withdrawal::isFinished).isPresent()) {
+        if (term != null
+                && term.withdrawal().filter(each -> each.stopped().isDone()).isPresent()) {
+            unfinished.add(term);
             term = null;
         }
+        unfinished.removeIf(each -> each.withdrawal().orElseThrow().isFinished());
         var others = offers.others();
         observe(others, now);
         var own = offer();
@@ -204,7 +217,15 @@ final class Campaign {
     }
 
     private Optional<Withdrawal> withdrawal() {
-        return Optional.ofNullable(term).map(current -> current.withdrawal);
+        return Optional.ofNullable(term).flatMap(Term::withdrawal);
+    }
+
+    /** Returns the names of the component descriptions that are still busy with an earlier term. */
+    private Set<String> busy() {
+        return Stream.concat(unfinished.stream(), Stream.ofNullable(term))
+                .flatMap(each -> each.withdrawal().stream())
+                .flatMap(each -> each.busy().stream())
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     private boolean leads() {
@@ -239,11 +260,14 @@ final class Campaign {
     }
 
     private Offer offer() {
-        var runnable = names(
-                each -> each.state() != State.BLOCKED && failures.current(each).isEmpty());
+        var busy = busy();
+        var runnable = names(each -> each.state() != State.BLOCKED
+                && failures.current(each).isEmpty()
+                && !busy.contains(each.type().name()));
         boolean listens = listeners.existBeside(components);
-        boolean eligible =
-                withdrawal().isEmpty() && !transferring && (components.isEmpty() || listens || !runnable.isEmpty());
+        boolean eligible = withdrawal().isEmpty()
+                && !transferring
+                && (!runnable.isEmpty() || (unfinished.isEmpty() && (components.isEmpty() || listens)));
         return new Offer(
                 settings.candidate(), eligible, leads(), listens, runnable, names(each -> leads() && each.runs()));
     }
@@ -302,11 +326,12 @@ final class Campaign {
             var reason = transferring
                     ? "an operator transfers the leadership"
                     : outranked ? "another framework can run more components" : "no component can run";
+            var busy = busy();
+            var overdue = names(each ->
+                    failures.isOverdue(each, now) || busy.contains(each.type().name()));
             current.end(
                     reason,
-                    !activating.isEmpty()
-                                    && names(each -> failures.isOverdue(each, now))
-                                            .containsAll(activating)
+                    !activating.isEmpty() && overdue.containsAll(activating)
                             ? Duration.ZERO
                             : settings.activationTimeout());
             changedAt = now;
@@ -357,11 +382,13 @@ final class Campaign {
                 suspected.add(start + " runs nowhere, because no framework leads.");
             }
         }
-        withdrawal()
-                .ifPresent(each -> suspected.add("The condition is withdrawn, but "
-                        + (each.busy().isEmpty() ? "a service listener" : String.join(", ", each.busy()))
-                        + " has not returned. Take a thread dump, and restart this framework."));
-        offers.error()
+        if (withdrawal().isPresent() || !unfinished.isEmpty()) {
+            var busy = busy();
+            suspected.add("A leadership has ended, but "
+                    + (busy.isEmpty() ? "a service listener" : String.join(", ", busy))
+                    + " has not returned. Take a thread dump, and restart this framework.");
+        }
+        offers.problem()
                 .ifPresent(
                         error -> suspected.add("Cannot use the keys below " + settings.prefix() + ": " + error + "."));
         if (leader.isEmpty() && (attempt != null || !attemptError.isEmpty())) {
@@ -376,29 +403,38 @@ final class Campaign {
 
     private void followTransfer(Offer own, List<Offer> others) {
         var request = transfer;
-        // Only a leader sees the services that singletons register without SCR.
-        int needed = own.rank()
-                - 2
-                        * names(each -> each.runs() && blockedWhenElected.contains(each.name()))
-                                .size();
-        var leader = others.stream().filter(Offer::leads).map(Offer::candidate).findAny();
         if (request.isDone()) {
             transferring = false;
-        } else if (transferring) {
-            leader.ifPresent(request::complete);
-        } else if (!leads()) {
+            return;
+        }
+        if (!transferring && !leads()) {
+            var leader =
+                    others.stream().filter(Offer::leads).map(Offer::candidate).findAny();
             request.completeExceptionally(new IllegalStateException("this framework is not the leader"
                     + leader.map(name -> "; run the command in " + name).orElse("")));
-        } else if (others.stream().noneMatch(other -> other.eligible() && other.rank() >= needed)) {
+            return;
+        }
+        if (!transferring) {
+            // Only a leader sees the services that singletons register without SCR.
+            var unexpected = names(each -> each.runs() && blockedWhenElected.contains(each.name()));
+            successorRank = own.rank() - 2 * unexpected.size();
+        }
+        var successors = others.stream()
+                .filter(other -> other.eligible() && other.rank() >= successorRank)
+                .toList();
+        transferring = !successors.isEmpty();
+        if (successors.isEmpty()) {
             request.completeExceptionally(new IllegalStateException(
                     "no other framework can run as many components; run 'elections' in the others"));
-        } else {
-            transferring = true;
+        } else if (!leads()) {
+            successors.stream()
+                    .filter(other -> other.leads() && other.running().containsAll(other.runnable()))
+                    .forEach(other -> request.complete(other.candidate()));
         }
     }
 
     /**
-     * Resigns, and returns the name of the next leader.
+     * Resigns, and returns the name of the next leader when its components run.
      *
      * @throws IllegalStateException with a message for the operator, if that is refused or takes too long
      */
@@ -411,7 +447,8 @@ final class Campaign {
         } catch (ExecutionException e) {
             throw new IllegalStateException(Futures.unwrap(e).getMessage(), e);
         } catch (TimeoutException e) {
-            throw new IllegalStateException("there is no new leader yet; this framework: " + status(), e);
+            throw new IllegalStateException(
+                    "no other framework runs the components yet; this framework: " + status(), e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted", e);
@@ -424,19 +461,15 @@ final class Campaign {
     private void leave() {
         cancelAttempt();
         var released = offers.close();
-        var last = term;
+        var last = term != null || unfinished.isEmpty() ? term : unfinished.get(unfinished.size() - 1);
         if (last != null) {
             last.end("the election is stopping", settings.activationTimeout()).await(STOP_TIMEOUT);
             released = CompletableFuture.allOf(released, last.released);
         }
-        if (!released.handle((done, failure) -> failure == null)
-                .completeOnTimeout(false, RELEASE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
-                .join()) {
+        if (!Tasks.awaitRelease(released)) {
             LOG.atWarn()
                     .addKeyValue("election", settings.name())
-                    .addKeyValue(
-                            "busy-components",
-                            withdrawal().map(Withdrawal::busy).orElse(List.of()))
+                    .addKeyValue("busy-components", busy())
                     .log("failed to leave the election; the successor may have to wait for the TTL");
         }
     }
@@ -448,7 +481,7 @@ final class Campaign {
     void close() {
         closed = true;
         wakeUps.release();
-        Tasks.join(thread, STOP_TIMEOUT.plus(RELEASE_TIMEOUT));
+        Tasks.join(thread, STOP_TIMEOUT.plus(Tasks.RELEASE_TIMEOUT));
         services.forEach(ServiceRegistration::unregister);
     }
 }

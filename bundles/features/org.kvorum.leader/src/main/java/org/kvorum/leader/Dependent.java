@@ -8,7 +8,7 @@ import java.util.Set;
  *
  * @param name the same in all frameworks
  * @param version changes with the bundle and with the configuration
- * @param reason why it does not run; empty if it does
+ * @param reason why it does not run, unless it {@link #runs}
  * @param bound whether the Service Component Runtime believes that the condition exists
  * @param shared whether a restart would deactivate a configuration of the same component
  * @param filters those with which the Service Component Runtime listens for the condition, without spaces

@@ -25,6 +25,7 @@ import org.osgi.framework.BundleContext;
 import org.osgi.framework.Constants;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.InvalidSyntaxException;
+import org.osgi.framework.ServiceReference;
 import org.osgi.service.component.runtime.ServiceComponentRuntime;
 import org.osgi.service.component.runtime.dto.ComponentConfigurationDTO;
 import org.osgi.service.component.runtime.dto.ComponentDescriptionDTO;
@@ -77,43 +78,38 @@ final class Dependents {
                             .sorted(Comparator.comparingLong(each -> each.id))
                             .toList());
         }
-        var expected = expected(all.values().stream().flatMap(List::stream).toList());
+        var configured = all.values().stream().flatMap(List::stream).toList();
+        var expected = expected(configured);
+        var needs = needs(configured);
         var found = new ArrayList<Dependent>();
         var names = new HashMap<String, Integer>();
         all.forEach((description, configurations) -> {
-            var type = new Spec(
-                    description.bundle.id, description.name, description.implementationClass, description.init > 0);
-            if (configurations.isEmpty()
-                    && !references(description, description.properties).isEmpty()) {
-                var reason = scr.isComponentEnabled(description)
-                        ? "it needs the configuration " + String.join(", ", description.configurationPid)
-                        : "it is disabled";
-                found.add(new Dependent(description.name, type, 0, State.BLOCKED, reason, false, false, Set.of()));
+            if (description.factory != null || configurations.isEmpty()) {
+                withoutConfiguration(description, configurations).ifPresent(found::add);
+                return;
             }
             boolean shared = configurations.stream().anyMatch(each -> each.state == ComponentConfigurationDTO.ACTIVE);
             for (var each : configurations) {
-                var references = references(description, each.properties);
-                references.removeIf(reference -> hasAlternative(each, reference));
-                if (!references.isEmpty()) {
-                    var filters = Stream.of(description.references)
-                            .filter(reference -> references.contains(reference.name))
-                            .map(reference -> filter(reference, each.properties).replace(" ", ""))
-                            .collect(Collectors.toSet());
+                var references = needs.get(each);
+                if (references != null) {
                     var name = name(each);
                     int count = names.merge(name, 1, Integer::sum);
                     var missing = missing(each, expected);
                     var state = state(each, missing.isEmpty());
+                    if (state == State.DELAYED && isRequested(each)) {
+                        state = State.ACTIVATING;
+                    }
                     boolean bound = Stream.of(each.unsatisfiedReferences)
                             .noneMatch(reference -> references.contains(reference.name));
                     found.add(new Dependent(
                             count == 1 ? name : name + "#" + count,
-                            type,
-                            version(each),
+                            spec(description),
+                            version(description, each.properties),
                             state,
                             reason(each, state, missing),
                             bound,
                             shared,
-                            filters));
+                            filters(description, each.properties)));
                 }
             }
         });
@@ -121,16 +117,117 @@ final class Dependents {
         return found;
     }
 
+    /** SCR shows no configuration of a component factory, only its instances. Its service shows that it runs. */
+    private Optional<Dependent> withoutConfiguration(
+            ComponentDescriptionDTO description, List<ComponentConfigurationDTO> instances) {
+        var properties = instances.isEmpty() ? description.properties : instances.get(0).properties;
+        if (references(description, properties).isEmpty()) {
+            return Optional.empty();
+        }
+        var state = State.BLOCKED;
+        var reason = "it needs the configuration " + String.join(", ", description.configurationPid);
+        if (!scr.isComponentEnabled(description)) {
+            reason = "it is disabled";
+        } else if (instances.stream().anyMatch(each -> each.state == ComponentConfigurationDTO.ACTIVE)) {
+            state = State.ACTIVE;
+        } else if (description.factory != null) {
+            boolean registered = services("(&(component.factory=*)(service.bundleid=" + description.bundle.id + "))")
+                    .anyMatch(each -> description.name.equals(each.getProperty("component.name")));
+            state = registered ? State.DELAYED : State.WAITING;
+            reason = "its component factory lacks a reference or a configuration";
+        }
+        return Optional.of(new Dependent(
+                description.name,
+                spec(description),
+                version(description, Map.of()),
+                state,
+                reason,
+                state == State.ACTIVE || state == State.DELAYED,
+                state == State.ACTIVE,
+                filters(description, properties)));
+    }
+
+    /** Returns the references that need the condition, directly or because only such components provide a service. */
+    private Map<ComponentConfigurationDTO, Set<String>> needs(List<ComponentConfigurationDTO> all) {
+        var needs = new HashMap<ComponentConfigurationDTO, Set<String>>();
+        for (var each : all) {
+            var references = references(each.description, each.properties);
+            references.removeIf(reference -> hasAlternative(each, reference));
+            if (!references.isEmpty()) {
+                needs.put(each, references);
+            }
+        }
+        for (int before = 0; before < needs.size(); ) {
+            before = needs.size();
+            var providers = List.copyOf(needs.keySet());
+            for (var each : all) {
+                for (var reference : each.description.references) {
+                    if (!providers.contains(each) && isProvidedOnlyBy(providers, reference, each.properties)) {
+                        needs.computeIfAbsent(each, added -> new HashSet<>()).add(reference.name);
+                    }
+                }
+            }
+        }
+        return needs;
+    }
+
+    private boolean isProvidedOnlyBy(
+            List<ComponentConfigurationDTO> providers, ReferenceDTO reference, Map<String, Object> properties) {
+        return providers.stream()
+                        .anyMatch(each ->
+                                List.of(each.description.serviceInterfaces).contains(reference.interfaceName)
+                                        && matches(filter(reference, properties), service(each)))
+                && isMandatory(reference, properties)
+                && services(filter(reference, properties)).allMatch(service -> providers.stream()
+                        .anyMatch(each -> Objects.equals(service.getProperty("component.id"), each.id)));
+    }
+
+    /** SCR caches the users of a service, so this reads them from the framework. */
+    private boolean isRequested(ComponentConfigurationDTO component) {
+        return services("(component.id=" + component.id + ")").anyMatch(each -> each.getUsingBundles() != null);
+    }
+
+    private Stream<ServiceReference<?>> services(String filter) {
+        try {
+            return Stream.ofNullable(system.getAllServiceReferences(null, filter))
+                    .flatMap(Stream::of);
+        } catch (InvalidSyntaxException e) {
+            throw new IllegalArgumentException(filter, e);
+        }
+    }
+
+    /** Returns whether a bundle listens for the condition only for components that are not active. */
+    boolean listensInVain(long bundle) {
+        var users = Stream.ofNullable(system.getBundle(bundle))
+                .flatMap(each -> scr.getComponentDescriptionDTOs(each).stream())
+                .flatMap(description -> scr.getComponentConfigurationDTOs(description).stream())
+                .filter(each -> !filters(each.description, each.properties).isEmpty())
+                .toList();
+        return !users.isEmpty() && users.stream().noneMatch(each -> each.state == ComponentConfigurationDTO.ACTIVE);
+    }
+
+    private Set<String> filters(ComponentDescriptionDTO description, Map<String, Object> properties) {
+        return Stream.of(description.references)
+                .map(reference -> filter(reference, properties))
+                .filter(this::isSelectedBy)
+                .map(filter -> filter.replace(" ", ""))
+                .collect(Collectors.toSet());
+    }
+
+    private static Spec spec(ComponentDescriptionDTO description) {
+        return new Spec(description.bundle.id, description.name, description.implementationClass, description.init > 0);
+    }
+
     private static String name(ComponentConfigurationDTO component) {
         var pid = component.properties.get(Constants.SERVICE_PID) instanceof String text ? text : "";
         return component.description.name + (pid.contains("~") ? pid.substring(pid.indexOf('~')) : "");
     }
 
-    private static int version(ComponentConfigurationDTO component) {
-        var properties = new TreeMap<>(component.properties);
+    private static int version(ComponentDescriptionDTO description, Map<String, Object> configuration) {
+        var properties = new TreeMap<>(configuration);
         properties.remove("component.id");
         return Objects.hash(
-                component.description.bundle.lastModified,
+                description.bundle.lastModified,
                 Arrays.deepHashCode(properties.values().toArray()));
     }
 
@@ -166,15 +263,16 @@ final class Dependents {
     private Set<String> references(ComponentDescriptionDTO description, Map<String, Object> properties) {
         var names = new HashSet<String>();
         for (var reference : description.references) {
-            var minimum = properties
-                    .getOrDefault(reference.name + ".cardinality.minimum", 0)
-                    .toString();
-            if ((reference.cardinality.startsWith("1") || !minimum.equals("0"))
-                    && isSelectedBy(filter(reference, properties))) {
+            if (isMandatory(reference, properties) && isSelectedBy(filter(reference, properties))) {
                 names.add(reference.name);
             }
         }
         return names;
+    }
+
+    private static boolean isMandatory(ReferenceDTO reference, Map<String, Object> properties) {
+        var minimum = properties.getOrDefault(reference.name + ".cardinality.minimum", 0);
+        return reference.cardinality.startsWith("1") || !minimum.toString().equals("0");
     }
 
     /** Returns whether a filter asks for this condition in particular, even if it can never match. */
@@ -203,13 +301,17 @@ final class Dependents {
             for (var each : List.copyOf(waiting)) {
                 if (missing(each, services).isEmpty()) {
                     waiting.remove(each);
-                    var service = new HashMap<>(each.properties);
-                    service.put(Constants.OBJECTCLASS, each.description.serviceInterfaces);
-                    services.add(service);
+                    services.add(service(each));
                 }
             }
         }
         return services;
+    }
+
+    private static Map<String, Object> service(ComponentConfigurationDTO component) {
+        var service = new HashMap<>(component.properties);
+        service.put(Constants.OBJECTCLASS, component.description.serviceInterfaces);
+        return service;
     }
 
     /** Returns the references that would stay unsatisfied with these services. */

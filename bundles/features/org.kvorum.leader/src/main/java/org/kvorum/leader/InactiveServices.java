@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.osgi.framework.Bundle;
@@ -21,12 +22,14 @@ import org.osgi.service.component.annotations.Component;
 import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.runtime.ServiceComponentRuntime;
+import org.osgi.service.component.runtime.dto.ComponentConfigurationDTO;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Reports the cluster services that are configured but not active, and so cannot report their own problems: because the
- * configuration is invalid, or does not select exactly one client.
+ * configuration is invalid, or does not select exactly one client. Also reports the elections that are required, but
+ * not configured.
  */
 @Component(
         service = {},
@@ -45,6 +48,7 @@ public final class InactiveServices {
             "org.kvorum.remoteservices",
             "remoteservices");
 
+    private static final Pattern ELECTION = Pattern.compile("=" + Pattern.quote(Campaign.CONDITION) + "([^)*]+)\\)");
     private static final long POLL_SECONDS = 2;
 
     private final BundleContext context;
@@ -60,11 +64,16 @@ public final class InactiveServices {
         }
     }
 
-    /** Starts to poll, because SCR has no event for a failed activation. */
+    /** Creates the component. */
     @Activate
     public InactiveServices(BundleContext context, @Reference(name = "scr") ServiceComponentRuntime scr) {
         this.context = context;
         this.scr = scr;
+    }
+
+    /** Starts to poll, because SCR has no event for a failed activation. */
+    @Activate
+    void start() {
         Tasks.start("inactive", this::run);
     }
 
@@ -81,13 +90,13 @@ public final class InactiveServices {
     /** A problem counts when two polls have found it, because a client may still be starting. */
     private synchronized void poll() {
         if (closed.getCount() > 0) {
+            var before = found;
             try {
-                var before = found;
                 found = find();
-                show(found.stream().filter(before::contains).collect(Collectors.toSet()));
             } catch (RuntimeException e) {
-                LOG.atDebug().setCause(e).log("failed to read the state of the cluster services; retrying");
+                found = Set.of(new Problem("inactive", "The cluster services cannot be checked: " + e + "."));
             }
+            show(found.stream().filter(before::contains).collect(Collectors.toSet()));
         }
     }
 
@@ -99,29 +108,49 @@ public final class InactiveServices {
 
     private Set<Problem> find() {
         var bundles = Stream.of(context.getBundles())
-                .filter(bundle -> KINDS.containsKey(String.valueOf(bundle.getSymbolicName())))
+                .filter(bundle -> KINDS.containsKey(String.valueOf(bundle.getSymbolicName()))
+                        || !String.valueOf(bundle.getSymbolicName()).startsWith("org.kvorum."))
                 .toArray(Bundle[]::new);
         var problems = new HashSet<Problem>();
+        var configured = new HashSet<String>();
+        var unconfigured = new HashSet<Problem>();
         for (var description : scr.getComponentDescriptionDTOs(bundles)) {
-            var kind = KINDS.get(description.name);
-            if (kind != null) {
-                for (var each : scr.getComponentConfigurationDTOs(description)) {
-                    var state = Dependents.state(each, true);
-                    if (state == Dependent.State.FAILED || state == Dependent.State.WAITING) {
-                        var pid = String.valueOf(each.properties.get(Constants.SERVICE_PID));
-                        var given = String.valueOf(each.properties.getOrDefault("name", ""));
-                        var name = pid.equals(description.name)
-                                ? ""
-                                : "/" + (given.isEmpty() ? pid.substring(pid.indexOf('~') + 1) : given);
-                        problems.add(new Problem(
-                                kind + name,
-                                "The configuration " + pid + " has no effect: "
-                                        + Dependents.reason(each, state, List.of()) + "."));
-                    }
+            for (var each : scr.getComponentConfigurationDTOs(description)) {
+                var kind = KINDS.get(description.name);
+                if (kind == null) {
+                    missingElections(each).forEach(unconfigured::add);
+                    continue;
+                }
+                var pid = String.valueOf(each.properties.get(Constants.SERVICE_PID));
+                var given = String.valueOf(each.properties.getOrDefault("name", ""));
+                var service = pid.equals(description.name) && given.isEmpty()
+                        ? kind
+                        : kind + "/" + (given.isEmpty() ? pid.substring(pid.indexOf('~') + 1) : given);
+                configured.add(service);
+                var state = Dependents.state(each, true);
+                if (state == Dependent.State.FAILED || state == Dependent.State.WAITING) {
+                    problems.add(new Problem(
+                            service,
+                            "The configuration " + pid + " has no effect: " + Dependents.reason(each, state, List.of())
+                                    + "."));
                 }
             }
         }
+        unconfigured.removeIf(each -> configured.contains(each.service()));
+        problems.addAll(unconfigured);
         return problems;
+    }
+
+    /** Returns the problems that a component has if the elections that it waits for are not configured. */
+    private static Stream<Problem> missingElections(ComponentConfigurationDTO component) {
+        return Stream.of(component.unsatisfiedReferences)
+                .flatMap(each -> ELECTION.matcher(String.valueOf(each.target)).results())
+                .map(match -> match.group(1))
+                .map(name -> new Problem(
+                        "election/" + name,
+                        "The component " + component.description.name + " requires the election " + name
+                                + ", in which this framework does not campaign. Create " + LeaderElection.PID + "-"
+                                + name + ".cfg, correct the name, or disable the component."));
     }
 
     private void show(Set<Problem> problems) {

@@ -46,9 +46,10 @@ public final class LeaderElection implements Supplier<List<List<Object>>> {
     private static final Duration READ_TIMEOUT = Duration.ofSeconds(2);
 
     private final Client client;
+    private final ServiceComponentRuntime scr;
     private final String name;
     private final String prefix;
-    private final Campaign campaign;
+    private Campaign campaign;
 
     /** The properties of a configuration. */
     @ObjectClassDefinition(name = "Kvorum leader election")
@@ -70,10 +71,9 @@ public final class LeaderElection implements Supplier<List<List<Object>>> {
         String candidate() default "";
     }
 
-    /** Starts to campaign. */
+    /** Checks the configuration. */
     @Activate
     public LeaderElection(
-            BundleContext context,
             Config config,
             Map<String, Object> properties,
             @Reference(
@@ -94,9 +94,14 @@ public final class LeaderElection implements Supplier<List<List<Object>>> {
             throw new IllegalArgumentException("the prefix " + prefix + " of " + pid + " must end with a slash");
         }
         this.client = ClientServices.only(clients);
+        this.scr = scr;
+    }
+
+    @Activate
+    void start(BundleContext context, Config config) {
         var candidate = config.candidate().isEmpty() ? LiveFrameworks.defaultName(context) : config.candidate();
         var ttl = ClientServices.duration("ttl", config.ttl());
-        this.campaign = new Campaign(context, client, scr, new Campaign.Settings(prefix, name, candidate, ttl));
+        campaign = new Campaign(context, client, scr, new Campaign.Settings(prefix, name, candidate, ttl));
     }
 
     /** Returns the row for the shell command {@code elections}. Blocks for up to two seconds. */

@@ -30,9 +30,11 @@ final class Listeners implements ListenerHook {
         listeners.forEach(bundles::remove);
     }
 
-    /** Returns whether a bundle listens that has none of these components. */
+    /** Returns whether a bundle listens that has none of these components, and can react. */
     boolean existBeside(List<Dependent> components) {
-        return bundles.values().stream().anyMatch(bundle -> components.stream()
-                .noneMatch(each -> each.type().bundle() == bundle));
+        return bundles.values().stream()
+                .filter(bundle ->
+                        components.stream().noneMatch(each -> each.type().bundle() == bundle))
+                .anyMatch(bundle -> !dependents.listensInVain(bundle));
     }
 }

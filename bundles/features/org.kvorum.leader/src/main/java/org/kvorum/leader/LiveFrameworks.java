@@ -12,6 +12,7 @@ import org.kvorum.api.client.KvEntry;
 import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.client.Put;
 import org.kvorum.client.recipe.RecipeSupervisor;
+import org.kvorum.client.recipe.Registration;
 import org.kvorum.client.spi.ClientServices;
 import org.osgi.annotation.bundle.Capability;
 import org.osgi.framework.BundleContext;
@@ -50,11 +51,14 @@ public final class LiveFrameworks {
     private static final String NAMES = "kvorum.frameworks";
 
     private final BundleContext context;
-    private final Connectivity connectivity;
-    private final RecipeSupervisor<?> own;
-    private final RecipeSupervisor<?> all;
+    private final Client client;
+    private final ServiceComponentRuntime scr;
+    private Connectivity connectivity;
+    private RecipeSupervisor<?> own;
+    private RecipeSupervisor<?> all;
 
     private volatile List<String> names = List.of();
+    private volatile @Nullable Registration announcement;
     private volatile boolean closed;
 
     /** Guarded by this. */
@@ -78,30 +82,34 @@ public final class LiveFrameworks {
         String timeout() default "3s";
     }
 
-    /** Starts to announce and to probe. */
+    /** Selects the client. */
     @Activate
     public LiveFrameworks(
             BundleContext context,
-            Config config,
             @Reference(
                             name = "client",
                             cardinality = ReferenceCardinality.AT_LEAST_ONE,
                             policyOption = ReferencePolicyOption.GREEDY)
                     List<Client> clients,
             @Reference(name = "scr") ServiceComponentRuntime scr) {
+        this.context = context;
+        this.client = ClientServices.only(clients);
+        this.scr = scr;
+    }
+
+    @Activate
+    void start(Config config) {
         if (config.prefix().isEmpty()) {
             throw new IllegalArgumentException("org.kvorum.frameworks needs a prefix");
         }
-        this.context = context;
-        var client = ClientServices.only(clients);
         var key = config.prefix() + context.getProperty(Constants.FRAMEWORK_UUID);
         var ttl = ClientServices.duration("ttl", config.ttl());
         var timeout = ClientServices.duration("timeout", config.timeout());
         var put = Put.of(key, config.name().isEmpty() ? defaultName(context) : config.name());
-        this.own = RecipeSupervisor.register(client, put, ttl, LiveFrameworks::failed)
-                .start(registration -> {});
-        this.all = RecipeSupervisor.follow(client, config.prefix(), this::changed, LiveFrameworks::failed);
-        this.connectivity = new Connectivity(context, client, scr, key, timeout);
+        own = RecipeSupervisor.register(client, put, ttl, LiveFrameworks::failed)
+                .start(registration -> announcement = registration);
+        all = RecipeSupervisor.follow(client, config.prefix(), this::changed, LiveFrameworks::failed);
+        connectivity = new Connectivity(context, client, scr, key, timeout);
     }
 
     /** Returns the name of the framework's first member, or else its UUID. */
@@ -143,6 +151,10 @@ public final class LiveFrameworks {
             service.unregister();
         }
         all.close();
+        var last = announcement;
+        if (last != null && !Tasks.awaitRelease(last.release())) {
+            LOG.atWarn().log("failed to leave the list of frameworks; this one stays in it for the TTL");
+        }
         own.close();
     }
 }

@@ -21,6 +21,7 @@ final class Offers {
     private final RecipeSupervisor<?> cache;
     private volatile List<KvEntry> entries = List.of();
     private volatile String error = "no response from a quorum";
+    private volatile boolean outdated;
     private CompletableFuture<HeldLease> lease;
     private CompletableFuture<?> writing = CompletableFuture.completedFuture(null);
 
@@ -57,6 +58,11 @@ final class Offers {
         return own().isPresent() ? Optional.empty() : Optional.of(error);
     }
 
+    /** Returns why the others may see an outdated offer of this framework, or none. */
+    Optional<String> problem() {
+        return outdated ? Optional.of(error) : error();
+    }
+
     private Optional<HeldLease> held() {
         return lease.isDone() && !lease.isCompletedExceptionally()
                 ? Optional.of(lease.join()).filter(HeldLease::isHeld)
@@ -71,8 +77,11 @@ final class Offers {
     /** Starts a write, unless the key is up to date or one is in progress. Call it repeatedly. */
     void publish(Offer offer) {
         var text = offer.encode();
-        if (!writing.isDone()
-                || own().filter(entry -> entry.text().equals(text)).isPresent()) {
+        if (!writing.isDone()) {
+            return;
+        }
+        if (own().filter(entry -> entry.text().equals(text)).isPresent()) {
+            outdated = false;
             return;
         }
         if (lease.isDone() && held().isEmpty()) {
@@ -84,6 +93,7 @@ final class Offers {
                     if (failure != null) {
                         failed(failure);
                     }
+                    outdated = failure != null;
                 });
     }
 

@@ -2,11 +2,15 @@
 package org.kvorum.leader;
 
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Runs what application code can block. Each task has its own thread, so that none waits for another. */
 final class Tasks {
+    static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(2);
+
     private static final String PREFIX = "kvorum-condition-";
 
     private static final Logger LOG = LoggerFactory.getLogger(Tasks.class);
@@ -20,6 +24,13 @@ final class Tasks {
                 LOG.atError().addKeyValue("task", name).setCause(error).log("a task of a cluster service has failed"));
         thread.start();
         return thread;
+    }
+
+    /** Waits for the deletion of keys, because the member may stop next. Returns whether it has succeeded. */
+    static boolean awaitRelease(CompletableFuture<?> release) {
+        return release.handle((done, failure) -> failure == null)
+                .completeOnTimeout(false, RELEASE_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
     }
 
     /** Returns whether the thread has ended within the timeout. */

@@ -44,7 +44,7 @@ final class Withdrawal {
     private final long activationDeadline;
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
     private final Thread thread;
-    private volatile List<String> busy = List.of();
+    private volatile Set<Spec> busy = Set.of();
 
     /** The fields below belong to the thread. These are the components that SCR may have given up on. */
     private final Set<Spec> suspects = new HashSet<>();
@@ -79,12 +79,14 @@ final class Withdrawal {
         this.thread = Tasks.start(dependents.id(), this::run);
     }
 
-    /** Completes when no component is active. */
+    /**
+     * Completes when no component is active. The condition may then be registered again for those that are not busy.
+     */
     CompletableFuture<Void> stopped() {
         return stopped;
     }
 
-    /** Returns whether all application code has returned, so that the condition can be registered again. */
+    /** Returns whether all application code has returned. */
     boolean isFinished() {
         return !thread.isAlive();
     }
@@ -95,7 +97,7 @@ final class Withdrawal {
 
     /** Returns the names of the components that delay the withdrawal. */
     List<String> busy() {
-        return busy;
+        return busy.stream().map(Spec::name).toList();
     }
 
     private void run() {
@@ -183,10 +185,12 @@ final class Withdrawal {
     /** Returns whether all components have stopped, and all application code has returned. */
     private boolean step(boolean notified, boolean slow) {
         boolean announced = condition.notifiers().isEmpty();
-        var restarting = dependents.restarting();
+        var restarting = new HashSet<>(dependents.restarting());
         components = dependents.scan();
+        var types = stopped.isDone() ? busy : dependents.known();
+        restarting.retainAll(types);
         var pending = new HashSet<>(restarting);
-        for (var type : dependents.known()) {
+        for (var type : types) {
             var satisfied = components.stream()
                     .filter(each -> each.type().equals(type) && each.isSatisfied())
                     .toList();
@@ -213,10 +217,7 @@ final class Withdrawal {
         }
         busy = Stream.of(pending, active, activations.keySet())
                 .flatMap(Collection::stream)
-                .map(Spec::name)
-                .distinct()
-                .sorted()
-                .toList();
+                .collect(Collectors.toUnmodifiableSet());
         if (!notified || !active.isEmpty()) {
             return false;
         }

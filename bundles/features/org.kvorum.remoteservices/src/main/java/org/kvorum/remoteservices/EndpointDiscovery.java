@@ -50,11 +50,12 @@ import org.slf4j.LoggerFactory;
 public final class EndpointDiscovery {
     private static final Logger LOG = LoggerFactory.getLogger(EndpointDiscovery.class);
 
+    private final Client client;
     private final String frameworkId;
-    private final EndpointPublisher publisher;
-    private final EndpointNotifier notifier;
-    private final ServiceRegistration<?> registration;
-    private final RecipeSupervisor<?> cache;
+    private EndpointPublisher publisher;
+    private EndpointNotifier notifier;
+    private ServiceRegistration<?> registration;
+    private RecipeSupervisor<?> cache;
 
     /** The result of decoding each key. Only the listener of the cache uses it. */
     private Map<KvEntry, Optional<EndpointDescription>> decoded = Map.of();
@@ -70,32 +71,35 @@ public final class EndpointDiscovery {
         String ttl() default "10s";
     }
 
-    /** Starts to publish and to watch. */
+    /** Selects the client. */
     @Activate
     public EndpointDiscovery(
             BundleContext context,
-            Config config,
             @Reference(
                             name = "client",
                             cardinality = ReferenceCardinality.AT_LEAST_ONE,
                             policyOption = ReferencePolicyOption.GREEDY)
                     List<Client> clients) {
+        this.client = ClientServices.only(clients);
+        this.frameworkId = context.getProperty(Constants.FRAMEWORK_UUID);
+    }
+
+    @Activate
+    void start(BundleContext context, Config config) {
         if (config.prefix().isEmpty()) {
             throw new IllegalArgumentException("org.kvorum.remoteservices needs a prefix");
         }
-        var client = ClientServices.only(clients);
-        this.frameworkId = context.getProperty(Constants.FRAMEWORK_UUID);
-        this.publisher = new EndpointPublisher(
+        publisher = new EndpointPublisher(
                 client, config.prefix() + frameworkId + "/", ClientServices.duration("ttl", config.ttl()));
-        this.notifier = new EndpointNotifier(
+        notifier = new EndpointNotifier(
                 context, new SerialExecutor(ClientRuntime.of(client).scheduler().listeners()));
         context.addBundleListener(publisher);
         var scope = "(" + RemoteConstants.ENDPOINT_FRAMEWORK_UUID + "=" + frameworkId + ")";
-        this.registration = context.registerService(
+        registration = context.registerService(
                 EndpointEventListener.class,
                 publisher,
                 FrameworkUtil.asDictionary(Map.of(EndpointEventListener.ENDPOINT_LISTENER_SCOPE, scope)));
-        this.cache = RecipeSupervisor.follow(client, config.prefix(), this::changed, error -> LOG.atWarn()
+        cache = RecipeSupervisor.follow(client, config.prefix(), this::changed, error -> LOG.atWarn()
                 .addKeyValue("error", error.getMessage())
                 .log("cannot read the remote endpoints; retrying"));
     }

@@ -72,6 +72,9 @@ public final class SharedConfigurations implements Supplier<List<List<Object>>> 
     private static final int REPAIR_TICKS = 2;
 
     private final ClientRuntime runtime;
+    private final String ownPid;
+    private final String subscription;
+    private final boolean severalClients;
     private final ServiceComponentRuntime scr;
     private final ConfigurationKeys keys;
     private final Problems problems;
@@ -137,7 +140,7 @@ public final class SharedConfigurations implements Supplier<List<List<Object>>> 
         String name() default "";
     }
 
-    /** Starts to follow the keys. */
+    /** Reads the configuration. */
     @Activate
     public SharedConfigurations(
             BundleContext context,
@@ -155,28 +158,33 @@ public final class SharedConfigurations implements Supplier<List<List<Object>>> 
                 ? Objects.requireNonNullElse(context.getProperty("kvorum.config.name"), "")
                 : config.node();
         this.keys = new ConfigurationKeys(config.prefix(), split(config.pids()), split(config.groups()), node);
-        var pid = String.valueOf(properties.get(Constants.SERVICE_PID));
-        var name = config.name().isEmpty() ? pid.substring(pid.indexOf('~') + 1) : config.name();
+        this.ownPid = String.valueOf(properties.get(Constants.SERVICE_PID));
+        this.subscription = config.name().isEmpty() ? ownPid.substring(ownPid.indexOf('~') + 1) : config.name();
+        this.severalClients = clients.size() > 1;
         var client = clients.get(0);
         this.scr = scr;
         this.runtime = ClientRuntime.of(client);
         this.serial = new SerialExecutor(runtime.scheduler().listeners());
         this.status = List.of(row("", "waiting", "the keys were not read yet; the last configurations stay"));
-        this.problems = new Problems(name, runtime);
-        this.configurations = new OwnConfigurations(pid, admin, runtime);
+        this.problems = new Problems(subscription, runtime);
+        this.configurations = new OwnConfigurations(ownPid, admin, runtime);
         this.source = new SubscribedKeys(client, keys.prefix(), problems, this::schedule);
         this.deliveries = new Deliveries(context, admin, problems, this::schedule);
-        this.condition = new CurrentCondition(context, name, source, problems, runtime);
+        this.condition = new CurrentCondition(context, subscription, source, problems, runtime);
+    }
+
+    @Activate
+    void start(BundleContext context) throws InvalidSyntaxException {
         registrations.add(context.registerService(
                 Supplier.class,
                 problems,
-                FrameworkUtil.asDictionary(Map.of("kvorum.problems", "sharedconfig/" + name))));
+                FrameworkUtil.asDictionary(Map.of("kvorum.problems", "sharedconfig/" + subscription))));
         if (!keys.prefix().endsWith("/") || keys.allowed().isEmpty()) {
-            problems.set(this, Map.of(pid, "needs a prefix that ends with a slash, and the allow list pids"));
+            problems.set(this, Map.of(ownPid, "needs a prefix that ends with a slash, and the allow list pids"));
             return;
         }
-        if (clients.size() > 1) {
-            problems.set(this, Map.of(pid, "several Client services match; select one with client.target"));
+        if (severalClients) {
+            problems.set(this, Map.of(ownPid, "several Client services match; select one with client.target"));
             return;
         }
         SynchronousConfigurationListener listener = event -> changed(event.getPid());

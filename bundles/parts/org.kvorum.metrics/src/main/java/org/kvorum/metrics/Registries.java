@@ -29,11 +29,15 @@ public final class Registries extends ServiceTracker<MemberDefinition, ServiceRe
 
     private final Environment environment;
 
-    /** Creates and registers the registries of all members. */
+    /** Creates the component. */
     @Activate
     public Registries(BundleContext context, @Reference Environment environment) {
         super(context, MemberDefinition.class, null);
         this.environment = environment;
+    }
+
+    @Activate
+    void activate() {
         open();
     }
 

@@ -86,6 +86,15 @@ final class CodeRulesTest {
                 .containsPattern(two);
     }
 
+    /** If a reference disappears while a constructor runs, Felix SCR drops the instance without deactivating it. */
+    @Test
+    void aComponentWithReferencesStartsInAnActivateMethod() {
+        var onlyAConstructor = Pattern.compile("(?s)\\A(?=.*@Reference)(?=.*@Deactivate)(?!.*@Activate\\s+void )");
+        assertThat(classesWith(onlyAConstructor))
+                .as("the first two start nothing, and the reference of the last is the launcher")
+                .containsExactlyInAnyOrder("MemberConfigurations", "ShellSessions", "GofailComponent");
+    }
+
     @Test
     void onlyTheRunningMemberKnowsTheAssembly() {
         assertThat(classesWith(Pattern.compile("\\bMemberAssembly\\b")))

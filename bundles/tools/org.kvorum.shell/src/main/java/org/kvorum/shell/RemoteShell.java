@@ -36,12 +36,13 @@ public final class RemoteShell {
     /** The backoff after accept has failed, for example because the process has no free file descriptors. */
     private static final long BACKOFF_NANOS = 100_000_000;
 
+    private final @Nullable ServerSocketChannel listener;
     private final ShellSessions sessions;
     private final Environment environment;
-    private final Selector selector = Selector.open();
     private final Set<SocketChannel> open = ConcurrentHashMap.newKeySet();
+    private Selector selector;
 
-    /** Starts to accept connections. The listener is non-blocking, and outlives this component. */
+    /** Creates the component. The listener is non-blocking, and outlives this component. */
     @Activate
     public RemoteShell(
             @Reference(
@@ -51,10 +52,16 @@ public final class RemoteShell {
                     @Nullable
                     ServerSocketChannel listener,
             @Reference ShellSessions sessions,
-            @Reference Environment environment)
-            throws IOException {
+            @Reference Environment environment) {
+        this.listener = listener;
         this.sessions = sessions;
         this.environment = environment;
+    }
+
+    /** Starts to accept connections. */
+    @Activate
+    void start() throws IOException {
+        selector = Selector.open();
         if (listener != null) {
             listener.register(selector, SelectionKey.OP_ACCEPT);
             RemoteSession.thread(() -> accept(listener)).start();

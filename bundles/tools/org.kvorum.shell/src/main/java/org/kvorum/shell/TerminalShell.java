@@ -17,21 +17,30 @@ import org.osgi.service.component.annotations.ReferenceCardinality;
         service = {},
         immediate = true)
 public final class TerminalShell {
-    private final @Nullable TerminalSession session;
+    private final ShellSessions sessions;
+    private final Runnable exit;
+    private @Nullable TerminalSession session;
 
     /**
-     * Opens the terminal if the flag is set.
+     * Creates the component.
      *
      * @param exit exits the process; a framework that also runs other applications does not have it
      */
     @Activate
     public TerminalShell(
-            BundleContext context,
             @Reference ShellSessions sessions,
             @Reference(target = "(kvorum.exit=true)", cardinality = ReferenceCardinality.OPTIONAL) @Nullable
                     IntConsumer exit) {
-        boolean wanted = Boolean.parseBoolean(context.getProperty(MemberDefinitions.PREFIX + Setting.SHELL.flag()));
-        session = wanted ? TerminalSession.start(sessions, exit == null ? () -> {} : () -> exit.accept(0)) : null;
+        this.sessions = sessions;
+        this.exit = exit == null ? () -> {} : () -> exit.accept(0);
+    }
+
+    /** Opens the terminal if the flag is set. */
+    @Activate
+    void start(BundleContext context) {
+        if (Boolean.parseBoolean(context.getProperty(MemberDefinitions.PREFIX + Setting.SHELL.flag()))) {
+            session = TerminalSession.start(sessions, exit);
+        }
     }
 
     @Deactivate

@@ -79,6 +79,7 @@ final class RemoteShellTest {
                 listener,
                 new ShellSessions(context, processor, new LocalMembers(new MemberDefinitions(context))),
                 idle(Environment.class));
+        server.start();
     }
 
     @AfterEach

@@ -11,6 +11,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Dictionary;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -22,6 +24,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
@@ -33,10 +36,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.itests.osgi.brought.singleton.Scripted;
 import org.kvorum.itests.support.Relay;
+import org.osgi.framework.AllServiceListener;
 import org.osgi.framework.Bundle;
 import org.osgi.framework.BundleException;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.InvalidSyntaxException;
+import org.osgi.framework.ServiceEvent;
 import org.osgi.util.tracker.ServiceTracker;
 
 /** Cluster singletons in two frameworks. The cases run at the same time, because they mostly wait. */
@@ -76,8 +81,20 @@ final class SingletonTest {
         cases.put("actor", SingletonTest::aLossDoesNotWaitForTheThreadOfScr);
         cases.put("minimum", SingletonTest::aWrongPredictionHasABackoff);
         cases.put("flicker", SingletonTest::aLostReferenceKeepsTheBackoff);
+        cases.put("hang-alone", SingletonTest::aHungActivationKeepsNoOtherSingletonFromRunning);
+        cases.put("transfer", SingletonTest::aTransferReportsWhatBecameOfTheComponents);
+        for (var trigger : List.of("client", "leader", "sharedconfig")) {
+            cases.put("interrupted-" + trigger, (a, b) -> aClientStopsDuringAnActivation(a, "org.kvorum." + trigger));
+        }
+        cases.put("component-factory", SingletonTest::aComponentFactoryIsASingleton);
+        cases.put("delayed", SingletonTest::aDelayedActivationTimesOut);
+        cases.put("indirect", SingletonTest::theUsersOfASingletonAreSingletons);
+        cases.put("optional", SingletonTest::anOptionalReferenceCountsWhileItsComponentIsActive);
+        cases.put("forgotten", SingletonTest::aComponentThatScrHasGivenUpOnIsStopped);
+        cases.put("unconfigured", (a, b) -> aMissingElectionIsReported(a));
         cases.put("clients", SingletonTest::twoClientsAreRefused);
         cases.put("frameworks", SingletonTest::namesakesAreListedAndStayConnected);
+        cases.keySet().removeIf(name -> !name.matches(System.getProperty("kvorum.cases", ".*")));
         var seat = Seat.at("127.0.0.1", directory, "member");
         var pool = Executors.newCachedThreadPool();
         try (var member = KvorumFramework.start(seat).awaitReady();
@@ -141,16 +158,7 @@ final class SingletonTest {
         a.await(() -> a.status().endsWith("2, leader]]"));
         assertThatThrownBy(b::transfer).hasMessageContaining("not the leader");
         b.other = a;
-        a.await(() -> {
-            try {
-                assertThat(a.transfer()).isEqualTo("b");
-                return true;
-            } catch (IllegalStateException e) {
-                // The offer of b arrives by a watch, which may be behind the read of the status.
-                assertThat(e).hasMessageContaining("no other framework can run");
-                return false;
-            }
-        });
+        a.transferTo("b");
         b.awaitActive(all);
         a.other = b;
         b.bundle("org.apache.felix.scr").stop();
@@ -282,7 +290,7 @@ final class SingletonTest {
             node.activation = Duration.ofSeconds(9);
             node.deploy(singleton("x")).campaign("2s");
         }
-        a.await(() -> a.leadsWith("x") || b.leadsWith("x"));
+        a.await(() -> a.leadsWith("x", 2) || b.leadsWith("x", 2));
     }
 
     private static void eachActivationOfAChainHasItsOwnTimeout(Node a, Node b) throws Exception {
@@ -349,6 +357,146 @@ final class SingletonTest {
         assertThat(b.events).doesNotContain("deactivate x");
     }
 
+    private static void aHungActivationKeepsNoOtherSingletonFromRunning(Node a, Node b) throws Exception {
+        String[] components = {singleton("x"), singleton("y"), singleton("z")};
+        a.hanging.add("activate y");
+        a.deploy(components).campaign("5s");
+        for (int loss = 0; loss < 2; loss++) {
+            a.awaitActive("x", "z");
+            a.relay.cut();
+            a.awaitActive();
+            a.relay.heal();
+        }
+        a.awaitActive("x", "z");
+        a.awaitProblem("y has not returned");
+        assertThat(a.events).containsOnlyOnce("activate y");
+        a.hanging.clear();
+        a.await(() ->
+                a.leadsWith("y", 1) && a.active.size() == 3 && a.problems().isEmpty());
+        b.deploy(components).campaign("1h");
+        a.bundle("org.kvorum.leader").stop();
+        a.awaitActive();
+        b.awaitActive("x", "y", "z");
+    }
+
+    private static void aTransferReportsWhatBecameOfTheComponents(Node a, Node b) throws Exception {
+        a.deploy(singleton("x")).campaign("1h").awaitActive("x");
+        b.failing.add("x");
+        b.deploy(singleton("x")).campaign("1h");
+        a.await(() -> {
+            assertThatThrownBy(a::transfer).hasMessageContaining("no other framework can run as many");
+            return b.events.contains("activate x");
+        });
+        a.awaitActive("x");
+    }
+
+    /** Stops the client at each of the first services that the start of a bundle makes a cluster service register. */
+    private static void aClientStopsDuringAnActivation(Node a, String trigger) throws Exception {
+        var context = a.framework.context();
+        var client = a.bundle("org.kvorum.client");
+        var started = "(|(kvorum.transfer=*)(objectClass=*Hook)(objectClass=*.SynchronousConfigurationListener))";
+        a.framework.write("org.kvorum.sharedconfig-app", "prefix=conf/", "pids=app.*");
+        a.start("org.kvorum.sharedconfig").deploy(singleton("x")).campaign("5s");
+        var owners = new HashSet<>(List.of(a.bundle("org.kvorum.leader"), a.bundle("org.kvorum.sharedconfig")));
+        for (int service = 1; service <= (trigger.endsWith("client") ? 8 : 4); service++) {
+            a.awaitActive("x");
+            a.bundle(trigger).stop();
+            var remaining = new AtomicInteger(service);
+            var stop = new FutureTask<>(() -> {
+                client.stop();
+                return true;
+            });
+            AllServiceListener listener = event -> {
+                var owner = event.getServiceReference().getBundle();
+                if (event.getType() == ServiceEvent.REGISTERED
+                        && (trigger.endsWith("client")
+                                ? owners.contains(owner)
+                                : a.bundle(trigger).equals(owner))
+                        && remaining.decrementAndGet() == 0) {
+                    new Thread(stop).start();
+                    LockSupport.parkNanos(300_000_000);
+                }
+            };
+            context.addServiceListener(listener);
+            a.bundle(trigger).start();
+            stop.get();
+            context.removeServiceListener(listener);
+            a.await(() -> Stream.ofNullable(context.getAllServiceReferences(null, started))
+                    .flatMap(Stream::of)
+                    .noneMatch(each -> owners.contains(each.getBundle())));
+            a.awaitActive();
+            client.start();
+        }
+        a.await(() -> a.leadsWith("x", 1) && a.framework.problems("*").isEmpty());
+    }
+
+    private static void aComponentFactoryIsASingleton(Node a, Node b) throws Exception {
+        for (var node : List.of(a, b)) {
+            node.deploy(component("x", "factory='jobs'", SINGLETON)).campaign("1h");
+            a.await(() -> a.has("(component.factory=jobs)"));
+        }
+        var factory = a.service("(component.factory=jobs)");
+        for (var name : List.of("x1", "x2")) {
+            factory.getClass()
+                    .getMethod("newInstance", Dictionary.class)
+                    .invoke(factory, FrameworkUtil.asDictionary(Map.of("instance", name)));
+        }
+        a.await(() -> a.leadsWith("x2", 2));
+        a.transferTo("b");
+        assertThat(a.active).isEmpty();
+        assertThat(b.has("(component.factory=jobs)")).isTrue();
+        b.await(() -> a.problems().isEmpty() && b.problems().isEmpty());
+    }
+
+    private static void aDelayedActivationTimesOut(Node a, Node b) throws Exception {
+        a.hanging.add("activate x");
+        a.deploy(component("x", "", SINGLETON + SERVICE)).campaign("5s");
+        new Thread(new ServiceTracker<>(a.framework.context(), Cloneable.class, null)::open).start();
+        new ServiceTracker<>(b.framework.context(), Cloneable.class, null).open();
+        a.await(() -> a.events.contains("activate x"));
+        b.deploy(component("x", "", SINGLETON + SERVICE)).campaign("1h").awaitActive("x");
+        a.hanging.clear();
+        a.await(() -> a.events.contains("deactivate x"));
+    }
+
+    private static void theUsersOfASingletonAreSingletons(Node a, Node b) throws Exception {
+        String[] components = {
+            component("gate", "", SINGLETON + SERVICE),
+            component("link", "", REFERENCE + SERVICE.replace("Cloneable", "Object")),
+            component("job", "", REFERENCE.replace("Cloneable'", "Object' target='(component.name=link)'"))
+        };
+        a.failing.add("job");
+        a.deploy(components).campaign("1h").awaitProblem("job cannot run in this framework");
+        b.other = a;
+        b.deploy(components).campaign("1h").awaitActive("job");
+    }
+
+    private static void anOptionalReferenceCountsWhileItsComponentIsActive(Node a, Node b) throws Exception {
+        var optional = "<reference name='c' interface='org.osgi.service.condition.Condition' cardinality='0..1'"
+                + " policy='dynamic' target='" + LEADER + "'/>";
+        a.deploy(component("x", "", REFERENCE + optional)).campaign("1h").awaitProblem("Nothing in the leader");
+        b.deploy(component("x", "", optional)).campaign("1h").await(() -> b.leadsWith("x", 1));
+    }
+
+    /** SCR waits five seconds for an activation that has lost a reference, and then shows it as unsatisfied. */
+    private static void aComponentThatScrHasGivenUpOnIsStopped(Node a, Node b) throws Exception {
+        var needed = a.framework.context().registerService(Cloneable.class, new int[0], null);
+        a.hanging.add("activate y");
+        a.deploy(singleton("x"), component("y", "", SINGLETON + REFERENCE)).campaign("1h");
+        a.awaitProblem("y runs nowhere. In this framework, its activation has not finished");
+        needed.unregister();
+        a.hanging.clear();
+        a.awaitActive("x", "y");
+        b.other = a;
+        b.deploy(singleton("x"), singleton("y")).campaign("1h").awaitActive("x", "y");
+    }
+
+    private static void aMissingElectionIsReported(Node a) throws Exception {
+        a.deploy(singleton("x"))
+                .awaitProblem("x requires the election jobs, in which this framework does not campaign");
+        a.campaign("1h").await(() -> a.leadsWith("x", 1) && a.problems().isEmpty());
+    }
+
     private static void twoClientsAreRefused(Node a, Node b) throws Exception {
         for (var node : List.of(a, b)) {
             node.deploy(singleton("x")).campaign("1h").awaitActive("x");
@@ -366,16 +514,15 @@ final class SingletonTest {
     private static void namesakesAreListedAndStayConnected(Node a, Node b) throws Exception {
         var endpoints = "endpoints=" + a.relay.url();
         a.framework.write("org.kvorum.client-cluster", endpoints, "namespace=frameworks/", "timeout=2s", "name=hasty");
-        a.await(() -> a.framework.context().getAllServiceReferences(null, "(kvorum.client=hasty)") != null);
+        a.await(() -> a.has("(kvorum.client=hasty)"));
         for (var node : List.of(a, b)) {
             node.framework.write("org.kvorum.frameworks", "name=same", "ttl=5s", "timeout=1h");
         }
         a.deploy(component("x", "", SINGLETON.replace("leader.jobs", "connected")))
                 .awaitActive("x");
-        var context = b.framework.context();
-        b.await(() -> context.getAllServiceReferences(null, "(kvorum.frameworks.count=2)") != null);
+        b.await(() -> b.has("(kvorum.frameworks.count=2)"));
         a.relay.cut();
-        b.await(() -> context.getAllServiceReferences(null, "(kvorum.frameworks.count=1)") != null);
+        b.await(() -> b.has("(kvorum.frameworks.count=1)"));
         assertThat(a.events).containsExactly("activate x");
     }
 
@@ -411,11 +558,16 @@ final class SingletonTest {
             framework.start();
             BiConsumer<String, String> script = this::record;
             framework.context().registerService(BiConsumer.class, script, null);
+            start("org.kvorum.leader");
+        }
+
+        Node start(String bundle) throws BundleException, IOException {
             for (var jar : Distribution.platform()) {
-                if (Distribution.symbolicName(jar).equals("org.kvorum.leader")) {
+                if (Distribution.symbolicName(jar).equals(bundle)) {
                     framework.install(jar).start();
                 }
             }
+            return this;
         }
 
         private void record(String component, String event) {
@@ -470,12 +622,19 @@ final class SingletonTest {
                     .orElseThrow();
         }
 
+        boolean has(String filter) throws InvalidSyntaxException {
+            return framework.context().getAllServiceReferences(null, filter) != null;
+        }
+
         private Object service(String filter) throws InvalidSyntaxException {
             return framework.context().getService(framework.context().getAllServiceReferences(null, filter)[0]);
         }
 
         String status() throws InvalidSyntaxException {
-            return ((Supplier<?>) service("(kvorum.status=elections)")).get().toString();
+            var filter = "(kvorum.status=elections)";
+            return has(filter) && service(filter) instanceof Supplier<?> rows
+                    ? rows.get().toString()
+                    : "";
         }
 
         @SuppressWarnings("unchecked")
@@ -483,8 +642,23 @@ final class SingletonTest {
             return ((Function<Duration, String>) service("(kvorum.transfer=jobs)")).apply(KvorumFramework.TIMEOUT);
         }
 
-        boolean leadsWith(String component) throws InvalidSyntaxException {
-            return active.contains(component) && status().endsWith("2, leader]]") && active.contains(component);
+        void transferTo(String successor) throws Exception {
+            await(() -> {
+                try {
+                    assertThat(transfer()).isEqualTo(successor);
+                    return true;
+                } catch (IllegalStateException e) {
+                    // An offer arrives by a watch, which may be behind the read of the status.
+                    assertThat(e).hasMessageContaining("no other framework can run");
+                    return false;
+                }
+            });
+        }
+
+        boolean leadsWith(String component, int candidates) throws InvalidSyntaxException {
+            return active.contains(component)
+                    && status().endsWith(candidates + ", leader]]")
+                    && active.contains(component);
         }
 
         /** SCR activates the component on its own thread. */

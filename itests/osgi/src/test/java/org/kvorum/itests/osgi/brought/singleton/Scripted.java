@@ -12,7 +12,8 @@ public final class Scripted implements Cloneable {
 
     @SuppressWarnings("unchecked")
     public void activate(BundleContext context, Map<String, Object> properties) {
-        name = String.valueOf(properties.getOrDefault("service.pid", properties.get("component.name")));
+        var pid = properties.getOrDefault("service.pid", properties.get("component.name"));
+        name = String.valueOf(properties.getOrDefault("instance", pid));
         script = context.getService(context.getServiceReference(BiConsumer.class));
         script.accept(name, "activate");
     }
