@@ -76,7 +76,7 @@ final class Campaign {
 
     private String attemptError = "";
     private boolean transferring;
-    private int successorRank;
+    private long successorRank;
     private long changedAt;
     private long preferredAt;
     private long announcedAt;
@@ -261,15 +261,16 @@ final class Campaign {
 
     private Offer offer() {
         var busy = busy();
-        var runnable = names(each -> each.state() != State.BLOCKED
+        Predicate<Dependent> canRun = each -> each.state() != State.BLOCKED
                 && failures.current(each).isEmpty()
-                && !busy.contains(each.type().name()));
+                && !busy.contains(each.type().name());
+        var runnable = names(each -> !each.isIndirect() && canRun.test(each));
         boolean listens = listeners.existBeside(components);
         boolean eligible = withdrawal().isEmpty()
                 && !transferring
                 && (!runnable.isEmpty() || (unfinished.isEmpty() && (components.isEmpty() || listens)));
         return new Offer(
-                settings.candidate(), eligible, leads(), listens, runnable, names(each -> leads() && each.runs()));
+                settings.candidate(), eligible, leads(), listens, runnable, names(each -> each.isIndirect() && !canRun.test(each)), names(each -> leads() && each.runs()));
     }
 
     private void campaign(boolean wanted, long now) {
@@ -326,14 +327,7 @@ final class Campaign {
             var reason = transferring
                     ? "an operator transfers the leadership"
                     : outranked ? "another framework can run more components" : "no component can run";
-            var busy = busy();
-            var overdue = names(each ->
-                    failures.isOverdue(each, now) || busy.contains(each.type().name()));
-            current.end(
-                    reason,
-                    !activating.isEmpty() && overdue.containsAll(activating)
-                            ? Duration.ZERO
-                            : settings.activationTimeout());
+            current.end(reason, activationTimeout(now));
             changedAt = now;
             return;
         }
@@ -351,6 +345,14 @@ final class Campaign {
                 dependents.restart(each.type());
             }
         }
+    }
+
+    /** Returns how long a withdrawal waits for activations. It does not wait again for those that have timed out. */
+    private Duration activationTimeout(long now) {
+        var busy = busy();
+        var activating = names(each -> each.state() == State.ACTIVATING);
+        var overdue = names(each -> failures.isOverdue(each, now) || busy.contains(each.type().name()));
+        return !activating.isEmpty() && overdue.containsAll(activating) ? Duration.ZERO : settings.activationTimeout();
     }
 
     private boolean isBeingActivated(Dependent.Spec type) {
@@ -417,7 +419,7 @@ final class Campaign {
         if (!transferring) {
             // Only a leader sees the services that singletons register without SCR.
             var unexpected = names(each -> each.runs() && blockedWhenElected.contains(each.name()));
-            successorRank = own.rank() - 2 * unexpected.size();
+            successorRank = own.rank() - 2L * unexpected.size();
         }
         var successors = others.stream()
                 .filter(other -> other.eligible() && other.rank() >= successorRank)
@@ -463,7 +465,7 @@ final class Campaign {
         var released = offers.close();
         var last = term != null || unfinished.isEmpty() ? term : unfinished.get(unfinished.size() - 1);
         if (last != null) {
-            last.end("the election is stopping", settings.activationTimeout()).await(STOP_TIMEOUT);
+            last.end("the election is stopping", activationTimeout(ticker.nanos())).await(STOP_TIMEOUT);
             released = CompletableFuture.allOf(released, last.released);
         }
         if (!Tasks.awaitRelease(released)) {

@@ -37,6 +37,14 @@ record Dependent(
         ACTIVE
     }
 
+    /**
+     * Returns whether it needs only the service of a singleton. That may differ between frameworks, and between a
+     * leader and the others.
+     */
+    boolean isIndirect() {
+        return filters.isEmpty();
+    }
+
     boolean runs() {
         return state == State.ACTIVE || state == State.DELAYED;
     }

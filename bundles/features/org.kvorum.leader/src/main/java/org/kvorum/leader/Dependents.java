@@ -85,7 +85,7 @@ final class Dependents {
         var names = new HashMap<String, Integer>();
         all.forEach((description, configurations) -> {
             if (description.factory != null || configurations.isEmpty()) {
-                withoutConfiguration(description, configurations).ifPresent(found::add);
+                withoutConfiguration(description, configurations, expected).ifPresent(found::add);
                 return;
             }
             boolean shared = configurations.stream().anyMatch(each -> each.state == ComponentConfigurationDTO.ACTIVE);
@@ -119,7 +119,7 @@ final class Dependents {
 
     /** SCR shows no configuration of a component factory, only its instances. Its service shows that it runs. */
     private Optional<Dependent> withoutConfiguration(
-            ComponentDescriptionDTO description, List<ComponentConfigurationDTO> instances) {
+            ComponentDescriptionDTO description, List<ComponentConfigurationDTO> instances, List<Map<String, Object>> expected) {
         var properties = instances.isEmpty() ? description.properties : instances.get(0).properties;
         if (references(description, properties).isEmpty()) {
             return Optional.empty();
@@ -133,7 +133,13 @@ final class Dependents {
         } else if (description.factory != null) {
             boolean registered = services("(&(component.factory=*)(service.bundleid=" + description.bundle.id + "))")
                     .anyMatch(each -> description.name.equals(each.getProperty("component.name")));
-            state = registered ? State.DELAYED : State.WAITING;
+            // Its configuration is unknown, and may change the targets.
+            boolean satisfiable = Stream.of(description.references)
+                    .filter(each -> isMandatory(each, properties))
+                    .map(each -> filter(each, Map.of(each.name + ".target", "")))
+                    .allMatch(type -> services(type).findAny().isPresent()
+                            || expected.stream().anyMatch(service -> matches(type, service)));
+            state = registered ? State.DELAYED : satisfiable ? State.WAITING : State.BLOCKED;
             reason = "its component factory lacks a reference or a configuration";
         }
         return Optional.of(new Dependent(
@@ -162,13 +168,21 @@ final class Dependents {
             var providers = List.copyOf(needs.keySet());
             for (var each : all) {
                 for (var reference : each.description.references) {
-                    if (!providers.contains(each) && isProvidedOnlyBy(providers, reference, each.properties)) {
+                    if (!providers.contains(each)
+                            && isProvidedOnlyBy(providers, reference, each.properties)
+                            && !hasElection(each)) {
                         needs.computeIfAbsent(each, added -> new HashSet<>()).add(reference.name);
                     }
                 }
             }
         }
         return needs;
+    }
+
+    /** Only its own election follows such a component. Otherwise two leaders would give way to each other. */
+    private static boolean hasElection(ComponentConfigurationDTO component) {
+        return Stream.of(component.description.references)
+                .anyMatch(reference -> filter(reference, component.properties).contains("=" + Campaign.CONDITION));
     }
 
     private boolean isProvidedOnlyBy(
@@ -184,7 +198,7 @@ final class Dependents {
 
     /** SCR caches the users of a service, so this reads them from the framework. */
     private boolean isRequested(ComponentConfigurationDTO component) {
-        return services("(component.id=" + component.id + ")").anyMatch(each -> each.getUsingBundles() != null);
+        return services("(&(component.id=" + component.id + ")(service.bundleid=" + component.description.bundle.id + "))").anyMatch(each -> each.getUsingBundles() != null);
     }
 
     private Stream<ServiceReference<?>> services(String filter) {
@@ -196,14 +210,14 @@ final class Dependents {
         }
     }
 
-    /** Returns whether a bundle listens for the condition only for components that are not active. */
+    /** Returns whether a bundle listens for the condition only for components that lack a reference. */
     boolean listensInVain(long bundle) {
         var users = Stream.ofNullable(system.getBundle(bundle))
                 .flatMap(each -> scr.getComponentDescriptionDTOs(each).stream())
                 .flatMap(description -> scr.getComponentConfigurationDTOs(description).stream())
                 .filter(each -> !filters(each.description, each.properties).isEmpty())
                 .toList();
-        return !users.isEmpty() && users.stream().noneMatch(each -> each.state == ComponentConfigurationDTO.ACTIVE);
+        return !users.isEmpty() && users.stream().allMatch(each -> each.unsatisfiedReferences.length > 0);
     }
 
     private Set<String> filters(ComponentDescriptionDTO description, Map<String, Object> properties) {

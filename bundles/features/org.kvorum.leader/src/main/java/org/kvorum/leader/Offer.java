@@ -12,13 +12,14 @@ import java.util.stream.Collectors;
  * @param eligible whether it would campaign if it were alone
  * @param listens whether a bundle without singletons, such as one with a service tracker, listens for the condition
  * @param runnable the components that it can run, as far as it knows
+ * @param unrunnable the indirect singletons that it cannot run; the others are not in {@code runnable}
  * @param running those that it runs
  */
 record Offer(
-        String candidate, boolean eligible, boolean leads, boolean listens, Set<String> runnable, Set<String> running) {
+        String candidate, boolean eligible, boolean leads, boolean listens, Set<String> runnable, Set<String> unrunnable, Set<String> running) {
     /** Only the frameworks with the highest rank campaign. */
-    int rank() {
-        return eligible ? 2 * runnable.size() + (listens ? 1 : 0) : -1;
+    long rank() {
+        return eligible ? 2L * (runnable.size() - unrunnable.size()) + (listens ? 1 : 0) : Integer.MIN_VALUE;
     }
 
     /** Returns lines of the form {@code name=value}. */
@@ -26,6 +27,7 @@ record Offer(
         var lines = new ArrayList<>(
                 List.of("candidate=" + candidate, "eligible=" + eligible, "leads=" + leads, "listens=" + listens));
         runnable.stream().sorted().forEach(name -> lines.add("runnable=" + name));
+        unrunnable.stream().sorted().forEach(name -> lines.add("unrunnable=" + name));
         running.stream().sorted().forEach(name -> lines.add("running=" + name));
         return String.join("\n", lines);
     }
@@ -38,6 +40,7 @@ record Offer(
                 values(text, "leads=").contains("true"),
                 values(text, "listens=").contains("true"),
                 values(text, "runnable="),
+                values(text, "unrunnable="),
                 values(text, "running="));
     }
 

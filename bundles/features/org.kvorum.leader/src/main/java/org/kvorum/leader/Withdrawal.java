@@ -195,6 +195,12 @@ final class Withdrawal {
                     .filter(each -> each.type().equals(type) && each.isSatisfied())
                     .toList();
             boolean activating = isActivating(type, satisfied);
+            // An indirect singleton stops with its provider. A restart might wait for that on the thread of SCR.
+            if (!activating
+                    && !satisfied.isEmpty()
+                    && satisfied.stream().allMatch(each -> each.isIndirect() && !(slow && each.state() == State.ACTIVE))) {
+                continue;
+            }
             if (activating || (slow && !satisfied.isEmpty())) {
                 suspects.add(type);
             }

@@ -89,6 +89,8 @@ final class SingletonTest {
         cases.put("component-factory", SingletonTest::aComponentFactoryIsASingleton);
         cases.put("delayed", SingletonTest::aDelayedActivationTimesOut);
         cases.put("indirect", SingletonTest::theUsersOfASingletonAreSingletons);
+        cases.put("indirect-hang", SingletonTest::aUserDoesNotKeepAHungProviderInTheLead);
+        cases.put("indirect-fallback", SingletonTest::aUserWithAnotherProviderDoesNotCount);
         cases.put("optional", SingletonTest::anOptionalReferenceCountsWhileItsComponentIsActive);
         cases.put("forgotten", SingletonTest::aComponentThatScrHasGivenUpOnIsStopped);
         cases.put("unconfigured", (a, b) -> aMissingElectionIsReported(a));
@@ -469,6 +471,31 @@ final class SingletonTest {
         a.deploy(components).campaign("1h").awaitProblem("job cannot run in this framework");
         b.other = a;
         b.deploy(components).campaign("1h").awaitActive("job");
+    }
+
+    private static void aUserDoesNotKeepAHungProviderInTheLead(Node a, Node b) throws Exception {
+        String[] components = {
+            component("provider", "", SINGLETON + SERVICE),
+            component("user", "", REFERENCE.replace("/>", " bind='bind'/>")).replace("Scripted", "Unrelated")
+        };
+        a.hanging.add("activate provider");
+        a.deploy(components).campaign("5s").await(() -> a.events.contains("activate provider"));
+        b.deploy(components).campaign("1h").awaitActive("provider", "user");
+        a.hanging.clear();
+        a.await(() -> a.events.contains("deactivate provider") && a.active.isEmpty());
+    }
+
+    /** As with Remote Services, the user needs the singleton in only one framework. */
+    private static void aUserWithAnotherProviderDoesNotCount(Node a, Node b) throws Exception {
+        String[] components = {
+            component("provider", "immediate='true'", SINGLETON + SERVICE), component("user", "", REFERENCE)
+        };
+        a.deploy(components).campaign("1h").awaitActive("provider", "user");
+        b.framework.context().registerService(Cloneable.class, new int[0], null);
+        b.deploy(components).campaign("1h");
+        a.transferTo("b");
+        b.awaitActive("provider", "user");
+        assertThat(a.active).isEmpty();
     }
 
     private static void anOptionalReferenceCountsWhileItsComponentIsActive(Node a, Node b) throws Exception {

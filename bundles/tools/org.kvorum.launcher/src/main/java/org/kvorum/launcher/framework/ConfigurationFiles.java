@@ -100,8 +100,11 @@ final class ConfigurationFiles {
             for (var each : Objects.requireNonNullElse(stored, new Object[0])) {
                 var properties =
                         (Dictionary<?, ?>) type.getMethod("getProperties").invoke(each);
-                var file = directory.resolve(new File(URI.create(String.valueOf(properties.get(FILE)))).getName());
-                if (Files.notExists(file, LinkOption.NOFOLLOW_LINKS)) {
+                var file = Path.of(URI.create(String.valueOf(properties.get(FILE))));
+                // The file may belong to another watcher, or the directory may have moved.
+                if (Files.isDirectory(file.resolveSibling("."))
+                        && Files.notExists(file, LinkOption.NOFOLLOW_LINKS)
+                        && Files.notExists(directory.resolve(file.getFileName()), LinkOption.NOFOLLOW_LINKS)) {
                     type.getMethod("delete").invoke(each);
                     LOG.atInfo().addKeyValue("file", file).log("deleted the configuration of a deleted file");
                 }

@@ -17,6 +17,8 @@ public final class Unrelated {
         script.accept(name, "activate");
     }
 
+    public void bind(Cloneable service) {}
+
     public void deactivate() {
         deactivation.run();
     }
