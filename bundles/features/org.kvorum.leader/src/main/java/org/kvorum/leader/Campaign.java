@@ -270,7 +270,13 @@ final class Campaign {
                 && !transferring
                 && (!runnable.isEmpty() || (unfinished.isEmpty() && (components.isEmpty() || listens)));
         return new Offer(
-                settings.candidate(), eligible, leads(), listens, runnable, names(each -> each.isIndirect() && !canRun.test(each)), names(each -> leads() && each.runs()));
+                settings.candidate(),
+                eligible,
+                leads(),
+                listens,
+                runnable,
+                names(each -> each.isIndirect() && !canRun.test(each)),
+                names(each -> leads() && each.runs()));
     }
 
     private void campaign(boolean wanted, long now) {
@@ -351,7 +357,8 @@ final class Campaign {
     private Duration activationTimeout(long now) {
         var busy = busy();
         var activating = names(each -> each.state() == State.ACTIVATING);
-        var overdue = names(each -> failures.isOverdue(each, now) || busy.contains(each.type().name()));
+        var overdue = names(each ->
+                failures.isOverdue(each, now) || busy.contains(each.type().name()));
         return !activating.isEmpty() && overdue.containsAll(activating) ? Duration.ZERO : settings.activationTimeout();
     }
 
@@ -465,7 +472,8 @@ final class Campaign {
         var released = offers.close();
         var last = term != null || unfinished.isEmpty() ? term : unfinished.get(unfinished.size() - 1);
         if (last != null) {
-            last.end("the election is stopping", activationTimeout(ticker.nanos())).await(STOP_TIMEOUT);
+            last.end("the election is stopping", activationTimeout(ticker.nanos()))
+                    .await(STOP_TIMEOUT);
             released = CompletableFuture.allOf(released, last.released);
         }
         if (!Tasks.awaitRelease(released)) {

@@ -119,13 +119,17 @@ final class Dependents {
 
     /** SCR shows no configuration of a component factory, only its instances. Its service shows that it runs. */
     private Optional<Dependent> withoutConfiguration(
-            ComponentDescriptionDTO description, List<ComponentConfigurationDTO> instances, List<Map<String, Object>> expected) {
+            ComponentDescriptionDTO description,
+            List<ComponentConfigurationDTO> instances,
+            List<Map<String, Object>> expected) {
         var properties = instances.isEmpty() ? description.properties : instances.get(0).properties;
         if (references(description, properties).isEmpty()) {
             return Optional.empty();
         }
         var state = State.BLOCKED;
-        var reason = "it needs the configuration " + String.join(", ", description.configurationPid);
+        var reason = description.configurationPolicy.equals("require")
+                ? "it needs the configuration " + String.join(", ", description.configurationPid)
+                : "it is stopping";
         if (!scr.isComponentEnabled(description)) {
             reason = "it is disabled";
         } else if (instances.stream().anyMatch(each -> each.state == ComponentConfigurationDTO.ACTIVE)) {
@@ -198,7 +202,9 @@ final class Dependents {
 
     /** SCR caches the users of a service, so this reads them from the framework. */
     private boolean isRequested(ComponentConfigurationDTO component) {
-        return services("(&(component.id=" + component.id + ")(service.bundleid=" + component.description.bundle.id + "))").anyMatch(each -> each.getUsingBundles() != null);
+        return services("(&(component.id=" + component.id + ")(service.bundleid=" + component.description.bundle.id
+                        + "))")
+                .anyMatch(each -> each.getUsingBundles() != null);
     }
 
     private Stream<ServiceReference<?>> services(String filter) {

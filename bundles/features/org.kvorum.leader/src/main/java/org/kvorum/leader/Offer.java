@@ -16,7 +16,13 @@ import java.util.stream.Collectors;
  * @param running those that it runs
  */
 record Offer(
-        String candidate, boolean eligible, boolean leads, boolean listens, Set<String> runnable, Set<String> unrunnable, Set<String> running) {
+        String candidate,
+        boolean eligible,
+        boolean leads,
+        boolean listens,
+        Set<String> runnable,
+        Set<String> unrunnable,
+        Set<String> running) {
     /** Only the frameworks with the highest rank campaign. */
     long rank() {
         return eligible ? 2L * (runnable.size() - unrunnable.size()) + (listens ? 1 : 0) : Integer.MIN_VALUE;

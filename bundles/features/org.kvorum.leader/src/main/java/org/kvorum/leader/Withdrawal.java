@@ -198,7 +198,8 @@ final class Withdrawal {
             // An indirect singleton stops with its provider. A restart might wait for that on the thread of SCR.
             if (!activating
                     && !satisfied.isEmpty()
-                    && satisfied.stream().allMatch(each -> each.isIndirect() && !(slow && each.state() == State.ACTIVE))) {
+                    && satisfied.stream()
+                            .allMatch(each -> each.isIndirect() && !(slow && each.state() == State.ACTIVE))) {
                 continue;
             }
             if (activating || (slow && !satisfied.isEmpty())) {
@@ -248,7 +249,7 @@ final class Withdrawal {
     /** Components may share a class, so this follows only the threads found while SCR showed an activation. */
     private boolean isActivating(Spec type, List<Dependent> satisfied) {
         var callers = activators(type, activations.getOrDefault(type, List.of()));
-        if (callers.isEmpty() && satisfied.stream().anyMatch(each -> each.state() != State.ACTIVE)) {
+        if (callers.isEmpty() && satisfied.stream().anyMatch(each -> !each.runs())) {
             callers = activators(type, condition.notifiers());
             if (callers.isEmpty()) {
                 callers = dependents.callers(type, Dependents.ACTIVATION, Thread.getAllStackTraces());

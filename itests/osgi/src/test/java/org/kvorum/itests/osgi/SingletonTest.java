@@ -81,6 +81,14 @@ final class SingletonTest {
         cases.put("actor", SingletonTest::aLossDoesNotWaitForTheThreadOfScr);
         cases.put("minimum", SingletonTest::aWrongPredictionHasABackoff);
         cases.put("flicker", SingletonTest::aLostReferenceKeepsTheBackoff);
+        cases.put("clients", SingletonTest::twoClientsAreRefused);
+        cases.put("frameworks", SingletonTest::namesakesAreListedAndStayConnected);
+        run(cases);
+    }
+
+    @Test
+    void everyKindOfSingletonIsFollowed() throws Exception {
+        var cases = new TreeMap<String, Script>();
         cases.put("hang-alone", SingletonTest::aHungActivationKeepsNoOtherSingletonFromRunning);
         cases.put("transfer", SingletonTest::aTransferReportsWhatBecameOfTheComponents);
         for (var trigger : List.of("client", "leader", "sharedconfig")) {
@@ -94,10 +102,12 @@ final class SingletonTest {
         cases.put("optional", SingletonTest::anOptionalReferenceCountsWhileItsComponentIsActive);
         cases.put("forgotten", SingletonTest::aComponentThatScrHasGivenUpOnIsStopped);
         cases.put("unconfigured", (a, b) -> aMissingElectionIsReported(a));
-        cases.put("clients", SingletonTest::twoClientsAreRefused);
-        cases.put("frameworks", SingletonTest::namesakesAreListedAndStayConnected);
+        run(cases);
+    }
+
+    private void run(Map<String, Script> cases) throws Exception {
         cases.keySet().removeIf(name -> !name.matches(System.getProperty("kvorum.cases", ".*")));
-        var seat = Seat.at("127.0.0.1", directory, "member");
+        var seat = Seat.at("127.0.0.1", directory, "member").with("unsafe-no-fsync", "true");
         var pool = Executors.newCachedThreadPool();
         try (var member = KvorumFramework.start(seat).awaitReady();
                 var keys = EtcdClient.of(member);
@@ -362,7 +372,7 @@ final class SingletonTest {
     private static void aHungActivationKeepsNoOtherSingletonFromRunning(Node a, Node b) throws Exception {
         String[] components = {singleton("x"), singleton("y"), singleton("z")};
         a.hanging.add("activate y");
-        a.deploy(components).campaign("5s");
+        a.deploy(components).campaign("10s");
         for (int loss = 0; loss < 2; loss++) {
             a.awaitActive("x", "z");
             a.relay.cut();

@@ -13,6 +13,7 @@ import java.util.Dictionary;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Properties;
 import java.util.TreeMap;
 import org.kvorum.text.FileFailure;
 import org.osgi.framework.BundleContext;
@@ -46,11 +47,14 @@ final class ConfigurationFiles {
     /** Lists the directory, and returns whether its files are known. A missing directory has none. */
     boolean list() {
         var found = new TreeMap<File, String>();
+        var reading = directory;
         try (var files = Files.newDirectoryStream(directory.toRealPath())) {
             for (var path : files) {
                 var file = path.toFile();
                 if (file.getName().matches(pattern)) {
                     found.put(file, file.lastModified() + "/" + file.length());
+                    reading = path;
+                    requireValid(path);
                 }
             }
         } catch (NoSuchFileException e) {
@@ -58,10 +62,10 @@ final class ConfigurationFiles {
         } catch (IOException | DirectoryIteratorException e) {
             if (!unreadable) {
                 LOG.atWarn()
-                        .addKeyValue("directory", directory)
+                        .addKeyValue("path", reading)
                         .addKeyValue("reason", FileFailure.reason(e))
-                        .log("cannot read the configuration directory; no plugin is started, updated or removed until"
-                                + " it is readable");
+                        .log("cannot read the configuration files; no plugin is started, updated or removed until"
+                                + " that is corrected");
             }
             unreadable = true;
             return false;
@@ -69,6 +73,17 @@ final class ConfigurationFiles {
         unreadable = false;
         listed = found;
         return true;
+    }
+
+    /** Without its file, a singleton would start as an ordinary component. */
+    private static void requireValid(Path file) throws IOException {
+        try (var in = Files.newInputStream(file)) {
+            new Properties().load(in);
+        } catch (NoSuchFileException e) {
+            LOG.atDebug().addKeyValue("file", file).log("a configuration file was deleted meanwhile");
+        } catch (IllegalArgumentException e) {
+            throw new IOException(e.getMessage() + " Write a backslash twice.", e);
+        }
     }
 
     /**

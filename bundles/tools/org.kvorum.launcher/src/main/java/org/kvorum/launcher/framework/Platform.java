@@ -115,6 +115,8 @@ final class Platform {
                 Map.entry("felix.fileinstall.tmpdir", scratch.toString()),
                 Map.entry("felix.fileinstall.filter", filter),
                 Map.entry("felix.fileinstall.poll", "1000"),
+                // a watch service would not follow a directory that is replaced
+                Map.entry("felix.fileinstall.disableNio2", "true"),
                 Map.entry("felix.fileinstall.noInitialDelay", "true"),
                 // the files belong to the operator, so do not write them
                 Map.entry("felix.fileinstall.enableConfigSave", "false"),

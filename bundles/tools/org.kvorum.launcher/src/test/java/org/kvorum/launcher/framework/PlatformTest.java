@@ -48,5 +48,8 @@ class PlatformTest {
         assertThat(files.list()).isTrue();
         assertThat(files.changed()).containsExactly(file.toRealPath().toFile());
         assertThat(files.changed()).isEmpty();
+
+        Files.writeString(file, "path = C:\\users");
+        assertThat(files.list()).isFalse();
     }
 }
