@@ -1044,7 +1044,7 @@
     </profile>
     <!--
       Compares each bundle with its last release and fails where the version of a package does not follow the change.
-      For the first release there is nothing to compare with, and the text in bundles/api/org.kvorum.api/src/api.txt
+      For the first release there is nothing to compare with, and the text in the src/api.txt of each bundle
       does in its place; docs/extend/osgi.md tells what to do from then on.
     -->
     <profile>

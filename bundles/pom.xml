@@ -28,6 +28,7 @@
     <module>core/org.kvorum.command</module>
     <module>api/org.kvorum.api.client</module>
     <module>api/org.kvorum.settings</module>
+    <module>api/org.kvorum.spi</module>
     <module>api/org.kvorum.support</module>
     <module>api/org.kvorum.api</module>
     <module>wire/org.kvorum.http</module>

@@ -22,7 +22,7 @@
     <!-- What an engine implements; the member brings both, so they do not go into the jar. -->
     <dependency>
       <groupId>org.kvorum</groupId>
-      <artifactId>org.kvorum.api</artifactId>
+      <artifactId>org.kvorum.spi</artifactId>
       <version>${kvorum.version}</version>
       <scope>provided</scope>
     </dependency>

@@ -18,7 +18,7 @@
   <dependencies>
     <dependency>
       <groupId>org.kvorum</groupId>
-      <artifactId>org.kvorum.api</artifactId>
+      <artifactId>org.kvorum.spi</artifactId>
     </dependency>
     <!-- the SDK is inside the bundle; sts is for the credentials of a web identity -->
     <dependency>

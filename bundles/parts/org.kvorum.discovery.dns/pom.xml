@@ -18,15 +18,11 @@
   <dependencies>
     <dependency>
       <groupId>org.kvorum</groupId>
-      <artifactId>org.kvorum.api</artifactId>
+      <artifactId>org.kvorum.spi</artifactId>
     </dependency>
     <dependency>
       <groupId>org.kvorum</groupId>
       <artifactId>org.kvorum.client</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.kvorum</groupId>
-      <artifactId>org.kvorum.text</artifactId>
     </dependency>
     <dependency>
       <groupId>org.kvorum</groupId>

@@ -18,11 +18,7 @@
   <dependencies>
     <dependency>
       <groupId>org.kvorum</groupId>
-      <artifactId>org.kvorum.api</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.kvorum</groupId>
-      <artifactId>org.kvorum.text</artifactId>
+      <artifactId>org.kvorum.spi</artifactId>
     </dependency>
     <dependency>
       <groupId>org.kvorum</groupId>

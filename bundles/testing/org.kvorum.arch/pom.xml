@@ -19,7 +19,7 @@
     <!-- for the comparison of their public API with api.txt -->
     <dependency>
       <groupId>org.kvorum</groupId>
-      <artifactId>org.kvorum.api</artifactId>
+      <artifactId>org.kvorum.spi</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -34,7 +34,12 @@
     </dependency>
     <dependency>
       <groupId>org.kvorum</groupId>
-      <artifactId>org.kvorum.admin</artifactId>
+      <artifactId>org.kvorum.storage.contract</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.kvorum</groupId>
+      <artifactId>org.kvorum.backup.contract</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -38,6 +38,7 @@
     <bundle>mvn:org.kvorum/org.kvorum.server/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.settings/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.sockets/${project.version}</bundle>
+    <bundle>mvn:org.kvorum/org.kvorum.spi/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.storage/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.storage.bbolt/${project.version}</bundle>
     <bundle>mvn:org.kvorum/org.kvorum.storage.memory/${project.version}</bundle>

@@ -12,10 +12,10 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
-import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.CorruptStoreException;
-import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.spi.storage.Bucket;
+import org.kvorum.spi.storage.CorruptStoreException;
+import org.kvorum.spi.storage.WriteBatch;
 
 /**
  * A file of batches, one after the other:

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package example.journal;
 
-import org.kvorum.api.storage.StorageEngine;
-import org.kvorum.api.storage.Store;
-import org.kvorum.api.storage.StoreDirectory;
-import org.kvorum.api.storage.StoreOptions;
+import org.kvorum.spi.storage.StorageEngine;
+import org.kvorum.spi.storage.Store;
+import org.kvorum.spi.storage.StoreDirectory;
+import org.kvorum.spi.storage.StoreOptions;
 import org.osgi.service.component.annotations.Component;
 
 /**

@@ -8,13 +8,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
-import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.ScrubResult;
-import org.kvorum.api.storage.StorageException;
-import org.kvorum.api.storage.Store;
-import org.kvorum.api.storage.StoreView;
-import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.spi.storage.Bucket;
+import org.kvorum.spi.storage.ScrubResult;
+import org.kvorum.spi.storage.StorageException;
+import org.kvorum.spi.storage.Store;
+import org.kvorum.spi.storage.StoreView;
+import org.kvorum.spi.storage.WriteBatch;
 
 /** The open store: a state in memory, and the journal it can be made from again. */
 final class JournalStore implements Store {

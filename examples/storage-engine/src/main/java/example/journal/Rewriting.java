@@ -4,10 +4,10 @@ package example.journal;
 import java.io.IOException;
 import java.util.Iterator;
 import java.util.Map;
-import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.StoreCursor;
-import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.spi.storage.Bucket;
+import org.kvorum.spi.storage.StoreCursor;
+import org.kvorum.spi.storage.WriteBatch;
 
 /**
  * Writes what is alive to a new journal, a piece at a time, while the old one goes on growing; in the end the new one

@@ -3,11 +3,11 @@ package example.journal;
 
 import java.util.HashMap;
 import java.util.Map;
-import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.StoreCursor;
-import org.kvorum.api.storage.StoreView;
-import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.spi.storage.Bucket;
+import org.kvorum.spi.storage.StoreCursor;
+import org.kvorum.spi.storage.StoreView;
+import org.kvorum.spi.storage.WriteBatch;
 
 /**
  * The content of the store after a batch. It is immutable, so it serves as its own view, and any number of threads may

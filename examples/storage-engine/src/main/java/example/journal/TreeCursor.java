@@ -3,8 +3,8 @@ package example.journal;
 
 import java.util.ArrayDeque;
 import java.util.Deque;
-import org.kvorum.api.storage.StoreCursor;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.spi.storage.StoreCursor;
 
 /** Walks a tree from left to right. */
 final class TreeCursor implements StoreCursor {

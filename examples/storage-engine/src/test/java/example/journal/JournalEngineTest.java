@@ -10,13 +10,13 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.CorruptStoreException;
-import org.kvorum.api.storage.StorageEngine;
-import org.kvorum.api.storage.Store;
-import org.kvorum.api.storage.StoreOptions;
-import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.spi.storage.Bucket;
+import org.kvorum.spi.storage.CorruptStoreException;
+import org.kvorum.spi.storage.StorageEngine;
+import org.kvorum.spi.storage.Store;
+import org.kvorum.spi.storage.StoreOptions;
+import org.kvorum.spi.storage.WriteBatch;
 import org.kvorum.storage.contract.StorageEngineContract;
 
 /** The contract brings the tests that every engine has to pass; what follows is about this one's file. */

@@ -9,9 +9,9 @@ import org.kvorum.api.auth.AuthStore;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.KeyRange;
 import org.kvorum.command.AuthCommand;
 import org.kvorum.command.KeyPermission;
-import org.kvorum.command.KeyRange;
 
 /** Creates users and roles, enables authentication, and then changes permissions at random times. */
 final class Administrator {

@@ -19,8 +19,8 @@ import org.kvorum.api.client.KvEntry;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.KeyRange;
 import org.kvorum.client.rpc.Messages;
-import org.kvorum.command.KeyRange;
 import org.kvorum.command.RangeRequest;
 import org.kvorum.concurrent.EventLoop;
 

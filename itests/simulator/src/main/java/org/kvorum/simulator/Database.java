@@ -8,12 +8,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
-import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.checker.history.KeyValue;
 import org.kvorum.checker.history.Response;
 import org.kvorum.env.sim.MemoryDisk;
+import org.kvorum.spi.storage.Bucket;
+import org.kvorum.spi.storage.WriteBatch;
 import org.kvorum.storage.bbolt.BboltFormat;
 
 /** An intact file in bbolt's format: its records, and the places of its pages. */

@@ -8,6 +8,7 @@ import java.lang.reflect.Proxy;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.extension.MemberExtension;
 import org.kvorum.api.extension.MemberExtensionFactory;
+import org.kvorum.api.storage.DatabaseEngine;
 
 /** Replaces calls between a member and one of its parts. */
 final class Interception {
@@ -30,8 +31,9 @@ final class Interception {
 
     /** Returns a part that calls the replacement. */
     static <T> T wrap(Class<T> port, T part, Instead instead) {
+        Class<?> type = part instanceof DatabaseEngine ? DatabaseEngine.class : port;
         return port.cast(
-                Proxy.newProxyInstance(port.getClassLoader(), new Class<?>[] {port}, new Handler(part, instead)));
+                Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, new Handler(part, instead)));
     }
 
     /** Returns the object behind all wrappers. */

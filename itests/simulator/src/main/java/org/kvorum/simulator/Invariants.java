@@ -8,16 +8,16 @@ import org.kvorum.api.env.MemoryBudget.Share;
 import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.member.KvorumMember;
-import org.kvorum.api.storage.StorageException;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.KeyRange;
 import org.kvorum.command.Envelope;
-import org.kvorum.command.KeyRange;
 import org.kvorum.command.RangeRequest;
 import org.kvorum.env.sim.PowerFailure;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.EntryType;
 import org.kvorum.raft.MemoryLog;
 import org.kvorum.server.request.DiagnosticRequests;
+import org.kvorum.spi.storage.StorageException;
 
 /** The conditions that must hold between the members at any time. */
 final class Invariants {

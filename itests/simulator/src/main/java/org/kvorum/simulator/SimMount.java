@@ -17,7 +17,6 @@ import java.util.TreeMap;
 import org.kvorum.api.assembly.PartSource;
 import org.kvorum.api.backup.BackupFactory;
 import org.kvorum.api.backup.BackupRepository;
-import org.kvorum.api.backup.store.BackupTarget;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.Environment;
 import org.kvorum.backup.file.FileTarget;
@@ -25,6 +24,7 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.env.sim.MemoryDisk;
 import org.kvorum.env.sim.Simulation;
 import org.kvorum.server.start.PartList;
+import org.kvorum.spi.backup.BackupTarget;
 
 /** A network file system that all machines share, with the production target for directories at {@link #URL}. */
 final class SimMount implements Sabotage {

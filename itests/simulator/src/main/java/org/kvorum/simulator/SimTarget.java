@@ -21,11 +21,11 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.backup.store.BackupTarget;
-import org.kvorum.api.backup.store.ObjectStore;
-import org.kvorum.api.backup.store.StoredObject;
-import org.kvorum.api.env.Environment;
 import org.kvorum.concurrent.EventLoop;
+import org.kvorum.spi.PluginContext;
+import org.kvorum.spi.backup.BackupTarget;
+import org.kvorum.spi.backup.ObjectStore;
+import org.kvorum.spi.backup.StoredObject;
 
 /**
  * The place for the backups of a run, at {@link #URL}. While it is faulty, it is slow, is away for one member or for
@@ -190,7 +190,7 @@ final class SimTarget {
             }
 
             @Override
-            public ObjectStore open(String url, Environment environment) {
+            public ObjectStore open(String url, PluginContext context) {
                 return new Store(machine);
             }
         };

@@ -17,11 +17,11 @@ import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.client.rpc.RequestStream;
 import org.kvorum.api.client.rpc.ResponseStream;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.KeyRange;
 import org.kvorum.client.rpc.ChannelSource;
 import org.kvorum.client.rpc.Credentials;
 import org.kvorum.client.rpc.RpcClient;
 import org.kvorum.client.rpc.Scheduler;
-import org.kvorum.command.KeyRange;
 import org.kvorum.env.sim.Simulation;
 
 /** Plans an undo with the production code, whose calls block. Each call runs the simulation until its response. */

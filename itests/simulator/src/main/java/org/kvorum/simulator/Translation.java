@@ -156,8 +156,8 @@ final class Translation {
     }
 
     /** Returns the keys in the member's type. */
-    static org.kvorum.command.KeyRange range(KeyRange range) {
-        return new org.kvorum.command.KeyRange(range.key(), range.end());
+    static org.kvorum.bytes.KeyRange range(KeyRange range) {
+        return new org.kvorum.bytes.KeyRange(range.key(), range.end());
     }
 
     // ------------------------------------------------------------ answers

@@ -15,7 +15,7 @@ import org.kvorum.api.watch.WatchMessage;
 import org.kvorum.api.watch.WatchSink;
 import org.kvorum.api.watch.WatchStream;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireReader;
+import org.kvorum.bytes.wire.WireReader;
 import org.kvorum.checker.history.HistoryRecorder;
 import org.kvorum.checker.history.KeyRange;
 import org.kvorum.checker.history.Request;

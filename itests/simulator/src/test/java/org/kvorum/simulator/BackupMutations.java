@@ -13,14 +13,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.assembly.PartSource;
 import org.kvorum.api.backup.BackupFactory;
-import org.kvorum.api.backup.store.BackupTarget;
-import org.kvorum.api.backup.store.ObjectStore;
-import org.kvorum.api.backup.store.StoredObject;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.extension.MemberExtension;
 import org.kvorum.api.extension.SupervisedMember;
 import org.kvorum.concurrent.Ticker;
 import org.kvorum.server.start.PartList;
+import org.kvorum.spi.backup.BackupTarget;
+import org.kvorum.spi.backup.ObjectStore;
+import org.kvorum.spi.backup.StoredObject;
 
 /** Mistakes of the backup's writer, made at its ports. */
 final class BackupMutations {

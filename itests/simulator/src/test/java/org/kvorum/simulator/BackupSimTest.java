@@ -32,15 +32,15 @@ import org.kvorum.api.backup.RecoveryTarget;
 import org.kvorum.api.backup.Timeline;
 import org.kvorum.api.backup.Timeline.Origin;
 import org.kvorum.api.member.BackupRange;
-import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.KeyRange;
 import org.kvorum.checker.history.Response;
 import org.kvorum.command.AuthCommand;
 import org.kvorum.command.Command;
-import org.kvorum.command.KeyRange;
 import org.kvorum.command.LeaseGrantRequest;
 import org.kvorum.command.PutRequest;
+import org.kvorum.spi.storage.Bucket;
+import org.kvorum.spi.storage.WriteBatch;
 
 /** The cases of the continuous backup that need a script. Most are ways in which other tools have failed. */
 final class BackupSimTest {

@@ -83,13 +83,6 @@ import org.kvorum.api.offline.OfflineTools;
 import org.kvorum.api.snapshot.SnapshotFormat;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.BackendFactory;
-import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.StorageEngine;
-import org.kvorum.api.storage.Store;
-import org.kvorum.api.storage.StoreCursor;
-import org.kvorum.api.storage.StoreOptions;
-import org.kvorum.api.storage.StoreView;
-import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.transport.PeerClient;
 import org.kvorum.api.transport.PeerHandler;
@@ -121,6 +114,13 @@ import org.kvorum.raft.Message;
 import org.kvorum.server.start.MemberParts;
 import org.kvorum.settings.MemberSettings;
 import org.kvorum.settings.Setting;
+import org.kvorum.spi.storage.Bucket;
+import org.kvorum.spi.storage.StorageEngine;
+import org.kvorum.spi.storage.Store;
+import org.kvorum.spi.storage.StoreCursor;
+import org.kvorum.spi.storage.StoreOptions;
+import org.kvorum.spi.storage.StoreView;
+import org.kvorum.spi.storage.WriteBatch;
 
 /** Faults in a store, each of which must be detected. */
 // A mixture is a pure function, and a proxy returns futures as objects.

@@ -17,12 +17,12 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.Hints;
-import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.Castagnoli;
+import org.kvorum.bytes.wire.Castagnoli;
 import org.kvorum.env.sim.MemoryDisk;
+import org.kvorum.spi.storage.Bucket;
+import org.kvorum.spi.storage.Hints;
+import org.kvorum.spi.storage.WriteBatch;
 import org.kvorum.storage.bbolt.BboltFormat;
 
 /** Data that a later version may have written is refused, and stays as it is, whatever else is wrong. */

@@ -25,9 +25,9 @@ import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.RepairApproval;
 import org.kvorum.api.member.RepairReport;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.KeyRange;
 import org.kvorum.command.CompactionRequest;
 import org.kvorum.command.DeleteRangeRequest;
-import org.kvorum.command.KeyRange;
 import org.kvorum.command.RangeRequest;
 
 /** Mistakes of operators that make a second history, or lose acknowledged entries. The repair must do no harm. */

@@ -18,8 +18,8 @@ import org.kvorum.api.client.rpc.ResponseStream;
 import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireReader;
-import org.kvorum.bytes.WireWriter;
+import org.kvorum.bytes.wire.WireReader;
+import org.kvorum.bytes.wire.WireWriter;
 import org.kvorum.command.LeaseGrantRequest;
 
 /** Many renewals on one stream, with round trips of up to 40 ms between the members. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The declarations of all flags and feature gates, and their values in one member. Immutable. */
-@Export
-@Version("1.0.0")
+@Export(attribute = "x-internal:=true")
+@Version("0.1.0")
 @NullMarked
 package org.kvorum.settings;
 

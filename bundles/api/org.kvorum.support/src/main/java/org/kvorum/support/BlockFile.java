@@ -6,7 +6,7 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.DiskFile;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.Castagnoli;
+import org.kvorum.bytes.wire.Castagnoli;
 
 /**
  * Files of blocks with a chained checksum. All methods block. Not thread-safe.

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Code that several components of a member share. It is not an API for plugins. */
-@Export
-@Version("1.0.0")
+@Export(attribute = "x-internal:=true")
+@Version("0.1.0")
 @NullMarked
 package org.kvorum.support;
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Event loops, monotonic time, and helpers for futures and retries. Nothing here starts a thread or reads a clock. */
-@Export
-@Version("1.0.0")
+@Export(attribute = "x-internal:=true")
+@Version("0.1.0")
 @NullMarked
 package org.kvorum.concurrent;
 

@@ -3,8 +3,8 @@
  * HTTP/2 frames and HPACK, without sockets. Called by the network server and by the client. No object is thread-safe:
  * each belongs to one connection or one event loop.
  */
-@Export
-@Version("1.0.0")
+@Export(attribute = "x-internal:=true")
+@Version("0.1.0")
 @NullMarked
 package org.kvorum.frames;
 

@@ -3,8 +3,8 @@
  * The sockets that clients and peers connect to, over Netty, and the HTTP/1.1 requests that arrive at them. Called by
  * the client port and by the transport between members, on any thread unless a type says otherwise.
  */
-@Export
-@Version("1.0.0")
+@Export(attribute = "x-internal:=true")
+@Version("0.1.0")
 @NullMarked
 package org.kvorum.sockets;
 

@@ -4,8 +4,8 @@
  * The parsers and formatters are pure functions and thread-safe. {@link org.kvorum.text.RotatingFile} writes the log
  * file and the audit log.
  */
-@Export
-@Version("1.0.0")
+@Export(attribute = "x-internal:=true")
+@Version("0.1.0")
 @NullMarked
 package org.kvorum.text;
 

@@ -4,8 +4,8 @@
  * reload certificates, keys and certificate revocation lists (CRLs) when the files change. Used by the client port, the
  * peer transport and clients. Thread-safe unless a type says otherwise.
  */
-@Export
-@Version("1.0.0")
+@Export(attribute = "x-internal:=true")
+@Version("0.1.0")
 @NullMarked
 package org.kvorum.tls;
 

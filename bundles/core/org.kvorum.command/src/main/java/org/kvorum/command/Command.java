@@ -3,7 +3,7 @@ package org.kvorum.command;
 
 import java.util.List;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireWriter;
+import org.kvorum.bytes.wire.WireWriter;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**

@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.command;
 
-import static org.kvorum.bytes.WireReader.findNumber;
-import static org.kvorum.bytes.WireReader.findText;
+import static org.kvorum.bytes.wire.WireReader.findNumber;
+import static org.kvorum.bytes.wire.WireReader.findText;
 
 import java.util.List;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireWriter;
+import org.kvorum.bytes.wire.WireWriter;
 
 /**
  * Starts or ends a downgrade job ({@code membershippb.DowngradeInfoSetRequest}).

@@ -1,14 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.command;
 
-import static org.kvorum.bytes.WireReader.BYTES;
-import static org.kvorum.bytes.WireReader.VARINT;
+import static org.kvorum.bytes.wire.WireReader.BYTES;
+import static org.kvorum.bytes.wire.WireReader.VARINT;
 
 import java.util.Objects;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireFormatException;
-import org.kvorum.bytes.WireReader;
-import org.kvorum.bytes.WireWriter;
+import org.kvorum.bytes.wire.WireFormatException;
+import org.kvorum.bytes.wire.WireReader;
+import org.kvorum.bytes.wire.WireWriter;
 
 /**
  * The data of a normal log entry ({@code etcdserverpb.InternalRaftRequest}): a request and its user.

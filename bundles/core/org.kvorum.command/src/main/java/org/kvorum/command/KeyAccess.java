@@ -4,6 +4,7 @@ package org.kvorum.command;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.KeyRange;
 
 /**
  * One access to keys by a request. Permissions, limits, the audit log and the caches of proxies know nothing else about

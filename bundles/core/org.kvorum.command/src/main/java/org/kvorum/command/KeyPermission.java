@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.command;
 
-import static org.kvorum.bytes.WireReader.findBytes;
-import static org.kvorum.bytes.WireReader.findNumber;
+import static org.kvorum.bytes.wire.WireReader.findBytes;
+import static org.kvorum.bytes.wire.WireReader.findNumber;
 
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireWriter;
+import org.kvorum.bytes.KeyRange;
+import org.kvorum.bytes.wire.WireWriter;
 
 /**
  * The right of a role to read or write some keys ({@code authpb.KeyPermission}).

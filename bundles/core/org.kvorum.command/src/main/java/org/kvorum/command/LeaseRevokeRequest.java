@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.command;
 
-import static org.kvorum.bytes.WireReader.findNumber;
+import static org.kvorum.bytes.wire.WireReader.findNumber;
 
 import java.util.List;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireWriter;
+import org.kvorum.bytes.wire.WireWriter;
 
 /**
  * Ends a lease and deletes its keys ({@code etcdserverpb.LeaseRevokeRequest}).

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.command;
 
-import static org.kvorum.bytes.WireReader.findBytes;
-import static org.kvorum.bytes.WireReader.findNumber;
+import static org.kvorum.bytes.wire.WireReader.findBytes;
+import static org.kvorum.bytes.wire.WireReader.findNumber;
 
 import java.util.List;
 import java.util.Set;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireWriter;
+import org.kvorum.bytes.wire.WireWriter;
 
 /**
  * A request to the etcd v2 store ({@code etcdserverpb.Request}). etcd 3.5 members still use it to publish their

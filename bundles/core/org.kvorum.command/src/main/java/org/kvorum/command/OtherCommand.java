@@ -2,7 +2,7 @@
 package org.kvorum.command;
 
 import java.util.List;
-import org.kvorum.bytes.WireWriter;
+import org.kvorum.bytes.wire.WireWriter;
 
 /**
  * An entry that changes nothing. etcd sends its reads of users and roles through the log.

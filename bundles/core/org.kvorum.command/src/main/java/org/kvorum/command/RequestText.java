@@ -4,6 +4,7 @@ package org.kvorum.command;
 import java.util.List;
 import java.util.Locale;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.KeyRange;
 
 /**
  * Formats requests for logs: keys, names and sizes, never a value or a password. Long keys and transactions are

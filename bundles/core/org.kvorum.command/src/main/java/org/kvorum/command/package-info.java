@@ -4,11 +4,11 @@
  * in a log entry ({@code InternalRaftRequest}). Used by all code that proposes, applies or serves requests, on any
  * thread.
  *
- * <p>Every {@code decode} shares the array that it reads, and throws {@link org.kvorum.bytes.WireFormatException} for
- * malformed input. Unknown fields are ignored; unknown enum numbers are kept.
+ * <p>Every {@code decode} shares the array that it reads, and throws {@link org.kvorum.bytes.wire.WireFormatException}
+ * for malformed input. Unknown fields are ignored; unknown enum numbers are kept.
  */
-@Export
-@Version("1.1.0")
+@Export(attribute = "x-internal:=true")
+@Version("0.1.0")
 @NullMarked
 package org.kvorum.command;
 

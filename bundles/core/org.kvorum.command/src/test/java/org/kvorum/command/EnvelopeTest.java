@@ -12,8 +12,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireFormatException;
-import org.kvorum.bytes.WireWriter;
+import org.kvorum.bytes.KeyRange;
+import org.kvorum.bytes.wire.WireFormatException;
+import org.kvorum.bytes.wire.WireWriter;
 
 class EnvelopeTest {
     private static final Bytes KEY = Bytes.utf8("key");

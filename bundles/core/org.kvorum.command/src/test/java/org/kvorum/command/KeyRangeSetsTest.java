@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.KeyRange;
 
 final class KeyRangeSetsTest {
     @Test

@@ -1,15 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.raft;
 
-import static org.kvorum.bytes.WireReader.BYTES;
-import static org.kvorum.bytes.WireReader.VARINT;
+import static org.kvorum.bytes.wire.WireReader.BYTES;
+import static org.kvorum.bytes.wire.WireReader.VARINT;
 
 import java.util.ArrayList;
 import java.util.List;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireFormatException;
-import org.kvorum.bytes.WireReader;
-import org.kvorum.bytes.WireWriter;
+import org.kvorum.bytes.wire.WireFormatException;
+import org.kvorum.bytes.wire.WireReader;
+import org.kvorum.bytes.wire.WireWriter;
 
 /** Converts between the records of {@link Message} and {@code raftpb.Message}, which has the fields of all kinds. */
 final class MessageCodec {

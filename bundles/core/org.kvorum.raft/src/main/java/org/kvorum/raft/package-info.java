@@ -4,8 +4,8 @@
  * Ready. Called by the member's loop and by the simulator, on one thread. It has no threads, clocks, files, sockets or
  * randomness of its own. Messages and entries correspond to etcd's {@code raftpb}.
  */
-@Export
-@Version("1.0.0")
+@Export(attribute = "x-internal:=true")
+@Version("0.1.0")
 @NullMarked
 package org.kvorum.raft;
 

@@ -10,8 +10,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireFormatException;
-import org.kvorum.bytes.WireWriter;
+import org.kvorum.bytes.wire.WireFormatException;
+import org.kvorum.bytes.wire.WireWriter;
 
 class RaftCodecTest {
     private static final Bytes CONTEXT = Bytes.of((byte) 1, (byte) 2);

@@ -14,8 +14,8 @@ import org.kvorum.api.watch.WatchHub;
 import org.kvorum.api.watch.WatchMessage;
 import org.kvorum.api.watch.WatchSink;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireReader;
-import org.kvorum.bytes.WireWriter;
+import org.kvorum.bytes.wire.WireReader;
+import org.kvorum.bytes.wire.WireWriter;
 import org.kvorum.client.rpc.WatchSource;
 
 /** The streams of a member's watch hub, for watches in the same process. Each stream has one watcher. */

@@ -12,7 +12,7 @@ import org.kvorum.api.client.WatchRequest;
 import org.kvorum.api.client.listener.WatchListener;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.command.KeyRange;
+import org.kvorum.bytes.KeyRange;
 
 /** Reads the watch settings from the service properties of a listener. */
 record ListenerProperties(Map<String, ?> properties) {

@@ -3,8 +3,8 @@
  * The client services of a member in the same process. The OSGi framework registers them for each member. Other
  * applications create {@link org.kvorum.local.LocalServices}. Thread-safe; nothing blocks.
  */
-@Export
-@Version("1.0.0")
+@Export(attribute = "x-internal:=true")
+@Version("0.1.0")
 @NullMarked
 package org.kvorum.local;
 

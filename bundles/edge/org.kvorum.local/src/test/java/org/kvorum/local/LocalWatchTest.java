@@ -22,7 +22,7 @@ import org.kvorum.api.client.TxnCondition;
 import org.kvorum.api.client.Watch;
 import org.kvorum.api.client.WatchRequest;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.command.KeyRange;
+import org.kvorum.bytes.KeyRange;
 
 @SuppressWarnings("try") // a watch is held open and not asked anything
 final class LocalWatchTest {

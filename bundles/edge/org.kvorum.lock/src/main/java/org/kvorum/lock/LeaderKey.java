@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.lock;
 
-import static org.kvorum.bytes.WireReader.findBytes;
-import static org.kvorum.bytes.WireReader.findNumber;
+import static org.kvorum.bytes.wire.WireReader.findBytes;
+import static org.kvorum.bytes.wire.WireReader.findNumber;
 
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireWriter;
+import org.kvorum.bytes.wire.WireWriter;
 
 /**
  * The leader key that the winner of an election receives ({@code v3electionpb.LeaderKey}).

@@ -3,7 +3,7 @@ package org.kvorum.lock;
 
 import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireReader;
+import org.kvorum.bytes.wire.WireReader;
 
 /**
  * The fields of {@code v3electionpb.ResignRequest} and {@code ProclaimRequest}, which differ only in the value.

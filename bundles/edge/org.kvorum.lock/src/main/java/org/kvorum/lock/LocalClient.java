@@ -6,7 +6,7 @@ import java.util.random.RandomGenerator;
 import org.kvorum.api.client.KvClient;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.rpc.RpcContext;
-import org.kvorum.bytes.WireWriter;
+import org.kvorum.bytes.wire.WireWriter;
 import org.kvorum.client.rpc.WatchSource;
 import org.kvorum.client.spi.Contender;
 import org.kvorum.client.spi.LockQueue;

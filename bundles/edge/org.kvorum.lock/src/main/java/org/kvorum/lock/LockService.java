@@ -12,8 +12,8 @@ import org.kvorum.api.env.Environment;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.KeyRange;
 import org.kvorum.client.spi.Contender;
-import org.kvorum.command.KeyRange;
 
 /** {@code v3lockpb.Lock}: the oldest key below the name holds the lock. */
 public final class LockService extends QueueService {

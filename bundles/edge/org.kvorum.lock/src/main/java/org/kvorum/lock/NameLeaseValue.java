@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.lock;
 
-import static org.kvorum.bytes.WireReader.findBytes;
-import static org.kvorum.bytes.WireReader.findNumber;
+import static org.kvorum.bytes.wire.WireReader.findBytes;
+import static org.kvorum.bytes.wire.WireReader.findNumber;
 
 import org.kvorum.bytes.Bytes;
 

@@ -8,13 +8,13 @@ import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.client.rpc.RequestStream;
 import org.kvorum.api.client.rpc.ResponseStream;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireFormatException;
+import org.kvorum.bytes.KeyRange;
+import org.kvorum.bytes.wire.WireFormatException;
 import org.kvorum.client.rpc.Messages;
 import org.kvorum.client.rpc.ResumingWatch;
 import org.kvorum.client.rpc.SerialExecutor;
 import org.kvorum.client.rpc.WatchResponse;
 import org.kvorum.client.spi.LockQueue;
-import org.kvorum.command.KeyRange;
 
 /**
  * One {@code Observe} call.

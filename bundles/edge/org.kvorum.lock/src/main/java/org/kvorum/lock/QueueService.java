@@ -11,7 +11,7 @@ import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.RpcService;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireFormatException;
+import org.kvorum.bytes.wire.WireFormatException;
 
 /** The base of the services for locks and elections. Each call acts as a client of the member. */
 abstract class QueueService implements RpcService {

@@ -6,7 +6,7 @@ import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.client.StatusCode;
 import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.api.member.RequestException;
-import org.kvorum.bytes.WireFormatException;
+import org.kvorum.bytes.wire.WireFormatException;
 import org.kvorum.client.rpc.Errors;
 import org.kvorum.concurrent.Futures;
 

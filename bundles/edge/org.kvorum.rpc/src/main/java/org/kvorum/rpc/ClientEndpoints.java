@@ -11,7 +11,7 @@ import org.kvorum.api.env.Environment;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.rpc.RpcService;
 import org.kvorum.api.rpc.RpcServiceFactory;
-import org.kvorum.api.web.WebPages;
+import org.kvorum.spi.web.WebPages;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceReference;
 import org.osgi.service.component.annotations.Activate;

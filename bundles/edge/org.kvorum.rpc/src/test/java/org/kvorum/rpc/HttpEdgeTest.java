@@ -44,13 +44,13 @@ import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.api.member.KvorumBuild;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.RpcService;
-import org.kvorum.api.web.WebPages;
-import org.kvorum.api.web.WebResponse;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.AlarmRequest;
 import org.kvorum.proto.etcdserverpb.KVGrpc;
 import org.kvorum.proto.etcdserverpb.PutRequest;
 import org.kvorum.rpc.fake.FakeMember;
+import org.kvorum.spi.web.WebPages;
+import org.kvorum.spi.web.WebResponse;
 
 final class HttpEdgeTest {
     private final HttpClient client =

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Blocking calls with generated messages, and their errors: the base of the other packages and of kvorumctl. */
-@Export
-@Version("1.0.0")
+@Export(attribute = "x-internal:=true")
+@Version("0.1.0")
 @NullMarked
 package org.kvorum.admin;
 

@@ -5,9 +5,9 @@ import java.util.Collections;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.kvorum.api.backup.store.BackupTarget;
-import org.kvorum.api.backup.store.ObjectStore;
-import org.kvorum.api.env.Environment;
+import org.kvorum.spi.PluginContext;
+import org.kvorum.spi.backup.BackupTarget;
+import org.kvorum.spi.backup.ObjectStore;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceReference;
 
@@ -38,14 +38,14 @@ final class TrackedTarget implements BackupTarget, AutoCloseable {
     }
 
     @Override
-    public ObjectStore open(String url, Environment environment) {
+    public ObjectStore open(String url, PluginContext member) {
         var target = context.getService(reference);
         if (target == null) {
             throw new IllegalArgumentException(
                     "the backup target for " + scheme + ":// has stopped, or cannot be created");
         }
         uses.incrementAndGet();
-        var store = target.open(url, environment);
+        var store = target.open(url, member);
         synchronized (stores) {
             stores.add(store);
             if (closed) {

@@ -7,8 +7,8 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.AuthStore;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.KeyRange;
 import org.kvorum.command.AuthCommand;
-import org.kvorum.command.KeyRange;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.storage.Backend;
-import org.kvorum.api.storage.Bucket;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.KeyPermission;
+import org.kvorum.spi.storage.Bucket;
 
 /**
  * All users and roles, in memory and in the backend. The permissions of a user are computed at its first request after

@@ -9,9 +9,9 @@ import org.kvorum.api.auth.Caller;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.KeyRange;
 import org.kvorum.command.AuthCommand;
 import org.kvorum.command.KeyPermission;
-import org.kvorum.command.KeyRange;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.auth;
 
-import static org.kvorum.bytes.WireReader.BYTES;
+import static org.kvorum.bytes.wire.WireReader.BYTES;
 import static org.kvorum.proto.authpb.Role.KEYPERMISSION_FIELD_NUMBER;
 import static org.kvorum.proto.authpb.Role.NAME_FIELD_NUMBER;
 
@@ -9,10 +9,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireReader;
-import org.kvorum.bytes.WireWriter;
+import org.kvorum.bytes.KeyRange;
+import org.kvorum.bytes.wire.WireReader;
+import org.kvorum.bytes.wire.WireWriter;
 import org.kvorum.command.KeyPermission;
-import org.kvorum.command.KeyRange;
 
 /**
  * A role ({@code authpb.Role}).

@@ -7,9 +7,9 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.AuthOptions;
-import org.kvorum.api.auth.TokenProvider;
-import org.kvorum.api.auth.Tokens;
 import org.kvorum.api.env.Environment;
+import org.kvorum.spi.auth.TokenProvider;
+import org.kvorum.spi.auth.Tokens;
 
 /** The kind of tokens that {@code --auth-token} selects. Its bundle may start after the member. Thread-safe. */
 final class SelectedTokens {

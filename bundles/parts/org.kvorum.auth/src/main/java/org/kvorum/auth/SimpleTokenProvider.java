@@ -3,9 +3,10 @@ package org.kvorum.auth;
 
 import java.time.Duration;
 import java.util.Map;
-import org.kvorum.api.auth.TokenProvider;
-import org.kvorum.api.auth.Tokens;
 import org.kvorum.api.env.Environment;
+import org.kvorum.spi.PluginContext;
+import org.kvorum.spi.auth.TokenProvider;
+import org.kvorum.spi.auth.Tokens;
 import org.osgi.service.component.annotations.Component;
 
 /**
@@ -23,7 +24,8 @@ public final class SimpleTokenProvider implements TokenProvider {
     }
 
     @Override
-    public Tokens open(Map<String, String> options, Duration ttl, Environment environment) {
+    public Tokens open(Map<String, String> options, Duration ttl, PluginContext context) {
+        var environment = Environment.of(context);
         return new SimpleTokens(ttl, environment.ticker(), environment.random());
     }
 }

@@ -6,8 +6,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.random.RandomGenerator;
-import org.kvorum.api.auth.Tokens;
 import org.kvorum.concurrent.Ticker;
+import org.kvorum.spi.auth.Tokens;
 
 /** The registered tokens of a member. Each use of a token extends its life. */
 final class SimpleTokens implements Tokens {

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.auth;
 
-import static org.kvorum.bytes.WireReader.BYTES;
+import static org.kvorum.bytes.wire.WireReader.BYTES;
 import static org.kvorum.proto.authpb.User.NAME_FIELD_NUMBER;
 import static org.kvorum.proto.authpb.User.OPTIONS_FIELD_NUMBER;
 import static org.kvorum.proto.authpb.User.PASSWORD_FIELD_NUMBER;
@@ -12,8 +12,8 @@ import java.util.Comparator;
 import java.util.List;
 import org.kvorum.api.auth.AuthStore;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireReader;
-import org.kvorum.bytes.WireWriter;
+import org.kvorum.bytes.wire.WireReader;
+import org.kvorum.bytes.wire.WireWriter;
 import org.kvorum.proto.authpb.UserAddOptions;
 
 /**

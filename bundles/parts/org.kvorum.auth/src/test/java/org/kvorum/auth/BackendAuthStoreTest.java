@@ -17,13 +17,13 @@ import org.kvorum.api.auth.Caller;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.BackendOptions;
-import org.kvorum.api.storage.StoreOptions;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.KeyRange;
 import org.kvorum.command.AuthCommand;
 import org.kvorum.command.KeyPermission;
-import org.kvorum.command.KeyRange;
 import org.kvorum.env.sim.InlineEventLoop;
 import org.kvorum.env.sim.Simulation;
+import org.kvorum.spi.storage.StoreOptions;
 import org.kvorum.storage.BufferedBackendFactory;
 import org.kvorum.storage.memory.MemoryEngine;
 

@@ -9,7 +9,7 @@ import java.util.Random;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.command.KeyRange;
+import org.kvorum.bytes.KeyRange;
 
 /** Compares the merged intervals with a check of every key. */
 final class KeySetTest {

@@ -7,13 +7,13 @@ import java.util.List;
 import org.kvorum.api.auth.AuthOptions;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.storage.BackendOptions;
-import org.kvorum.api.storage.StoreOptions;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.KeyRange;
 import org.kvorum.command.AuthCommand;
 import org.kvorum.command.KeyPermission;
-import org.kvorum.command.KeyRange;
 import org.kvorum.env.sim.InlineEventLoop;
 import org.kvorum.env.sim.Simulation;
+import org.kvorum.spi.storage.StoreOptions;
 import org.kvorum.storage.BufferedBackendFactory;
 import org.kvorum.storage.memory.MemoryEngine;
 

@@ -24,7 +24,6 @@ import org.kvorum.api.cluster.Membership;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.Replacement;
 import org.kvorum.api.storage.Backend;
-import org.kvorum.api.storage.Bucket;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.ClusterMemberAttrSet;
 import org.kvorum.command.ClusterVersionSet;
@@ -36,6 +35,7 @@ import org.kvorum.raft.ConfChangeType;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.EntryType;
 import org.kvorum.raft.RaftCodec;
+import org.kvorum.spi.storage.Bucket;
 import org.kvorum.support.LoggedNames;
 import org.kvorum.text.Json;
 

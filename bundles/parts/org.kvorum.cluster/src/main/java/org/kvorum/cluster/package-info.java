@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The membership of a cluster: derived ids, the members in the backend, and the cluster version. */
-@Export
-@Version("1.0.0")
+@Export(attribute = "x-internal:=true")
+@Version("0.1.0")
 @NullMarked
 package org.kvorum.cluster;
 

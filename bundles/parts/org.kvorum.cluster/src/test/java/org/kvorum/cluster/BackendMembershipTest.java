@@ -16,9 +16,6 @@ import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.cluster.Membership;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.storage.Backend;
-import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.StoreCursor;
-import org.kvorum.api.storage.StoreView;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.ClusterVersionSet;
 import org.kvorum.command.DowngradeInfoSet;
@@ -26,6 +23,9 @@ import org.kvorum.command.LegacyRequest;
 import org.kvorum.raft.ConfChange;
 import org.kvorum.raft.ConfChangeType;
 import org.kvorum.raft.ConfState;
+import org.kvorum.spi.storage.Bucket;
+import org.kvorum.spi.storage.StoreCursor;
+import org.kvorum.spi.storage.StoreView;
 
 class BackendMembershipTest {
     private static final long NOW = 1_700_000_000;

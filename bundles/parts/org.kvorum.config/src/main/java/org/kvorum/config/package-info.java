@@ -9,8 +9,8 @@
         namespace = "osgi.service",
         attribute = "objectClass:List<String>='org.kvorum.api.member.MemberDefinition'",
         effective = "active")
-@Export
-@Version("1.0.0")
+@Export(attribute = "x-internal:=true")
+@Version("0.1.0")
 @NullMarked
 package org.kvorum.config;
 

@@ -17,10 +17,10 @@ import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.lease.Lessor;
 import org.kvorum.api.lease.LessorOptions;
 import org.kvorum.api.storage.Backend;
-import org.kvorum.api.storage.Bucket;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.LeaseCheckpoint;
 import org.kvorum.concurrent.Ticker;
+import org.kvorum.spi.storage.Bucket;
 
 /**
  * The leases of a member, protected by one lock. It is held only briefly, except by {@link #promote} and

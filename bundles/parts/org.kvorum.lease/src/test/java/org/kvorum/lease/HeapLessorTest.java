@@ -21,11 +21,11 @@ import org.kvorum.api.lease.Lessor.Renewal;
 import org.kvorum.api.lease.LessorOptions;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.BackendOptions;
-import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.StoreOptions;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.LeaseCheckpoint;
 import org.kvorum.env.sim.InlineEventLoop;
+import org.kvorum.spi.storage.Bucket;
+import org.kvorum.spi.storage.StoreOptions;
 import org.kvorum.storage.BufferedBackendFactory;
 import org.kvorum.storage.memory.MemoryEngine;
 

@@ -6,9 +6,9 @@ import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
 import org.kvorum.api.env.Environment;
-import org.kvorum.api.telemetry.MetricsSource;
-import org.kvorum.api.telemetry.exporter.MetricsExporter;
 import org.kvorum.concurrent.EventLoop;
+import org.kvorum.spi.metrics.MetricsExporter;
+import org.kvorum.spi.metrics.MetricsSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

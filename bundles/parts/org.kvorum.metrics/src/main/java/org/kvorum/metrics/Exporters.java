@@ -7,9 +7,9 @@ import java.util.IdentityHashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Environment;
-import org.kvorum.api.telemetry.MetricsSnapshot;
-import org.kvorum.api.telemetry.MetricsSource;
-import org.kvorum.api.telemetry.exporter.MetricsExporter;
+import org.kvorum.spi.metrics.MetricsExporter;
+import org.kvorum.spi.metrics.MetricsSnapshot;
+import org.kvorum.spi.metrics.MetricsSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

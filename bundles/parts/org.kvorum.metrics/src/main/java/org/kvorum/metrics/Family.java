@@ -13,8 +13,8 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.telemetry.MetricFamily;
-import org.kvorum.api.telemetry.Sample;
+import org.kvorum.spi.metrics.MetricFamily;
+import org.kvorum.spi.metrics.Sample;
 
 /**
  * All series of one name.

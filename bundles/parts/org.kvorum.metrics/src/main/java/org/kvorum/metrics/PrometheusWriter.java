@@ -3,8 +3,8 @@ package org.kvorum.metrics;
 
 import java.util.Map;
 import java.util.StringJoiner;
-import org.kvorum.api.telemetry.Sample;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.spi.metrics.Sample;
 
 /** Writes a page in Prometheus' text format, version 0.0.4. */
 final class PrometheusWriter {

@@ -7,7 +7,7 @@ import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MemberDefinition;
 import org.kvorum.api.telemetry.Exposition;
 import org.kvorum.api.telemetry.Metrics;
-import org.kvorum.api.telemetry.MetricsSource;
+import org.kvorum.spi.metrics.MetricsSource;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.FrameworkUtil;
 import org.osgi.framework.ServiceReference;

@@ -9,7 +9,7 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.function.DoubleSupplier;
 import org.kvorum.api.telemetry.Metrics.Counter.CounterSeries;
 import org.kvorum.api.telemetry.Metrics.Histogram.HistogramSeries;
-import org.kvorum.api.telemetry.Sample;
+import org.kvorum.spi.metrics.Sample;
 
 /** The values of one series. Thread-safe. */
 sealed interface Series {

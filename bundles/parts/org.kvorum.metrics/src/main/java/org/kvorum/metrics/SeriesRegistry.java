@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.telemetry.Exposition;
 import org.kvorum.api.telemetry.Metrics;
-import org.kvorum.api.telemetry.MetricsSnapshot;
-import org.kvorum.api.telemetry.MetricsSource;
+import org.kvorum.spi.metrics.MetricsSnapshot;
+import org.kvorum.spi.metrics.MetricsSource;
 
 /** All series of a member, the page that shows them with those of the process, and snapshots of them for exporters. */
 public final class SeriesRegistry implements Metrics, Exposition, MetricsSource {

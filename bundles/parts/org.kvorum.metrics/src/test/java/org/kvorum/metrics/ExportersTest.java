@@ -18,12 +18,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.member.KvorumMember;
-import org.kvorum.api.telemetry.MetricFamily;
-import org.kvorum.api.telemetry.MetricsSnapshot;
-import org.kvorum.api.telemetry.MetricsSource;
-import org.kvorum.api.telemetry.Sample;
-import org.kvorum.api.telemetry.exporter.MetricsExporter;
 import org.kvorum.env.system.SystemEnvironment;
+import org.kvorum.spi.metrics.MetricFamily;
+import org.kvorum.spi.metrics.MetricsExporter;
+import org.kvorum.spi.metrics.MetricsSnapshot;
+import org.kvorum.spi.metrics.MetricsSource;
+import org.kvorum.spi.metrics.Sample;
 
 final class ExportersTest {
     private static final Map<String, Object> OFTEN = Map.of(MetricsExporter.INTERVAL, 0.02);

@@ -6,9 +6,9 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import org.kvorum.api.telemetry.MetricsSnapshot;
-import org.kvorum.api.telemetry.Sample;
-import org.kvorum.api.telemetry.exporter.MetricsExporter;
+import org.kvorum.spi.metrics.MetricsExporter;
+import org.kvorum.spi.metrics.MetricsSnapshot;
+import org.kvorum.spi.metrics.Sample;
 
 /** Writes every series as a line of a file, which is replaced each time. */
 record FileExporter(Path file) implements MetricsExporter {

@@ -12,11 +12,11 @@ import org.kvorum.api.env.FailPoint;
 import org.kvorum.api.env.FailPoints;
 import org.kvorum.api.kv.KvOptions;
 import org.kvorum.api.storage.Backend;
-import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.concurrent.EventLoop;
 import org.kvorum.mvcc.CompactionHashes.CompactionHash;
+import org.kvorum.spi.storage.Bucket;
+import org.kvorum.spi.storage.WriteBatch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -9,8 +9,8 @@ import org.kvorum.api.kv.KvEvent;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.kv.StoredRevision;
 import org.kvorum.api.storage.Backend;
-import org.kvorum.api.storage.Bucket;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.spi.storage.Bucket;
 
 /** Reads past changes in their order. Thread-safe. */
 final class HistoryReads {

@@ -5,12 +5,12 @@ import java.io.IOException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.storage.Backend;
-import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.Hints;
-import org.kvorum.api.storage.StorageException;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireWriter;
+import org.kvorum.bytes.wire.WireWriter;
 import org.kvorum.concurrent.EventLoop;
+import org.kvorum.spi.storage.Bucket;
+import org.kvorum.spi.storage.Hints;
+import org.kvorum.spi.storage.StorageException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

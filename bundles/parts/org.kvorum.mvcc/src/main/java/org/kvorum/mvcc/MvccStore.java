@@ -20,15 +20,15 @@ import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.kv.StoredRevision;
 import org.kvorum.api.kv.WriteResult;
 import org.kvorum.api.storage.Backend;
-import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.StoreView;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.KeyRange;
 import org.kvorum.command.DeleteRangeRequest;
-import org.kvorum.command.KeyRange;
 import org.kvorum.command.PutRequest;
 import org.kvorum.command.RangeRequest;
 import org.kvorum.command.TxnRequest;
 import org.kvorum.concurrent.EventLoop;
+import org.kvorum.spi.storage.Bucket;
+import org.kvorum.spi.storage.StoreView;
 
 /** The key-value store: an index in memory, and records in the backend. */
 final class MvccStore implements KvStore {

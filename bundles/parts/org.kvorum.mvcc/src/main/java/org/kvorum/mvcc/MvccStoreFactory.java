@@ -7,10 +7,10 @@ import org.kvorum.api.kv.KvOptions;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.kv.KvStoreFactory;
 import org.kvorum.api.storage.Backend;
-import org.kvorum.api.storage.Bucket;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.concurrent.EventLoop;
+import org.kvorum.spi.storage.Bucket;
 import org.osgi.service.component.annotations.Component;
 
 /** Opens {@link MvccStore}s. */

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.kv.KeyUsage;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.command.KeyRange;
+import org.kvorum.bytes.KeyRange;
 import org.kvorum.command.RangeRequest;
 
 /** Reads ranges, with all of etcd's options. Thread-safe. */

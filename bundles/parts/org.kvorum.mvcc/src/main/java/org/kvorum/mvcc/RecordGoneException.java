@@ -2,7 +2,7 @@
 package org.kvorum.mvcc;
 
 import java.io.Serial;
-import org.kvorum.api.storage.CorruptStoreException;
+import org.kvorum.spi.storage.CorruptStoreException;
 
 /**
  * A record in the index is missing in the backend: a compaction has deleted it during the read, or the engine has lost

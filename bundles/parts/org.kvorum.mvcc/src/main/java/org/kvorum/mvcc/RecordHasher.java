@@ -3,8 +3,8 @@ package org.kvorum.mvcc;
 
 import java.util.function.BooleanSupplier;
 import java.util.zip.CRC32C;
-import org.kvorum.api.storage.Bucket;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.spi.storage.Bucket;
 
 /**
  * Computes etcd's hash over names and values of records. Leaves out records that some members may have deleted already

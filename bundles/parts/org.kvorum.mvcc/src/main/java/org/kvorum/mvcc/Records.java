@@ -8,8 +8,8 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.kv.CompactedException;
 import org.kvorum.api.kv.StoredPairs;
 import org.kvorum.api.storage.Backend;
-import org.kvorum.api.storage.Bucket;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.spi.storage.Bucket;
 
 /**
  * The encoded pairs by revision: a cache in front of the backend. Reads are thread-safe; writes belong to the apply

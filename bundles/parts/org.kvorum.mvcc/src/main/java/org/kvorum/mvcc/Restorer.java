@@ -11,13 +11,13 @@ import java.util.OptionalInt;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.kv.KvStore.LeaseBook;
-import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.CorruptStoreException;
-import org.kvorum.api.storage.Hints;
-import org.kvorum.api.storage.StorageException;
-import org.kvorum.api.storage.StoreView;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireFormatException;
+import org.kvorum.bytes.wire.WireFormatException;
+import org.kvorum.spi.storage.Bucket;
+import org.kvorum.spi.storage.CorruptStoreException;
+import org.kvorum.spi.storage.Hints;
+import org.kvorum.spi.storage.StorageException;
+import org.kvorum.spi.storage.StoreView;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -180,8 +180,9 @@ final class Restorer {
         long keyBytes = 0;
         try (var cursor = view.scan(Bucket.KEY, first, Bytes.EMPTY)) {
             while (cursor.next()) {
-                var record = cursor.value();
-                var found = new Found(RevisionKey.decode(cursor.key()), RecordCodec.header(record), record.length());
+                var record = cursor.value().unsafeView();
+                var found = new Found(
+                        RevisionKey.decode(cursor.key().unsafeView()), RecordCodec.header(record), record.length());
                 batch.add(found);
                 readBytes += record.length();
                 keyBytes += found.key.length;

@@ -4,8 +4,8 @@ package org.kvorum.mvcc;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.VarHandle;
 import java.nio.ByteOrder;
-import org.kvorum.api.storage.CorruptStoreException;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.spi.storage.CorruptStoreException;
 
 /**
  * The key of a record in the backend: main revision, an underscore, sub revision; one more byte marks a deletion. As

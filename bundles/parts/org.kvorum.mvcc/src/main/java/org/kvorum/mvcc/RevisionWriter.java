@@ -7,7 +7,7 @@ import org.kvorum.api.kv.KvEvent;
 import org.kvorum.api.kv.KvStore.LeaseBook;
 import org.kvorum.api.kv.WriteResult;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.command.KeyRange;
+import org.kvorum.bytes.KeyRange;
 import org.kvorum.command.PutRequest;
 
 /**

@@ -5,7 +5,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.kvorum.api.kv.PrefixSize;
 import org.kvorum.api.storage.Backend;
-import org.kvorum.api.storage.Bucket;
+import org.kvorum.spi.storage.Bucket;
 
 /**
  * Draws a sample of the keys in which each one stands for the bytes of its neighbours, too.

@@ -7,9 +7,9 @@ import java.util.function.Supplier;
 import java.util.zip.CRC32C;
 import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.storage.Backend;
-import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.StoreView;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.spi.storage.Bucket;
+import org.kvorum.spi.storage.StoreView;
 
 /** Computes the hashes that members compare to detect differences. Thread-safe; reads all records. */
 final class StoreHashes {
@@ -69,9 +69,10 @@ final class StoreHashes {
                 crc.update(bucket.name().getBytes(StandardCharsets.US_ASCII));
                 try (var cursor = view.scan(bucket, Bytes.EMPTY, Bytes.EMPTY)) {
                     while (cursor.next()) {
-                        if (!bucket.equals(Bucket.META) || !UNHASHED_META.contains(cursor.key())) {
-                            feed(crc, cursor.key());
-                            feed(crc, cursor.value());
+                        var key = cursor.key().unsafeView();
+                        if (!bucket.equals(Bucket.META) || !UNHASHED_META.contains(key)) {
+                            feed(crc, key);
+                            feed(crc, cursor.value().unsafeView());
                         }
                     }
                 }
@@ -89,9 +90,10 @@ final class StoreHashes {
                 }));
         try (var cursor = view.scan(Bucket.KEY, Bytes.EMPTY, RevisionKey.start(revision + 1))) {
             while (cursor.next()) {
-                var change = RevisionKey.decode(cursor.key());
-                var value = cursor.value();
-                hasher.add(change, cursor.key(), value, () -> {
+                var key = cursor.key().unsafeView();
+                var change = RevisionKey.decode(key);
+                var value = cursor.value().unsafeView();
+                hasher.add(change, key, value, () -> {
                     var entry = now.root().find(RecordCodec.key(value));
                     return entry != null && entry.keeps(revision, change);
                 });

@@ -11,9 +11,9 @@ import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.kv.CompactResult;
 import org.kvorum.api.kv.KvHash;
 import org.kvorum.api.kv.RangeResult;
-import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.StorageException;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.spi.storage.Bucket;
+import org.kvorum.spi.storage.StorageException;
 
 final class CompactionTest {
     private final Bench bench = new Bench();

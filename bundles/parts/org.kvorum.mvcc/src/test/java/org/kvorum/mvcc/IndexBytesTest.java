@@ -14,8 +14,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.kv.StoredPairs;
-import org.kvorum.api.storage.StorageException;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.spi.storage.StorageException;
 
 /** Compares the estimated memory of the index with the real heap usage. */
 final class IndexBytesTest {

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Test;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.kv.StoredPairs;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.command.KeyRange;
+import org.kvorum.bytes.KeyRange;
 import org.kvorum.command.KeyValue;
 import org.kvorum.command.RangeRequest;
 

@@ -17,12 +17,12 @@ import org.kvorum.api.kv.CompactedException;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.kv.StoredPairs;
 import org.kvorum.api.kv.WriteResult;
-import org.kvorum.api.storage.Bucket;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.DeleteRangeRequest;
 import org.kvorum.command.KeyValue;
 import org.kvorum.command.PutRequest;
 import org.kvorum.command.RangeRequest;
+import org.kvorum.spi.storage.Bucket;
 
 /** Large responses are read from the store while they are sent. */
 final class StoredPairsTest {

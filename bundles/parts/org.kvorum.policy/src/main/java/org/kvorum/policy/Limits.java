@@ -14,8 +14,8 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.KeyRange;
 import org.kvorum.command.KeyAccess;
-import org.kvorum.command.KeyRange;
 
 /**
  * The content of a file with limits. Every user and every prefix has limits of its own, also if a rule names several.

@@ -2,10 +2,10 @@
 package org.kvorum.storage;
 
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.StoreView;
-import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.spi.storage.Bucket;
+import org.kvorum.spi.storage.StoreView;
+import org.kvorum.spi.storage.WriteBatch;
 
 /** The last log entry whose effects are in the store, as etcd stores it in the bucket {@code meta}. */
 record AppliedPosition(long index, long term) {

@@ -2,9 +2,9 @@
 package org.kvorum.storage;
 
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.StorageException;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.spi.storage.Bucket;
+import org.kvorum.spi.storage.StorageException;
 
 /**
  * The places of all records. Replaced as a whole, so that readers never see a record twice or miss one.

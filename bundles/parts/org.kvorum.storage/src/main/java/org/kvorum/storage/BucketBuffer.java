@@ -13,8 +13,8 @@ import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.storage.Bucket;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.spi.storage.Bucket;
 
 /**
  * Writes to one bucket that have not reached the engine. One thread writes; any number of threads read at the same

@@ -7,10 +7,10 @@ import org.kvorum.api.env.FailPoints;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.BackendFactory;
 import org.kvorum.api.storage.BackendOptions;
-import org.kvorum.api.storage.CorruptStoreException;
-import org.kvorum.api.storage.Store;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.concurrent.EventLoop;
+import org.kvorum.spi.storage.CorruptStoreException;
+import org.kvorum.spi.storage.Store;
 import org.osgi.service.component.annotations.Component;
 
 /** Opens backends that buffer writes. */

@@ -6,11 +6,11 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.StorageException;
-import org.kvorum.api.storage.StoreView;
-import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.spi.storage.Bucket;
+import org.kvorum.spi.storage.StorageException;
+import org.kvorum.spi.storage.StoreView;
+import org.kvorum.spi.storage.WriteBatch;
 
 /**
  * The progress of a copy, as a position in the order of all records. Records before it are equal in both stores;

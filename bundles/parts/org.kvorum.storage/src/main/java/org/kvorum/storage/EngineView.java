@@ -3,7 +3,7 @@ package org.kvorum.storage;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.kvorum.api.storage.StoreView;
+import org.kvorum.spi.storage.StoreView;
 
 /** A view of the engine that is shared by many readers; the last one to release it closes it. */
 final class EngineView {

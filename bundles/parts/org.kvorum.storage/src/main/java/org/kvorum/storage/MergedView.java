@@ -6,12 +6,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.snapshot.SnapshotContent;
-import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.StoreCursor;
-import org.kvorum.api.storage.StoreView;
-import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.spi.storage.Bucket;
+import org.kvorum.spi.storage.SnapshotContent;
+import org.kvorum.spi.storage.StoreCursor;
+import org.kvorum.spi.storage.StoreScan;
+import org.kvorum.spi.storage.StoreView;
+import org.kvorum.spi.storage.WriteBatch;
 
 /** The state at one point in time: the writes of the active buffer up to then, the flushing buffer, and the engine. */
 final class MergedView implements StoreView {
@@ -77,8 +78,9 @@ final class MergedView implements StoreView {
     }
 
     @Override
-    public StoreCursor scan(Bucket bucket, Bytes from, Bytes to) {
-        return merged(buffered(bucket, from, to), state.engine().view().scan(bucket, from, to));
+    public StoreScan scan(Bucket bucket, Bytes from, Bytes to) {
+        var sources = buffered(bucket, from, to);
+        return state.engine().view().scan(bucket, from, to).decorate(stored -> merged(sources, stored));
     }
 
     @Override

@@ -4,9 +4,9 @@ package org.kvorum.storage;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.kvorum.api.storage.Store;
-import org.kvorum.api.storage.StoreView;
 import org.kvorum.concurrent.EventLoop;
+import org.kvorum.spi.storage.Store;
+import org.kvorum.spi.storage.StoreView;
 
 /** A store with a count of its users. It is closed when the backend and all views have released it. */
 final class OpenStore {

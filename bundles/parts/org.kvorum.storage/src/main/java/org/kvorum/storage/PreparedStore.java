@@ -2,7 +2,7 @@
 package org.kvorum.storage;
 
 import org.kvorum.api.storage.Backend;
-import org.kvorum.api.storage.StoreView;
+import org.kvorum.spi.storage.StoreView;
 
 /** A store with its counters, ready for writes. */
 final class PreparedStore implements Backend.Successor {

@@ -6,17 +6,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.snapshot.SnapshotContent;
-import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.BucketSize;
-import org.kvorum.api.storage.CorruptStoreException;
-import org.kvorum.api.storage.DatabaseSize;
-import org.kvorum.api.storage.ScrubResult;
-import org.kvorum.api.storage.Store;
-import org.kvorum.api.storage.StoreCursor;
-import org.kvorum.api.storage.StoreView;
-import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.spi.storage.Bucket;
+import org.kvorum.spi.storage.BucketSize;
+import org.kvorum.spi.storage.CorruptStoreException;
+import org.kvorum.spi.storage.DatabaseSize;
+import org.kvorum.spi.storage.ScrubResult;
+import org.kvorum.spi.storage.SnapshotContent;
+import org.kvorum.spi.storage.Store;
+import org.kvorum.spi.storage.StoreCursor;
+import org.kvorum.spi.storage.StoreScan;
+import org.kvorum.spi.storage.StoreView;
+import org.kvorum.spi.storage.WriteBatch;
 
 /**
  * Reports all corruption that a store, its views and their cursors throw. So no reader can hide it by handling the
@@ -132,9 +133,9 @@ final class ReportingStore implements Store {
         }
 
         @Override
-        public StoreCursor scan(Bucket bucket, Bytes from, Bytes to) {
+        public StoreScan scan(Bucket bucket, Bytes from, Bytes to) {
             try {
-                return new ReportingCursor(view.scan(bucket, from, to));
+                return view.scan(bucket, from, to).decorate(ReportingCursor::new);
             } catch (CorruptStoreException e) {
                 throw report.apply(e);
             }

@@ -9,13 +9,13 @@ import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.storage.Backend;
-import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.BucketSize;
-import org.kvorum.api.storage.CorruptStoreException;
-import org.kvorum.api.storage.Store;
-import org.kvorum.api.storage.StoreView;
-import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.spi.storage.Bucket;
+import org.kvorum.spi.storage.BucketSize;
+import org.kvorum.spi.storage.CorruptStoreException;
+import org.kvorum.spi.storage.Store;
+import org.kvorum.spi.storage.StoreView;
+import org.kvorum.spi.storage.WriteBatch;
 
 /**
  * Estimates the size that etcd's database file would have, for quota and status. Each bucket is counted as full pages
@@ -240,8 +240,9 @@ final class SizeEstimate {
         var lastKey = Bytes.EMPTY;
         try (var cursor = view.scan(bucket, Bytes.EMPTY, Bytes.EMPTY)) {
             while (cursor.next()) {
-                if (!AppliedPosition.owns(bucket, cursor.key())) {
-                    lastKey = Bytes.wrap(cursor.key().toByteArray());
+                var key = cursor.key().copy();
+                if (!AppliedPosition.owns(bucket, key)) {
+                    lastKey = key;
                     records++;
                     bytes += lastKey.length() + cursor.value().length();
                 }

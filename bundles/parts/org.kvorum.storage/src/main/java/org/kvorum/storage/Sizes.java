@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.storage;
 
-import org.kvorum.api.storage.Store;
+import org.kvorum.spi.storage.Store;
 
 /**
  * The size of etcd's database file with the records of the engine.

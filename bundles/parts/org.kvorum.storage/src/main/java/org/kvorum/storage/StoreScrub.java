@@ -6,10 +6,10 @@ import java.util.Queue;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.storage.Bucket;
 import org.kvorum.api.storage.ScrubPass;
-import org.kvorum.api.storage.Store;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.spi.storage.Bucket;
+import org.kvorum.spi.storage.Store;
 
 /** A pass over all buckets of the current store of a backend. */
 final class StoreScrub implements ScrubPass {

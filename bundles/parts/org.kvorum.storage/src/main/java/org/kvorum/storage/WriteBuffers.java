@@ -4,12 +4,12 @@ package org.kvorum.storage;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.storage.BackendOptions;
-import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.CorruptStoreException;
-import org.kvorum.api.storage.StorageException;
-import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.concurrent.EventLoop;
+import org.kvorum.spi.storage.Bucket;
+import org.kvorum.spi.storage.CorruptStoreException;
+import org.kvorum.spi.storage.StorageException;
+import org.kvorum.spi.storage.WriteBatch;
 
 /**
  * The two buffers of a backend, and the decision when to commit them: one buffer receives writes while the other is

@@ -9,10 +9,10 @@ import java.nio.file.Path;
 import java.util.Random;
 import java.util.function.IntConsumer;
 import org.kvorum.api.storage.BackendOptions;
-import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.StoreOptions;
-import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.spi.storage.Bucket;
+import org.kvorum.spi.storage.StoreOptions;
+import org.kvorum.spi.storage.WriteBatch;
 import org.kvorum.storage.memory.MemoryEngine;
 import org.kvorum.storage.xodus.XodusEngine;
 

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.Castagnoli;
+import org.kvorum.bytes.wire.Castagnoli;
 import org.kvorum.raft.ConfState;
 import org.kvorum.raft.Message;
 import org.kvorum.raft.RaftCodec;

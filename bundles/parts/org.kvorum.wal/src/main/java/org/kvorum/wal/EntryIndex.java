@@ -11,7 +11,7 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.wal.WalOptions;
-import org.kvorum.bytes.WireFormatException;
+import org.kvorum.bytes.wire.WireFormatException;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.RaftCodec;
 

@@ -4,7 +4,7 @@ package org.kvorum.wal;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireWriter;
+import org.kvorum.bytes.wire.WireWriter;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.RaftCodec;
 

@@ -11,10 +11,10 @@ import org.kvorum.api.env.Disk;
 import org.kvorum.api.wal.CorruptWalException;
 import org.kvorum.api.wal.WalSnapshot;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.Castagnoli;
-import org.kvorum.bytes.WireFormatException;
-import org.kvorum.bytes.WireReader;
-import org.kvorum.bytes.WireWriter;
+import org.kvorum.bytes.wire.Castagnoli;
+import org.kvorum.bytes.wire.WireFormatException;
+import org.kvorum.bytes.wire.WireReader;
+import org.kvorum.bytes.wire.WireWriter;
 import org.kvorum.raft.RaftCodec;
 import org.kvorum.raft.Snapshot;
 

@@ -16,8 +16,8 @@
  * crosses a sector boundary. After a power failure, each sector that was not synced is either complete or still zero,
  * which distinguishes an incomplete write from corruption.
  */
-@Export
-@Version("1.0.0")
+@Export(attribute = "x-internal:=true")
+@Version("0.1.0")
 @NullMarked
 package org.kvorum.wal;
 

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.Random;
 import org.junit.jupiter.api.Test;
-import org.kvorum.bytes.Castagnoli;
+import org.kvorum.bytes.wire.Castagnoli;
 
 final class CrcChainTest {
     @Test

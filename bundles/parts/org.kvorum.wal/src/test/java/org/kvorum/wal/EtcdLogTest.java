@@ -11,7 +11,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.wal.WalSnapshot;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireReader;
+import org.kvorum.bytes.wire.WireReader;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.HardState;
 import org.kvorum.raft.RaftCodec;

@@ -21,7 +21,7 @@ import org.kvorum.api.watch.WatchMessage;
 import org.kvorum.api.watch.WatchSink;
 import org.kvorum.api.watch.WatchStream;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.command.KeyRange;
+import org.kvorum.bytes.KeyRange;
 import org.kvorum.concurrent.Cancellable;
 
 /** The watchers of one stream. Public methods only enqueue tasks; all other methods run on the hub's loop. */

@@ -4,7 +4,7 @@ package org.kvorum.watch;
 import java.util.random.RandomGenerator;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.command.KeyRange;
+import org.kvorum.bytes.KeyRange;
 
 /**
  * Finds the watchers of a key by their ranges. This is a search tree over the starts of the ranges. Each node stores

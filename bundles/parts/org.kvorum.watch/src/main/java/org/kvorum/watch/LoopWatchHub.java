@@ -21,7 +21,7 @@ import org.kvorum.api.watch.WatchHub;
 import org.kvorum.api.watch.WatchOptions;
 import org.kvorum.api.watch.WatchSink;
 import org.kvorum.api.watch.WatchStream;
-import org.kvorum.command.KeyRange;
+import org.kvorum.bytes.KeyRange;
 import org.kvorum.concurrent.Cancellable;
 import org.kvorum.concurrent.EventLoop;
 

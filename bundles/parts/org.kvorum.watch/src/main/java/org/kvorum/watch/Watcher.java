@@ -5,7 +5,7 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.kv.KvEvent;
 import org.kvorum.api.watch.WatchCreate;
-import org.kvorum.command.KeyRange;
+import org.kvorum.bytes.KeyRange;
 
 /** A watcher; belongs to the hub's loop. */
 final class Watcher {

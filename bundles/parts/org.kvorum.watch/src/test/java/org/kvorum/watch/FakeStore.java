@@ -19,14 +19,14 @@ import org.kvorum.api.kv.PrefixSize;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.kv.StoredRevision;
 import org.kvorum.api.kv.WriteResult;
-import org.kvorum.api.storage.StoreView;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.KeyRange;
 import org.kvorum.command.DeleteRangeRequest;
-import org.kvorum.command.KeyRange;
 import org.kvorum.command.KeyValue;
 import org.kvorum.command.PutRequest;
 import org.kvorum.command.RangeRequest;
 import org.kvorum.command.TxnRequest;
+import org.kvorum.spi.storage.StoreView;
 
 /** A simple store with the functions that watches need: a list of all revisions. */
 final class FakeStore implements KvStore {

@@ -17,8 +17,8 @@ import org.kvorum.api.watch.WatchHub;
 import org.kvorum.api.watch.WatchOptions;
 import org.kvorum.api.watch.WatchStream;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireReader;
-import org.kvorum.command.KeyRange;
+import org.kvorum.bytes.KeyRange;
+import org.kvorum.bytes.wire.WireReader;
 
 final class LoopWatchHubTest {
     private static final Duration INTERVAL = Duration.ofMinutes(10);

@@ -20,7 +20,7 @@ import org.kvorum.api.watch.WatchOptions;
 import org.kvorum.api.watch.WatchSink;
 import org.kvorum.api.watch.WatchStream;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.command.KeyRange;
+import org.kvorum.bytes.KeyRange;
 
 /**
  * Streams of changing speed, writes, compactions and jumps in random order: every watcher must see its complete part of

@@ -7,9 +7,7 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.discovery.DiscoveredCluster;
-import org.kvorum.api.discovery.Discovery;
-import org.kvorum.api.discovery.DiscoveryRequest;
+import org.kvorum.api.cluster.MemberDiscoveryRequest;
 import org.kvorum.api.extension.MemberExtensionFactory;
 import org.kvorum.api.extension.RecoveryOutcome;
 import org.kvorum.api.member.Corruption;
@@ -37,6 +35,8 @@ import org.kvorum.server.state.EngineStores;
 import org.kvorum.server.state.StorageVersion;
 import org.kvorum.settings.MemberSettings;
 import org.kvorum.settings.Setting;
+import org.kvorum.spi.discovery.DiscoveredCluster;
+import org.kvorum.spi.discovery.Discovery;
 import org.kvorum.text.FileFailure;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -180,7 +180,7 @@ public final class MemberStart implements StartedMember {
             asked = search;
         }
         if (asked == null) {
-            asked = discovery.discover(new DiscoveryRequest(config, loop(), this::idOf));
+            asked = discovery.discover(new MemberDiscoveryRequest(config, loop(), this::idOf));
             synchronized (lock) {
                 search = asked;
             }

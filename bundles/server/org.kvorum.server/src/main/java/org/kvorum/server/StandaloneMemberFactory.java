@@ -6,15 +6,12 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import org.kvorum.api.assembly.PartMissingException;
 import org.kvorum.api.assembly.PartSource;
-import org.kvorum.api.auth.TokenProvider;
-import org.kvorum.api.discovery.Discovery;
 import org.kvorum.api.extension.MemberExtensionFactory;
 import org.kvorum.api.extension.RequiredExtension;
 import org.kvorum.api.member.MemberFactory;
 import org.kvorum.api.member.StartedMember;
 import org.kvorum.api.offline.OfflineMaintenance;
 import org.kvorum.api.offline.OfflineTools;
-import org.kvorum.api.storage.StorageEngine;
 import org.kvorum.api.storage.StorageEngines;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.server.offline.Maintenance;
@@ -22,6 +19,9 @@ import org.kvorum.server.offline.Offline;
 import org.kvorum.server.start.MemberParts;
 import org.kvorum.settings.MemberSettings;
 import org.kvorum.settings.Setting;
+import org.kvorum.spi.auth.TokenProvider;
+import org.kvorum.spi.discovery.Discovery;
+import org.kvorum.spi.storage.StorageEngine;
 
 /** Starts members without OSGi. */
 public final class StandaloneMemberFactory implements MemberFactory {

@@ -21,7 +21,7 @@ import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MemberCheck;
 import org.kvorum.api.member.MemberFault;
-import org.kvorum.api.storage.CorruptStoreException;
+import org.kvorum.spi.storage.CorruptStoreException;
 
 /** Corruption that appears in the database of a running member. */
 class CorruptStoreTest {

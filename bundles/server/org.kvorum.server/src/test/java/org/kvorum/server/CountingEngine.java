@@ -3,9 +3,9 @@ package org.kvorum.server;
 
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.kvorum.api.storage.StorageEngine;
-import org.kvorum.api.storage.Store;
-import org.kvorum.api.storage.StoreOptions;
+import org.kvorum.spi.storage.StorageEngine;
+import org.kvorum.spi.storage.Store;
+import org.kvorum.spi.storage.StoreOptions;
 import org.kvorum.storage.xodus.XodusEngine;
 
 /** A Xodus engine that counts its open stores, and can delay opening them. */

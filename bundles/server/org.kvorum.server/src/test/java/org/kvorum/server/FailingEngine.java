@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server;
 
-import org.kvorum.api.storage.StorageEngine;
-import org.kvorum.api.storage.StorageException;
-import org.kvorum.api.storage.Store;
-import org.kvorum.api.storage.StoreOptions;
-import org.kvorum.api.storage.WriteBatch;
+import org.kvorum.spi.storage.StorageEngine;
+import org.kvorum.spi.storage.StorageException;
+import org.kvorum.spi.storage.Store;
+import org.kvorum.spi.storage.StoreOptions;
+import org.kvorum.spi.storage.WriteBatch;
 import org.kvorum.storage.xodus.XodusEngine;
 
 /** A Xodus engine that fails as on a full disk after a number of batches. */

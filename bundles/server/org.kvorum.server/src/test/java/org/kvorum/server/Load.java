@@ -17,7 +17,7 @@ import org.kvorum.api.watch.WatchMessage;
 import org.kvorum.api.watch.WatchSink;
 import org.kvorum.api.watch.WatchStream;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.command.KeyRange;
+import org.kvorum.bytes.KeyRange;
 import org.kvorum.command.PutRequest;
 
 /** Puts new keys continuously, and checks with a watch that each revision arrives once and in order. */

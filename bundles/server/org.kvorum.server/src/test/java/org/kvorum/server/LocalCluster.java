@@ -23,7 +23,6 @@ import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MemberChange;
 import org.kvorum.api.member.RequestException;
-import org.kvorum.api.storage.StorageEngine;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.PutRequest;
 import org.kvorum.command.RangeRequest;
@@ -32,6 +31,7 @@ import org.kvorum.itests.support.FreePorts;
 import org.kvorum.metrics.SeriesRegistry;
 import org.kvorum.server.start.MemberParts;
 import org.kvorum.settings.MemberSettings;
+import org.kvorum.spi.storage.StorageEngine;
 
 /** A cluster of members with real parts, connected over the loopback interface. */
 public final class LocalCluster implements AutoCloseable {

@@ -30,13 +30,12 @@ import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.api.member.StartException;
-import org.kvorum.api.storage.StorageException;
 import org.kvorum.api.wal.WalSnapshot;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.KeyRange;
 import org.kvorum.command.AlarmRequest;
 import org.kvorum.command.Command;
 import org.kvorum.command.CompactionRequest;
-import org.kvorum.command.KeyRange;
 import org.kvorum.command.KeyValue;
 import org.kvorum.command.LeaseGrantRequest;
 import org.kvorum.command.LeaseRevokeRequest;
@@ -47,6 +46,7 @@ import org.kvorum.metrics.SeriesRegistry;
 import org.kvorum.raft.HardState;
 import org.kvorum.server.settings.ServerSettings;
 import org.kvorum.settings.MemberSettings;
+import org.kvorum.spi.storage.StorageException;
 import org.kvorum.wal.FileWalFactory;
 
 /** A complete member with real parts and a real disk, called without a network. */

@@ -21,7 +21,6 @@ import org.kvorum.api.auth.Caller;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.StartException;
-import org.kvorum.api.storage.Bucket;
 import org.kvorum.api.wal.WalOptions;
 import org.kvorum.cluster.BackendMembershipFactory;
 import org.kvorum.command.ClusterVersionSet;
@@ -33,6 +32,7 @@ import org.kvorum.raft.ConfChange;
 import org.kvorum.raft.ConfChangeType;
 import org.kvorum.raft.EntryType;
 import org.kvorum.raft.RaftCodec;
+import org.kvorum.spi.storage.Bucket;
 import org.kvorum.wal.FileWalFactory;
 
 /** Data directories that come from an older etcd, or go back to one. */

@@ -22,8 +22,6 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.api.member.StartException;
-import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.CorruptStoreException;
 import org.kvorum.api.wal.WalOptions;
 import org.kvorum.api.wal.WalSnapshot;
 import org.kvorum.bytes.Bytes;
@@ -36,6 +34,8 @@ import org.kvorum.raft.EntryType;
 import org.kvorum.raft.HardState;
 import org.kvorum.raft.RaftCodec;
 import org.kvorum.raft.Snapshot;
+import org.kvorum.spi.storage.Bucket;
+import org.kvorum.spi.storage.CorruptStoreException;
 import org.kvorum.wal.FileWalFactory;
 
 /** A member starts with all its data or not at all, and a refused start changes no file. */

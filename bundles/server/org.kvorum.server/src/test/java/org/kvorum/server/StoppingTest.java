@@ -34,7 +34,6 @@ import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.ScrubPass;
-import org.kvorum.api.storage.StorageEngine;
 import org.kvorum.api.wal.CorruptWalException;
 import org.kvorum.api.wal.Wal;
 import org.kvorum.api.wal.WalFactory;
@@ -53,6 +52,7 @@ import org.kvorum.raft.Entry;
 import org.kvorum.raft.HardState;
 import org.kvorum.raft.Snapshot;
 import org.kvorum.server.start.MemberParts;
+import org.kvorum.spi.storage.StorageEngine;
 
 /** Members that stop during an operation leave no open files and no running threads. */
 final class StoppingTest {

@@ -59,6 +59,7 @@ final class CodeRulesTest {
 
         assertThat(Stream.of(
                                 "api",
+                                "spi",
                                 "env.system",
                                 "wal",
                                 "storage",

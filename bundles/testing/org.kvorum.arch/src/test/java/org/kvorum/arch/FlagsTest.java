@@ -23,8 +23,11 @@ final class FlagsTest {
     private static final Set<String> OTHER_PROGRAMS =
             Set.of("org.kvorum.cli", "org.kvorum.ctl", "org.kvorum.proxy", "org.kvorum.utl");
 
+    /** A plugin cannot use {@code Setting}, which is internal. */
+    private static final Pattern OF_A_PLUGIN = Pattern.compile("request\\.flag\\(\"([^\"]*)\"");
+
     /** A string that is one name. The keys of log lines are etcd's, and do not count. */
-    private static final Pattern NAME = Pattern.compile("(?<!addKeyValue\\()\"[\\w-]+\"");
+    private static final Pattern NAME = Pattern.compile("(?<!addKeyValue\\(|request\\.flag\\()\"[\\w-]+\"");
 
     @Test
     void noCodeNamesAFlagOrAGateByAString() throws IOException {
@@ -33,7 +36,11 @@ final class FlagsTest {
             for (var source : OTHER_PROGRAMS.contains(bundle.name()) ? List.<SourceFile>of() : bundle.sources()) {
                 var file = String.valueOf(source.path().getFileName());
                 if (!DECLARATIONS.contains(file)) {
-                    namesIn(Files.readString(source.path())).forEach(name -> found.add(file + ": " + name));
+                    var text = Files.readString(source.path());
+                    namesIn(text).forEach(name -> found.add(file + ": " + name));
+                    assertThat(OF_A_PLUGIN.matcher(text).results())
+                            .as(file)
+                            .allMatch(flag -> Setting.named(flag.group(1)).isPresent());
                 }
             }
         }

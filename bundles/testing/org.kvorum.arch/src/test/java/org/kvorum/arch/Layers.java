@@ -23,8 +23,8 @@ record Layers(Map<String, String> layers) {
     /** The only dependencies within a layer: each bundle, and the siblings that it may use. */
     static final Map<String, Set<String>> SIBLINGS = Map.ofEntries(
             siblings("frames", "bytes"),
-            siblings("api", "api.client", "settings"),
-            siblings("support", "api", "api.client"),
+            siblings("api", "api.client", "settings", "spi"),
+            siblings("support", "api", "api.client", "spi"),
             siblings("rpc", "local"),
             siblings("lock", "local"),
             siblings("ctl", "cli"),

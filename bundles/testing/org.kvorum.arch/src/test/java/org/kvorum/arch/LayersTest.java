@@ -31,6 +31,7 @@ final class LayersTest {
             "org.kvorum.concurrent",
             "org.kvorum.api.client",
             "org.kvorum.settings",
+            "org.kvorum.spi",
             "org.kvorum.api");
 
     /** A deterministic state machine must not use clocks, threads, files or sockets. */

@@ -4,8 +4,8 @@
  * {@link Connections}: in the executable kvorumctl and in the shell of a member. A command runs, and may block, on the
  * thread of its caller.
  */
-@Export
-@Version("1.0.0")
+@Export(attribute = "x-internal:=true")
+@Version("0.1.0")
 @NullMarked
 package org.kvorum.cli;
 

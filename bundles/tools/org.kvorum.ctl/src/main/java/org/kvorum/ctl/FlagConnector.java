@@ -13,8 +13,8 @@ import org.kvorum.cli.Connector;
 import org.kvorum.cli.NetworkConnections;
 import org.kvorum.cli.StandardStreams;
 import org.kvorum.cli.Values;
+import org.kvorum.client.dns.NameServer;
 import org.kvorum.client.net.ConnectionOptions;
-import org.kvorum.client.net.NameServer;
 import org.kvorum.client.rpc.Credentials;
 import org.kvorum.tls.TlsFiles;
 

@@ -248,7 +248,7 @@ public final class KvorumServer implements AutoCloseable {
         return running(member).clusterId();
     }
 
-    /** Returns the member itself, for use without a network. The server must be ready. */
+    /** Returns the member itself. The server must be ready. Internal: it may change in any release. */
     public KvorumMember member() {
         return running(member);
     }

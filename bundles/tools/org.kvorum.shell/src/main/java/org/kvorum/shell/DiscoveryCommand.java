@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.shell;
 
-import org.kvorum.api.discovery.Discovery;
 import org.kvorum.settings.MemberSettings;
 import org.kvorum.settings.Setting;
+import org.kvorum.spi.discovery.Discovery;
 import org.osgi.framework.BundleContext;
 
 /** {@code discovery}: shows the available modes of discovery. */

@@ -12,9 +12,9 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.Usage;
-import org.kvorum.api.telemetry.MetricsSource;
-import org.kvorum.api.telemetry.Sample;
 import org.kvorum.concurrent.Ticker;
+import org.kvorum.spi.metrics.MetricsSource;
+import org.kvorum.spi.metrics.Sample;
 
 /**
  * {@code top}: prints role, sizes, CPU and requests per second of a member at intervals, also by user and by prefix.

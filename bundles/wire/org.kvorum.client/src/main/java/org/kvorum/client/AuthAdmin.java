@@ -7,10 +7,10 @@ import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.client.StatusCode;
 import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireReader;
-import org.kvorum.bytes.WireWriter;
+import org.kvorum.bytes.KeyRange;
+import org.kvorum.bytes.wire.WireReader;
+import org.kvorum.bytes.wire.WireWriter;
 import org.kvorum.client.rpc.Messages;
-import org.kvorum.command.KeyRange;
 
 /**
  * The users and roles of a cluster ({@code etcdserverpb.Auth}). While authentication is enabled, the calls require the

@@ -21,11 +21,11 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.Client;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.KvorumException;
+import org.kvorum.client.dns.NameServer;
 import org.kvorum.client.net.Balancer;
 import org.kvorum.client.net.ConnectionOptions;
 import org.kvorum.client.net.Dialer;
 import org.kvorum.client.net.MemberConnector;
-import org.kvorum.client.net.NameServer;
 import org.kvorum.client.rpc.CallOptions;
 import org.kvorum.client.rpc.Credentials;
 import org.kvorum.client.rpc.Errors;
@@ -93,8 +93,8 @@ public final class KvorumClient extends AbstractClient {
     }
 
     /**
-     * Returns a client on top of an existing {@link RpcClient}, for tools. Closing the client leaves the connections
-     * open.
+     * Returns a client on top of an existing {@link RpcClient}, for Kvorum's tools. Internal: it may change in any
+     * release. Closing the client leaves the connections open.
      *
      * @param timeout the request timeout; zero for no limit
      */
@@ -366,7 +366,8 @@ public final class KvorumClient extends AbstractClient {
 
         /**
          * Returns a client that opens its connections with a connector, for simulations. The options for TLS, sockets
-         * and threads do not apply. Closing the client closes the scheduler of the connector.
+         * and threads do not apply. Closing the client closes the scheduler of the connector. Internal: it may change
+         * in any release.
          */
         public KvorumClient connect(MemberConnector connector) {
             if (endpoints.isEmpty() == domain.isEmpty()) {

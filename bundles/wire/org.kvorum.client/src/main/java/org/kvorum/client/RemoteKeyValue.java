@@ -25,7 +25,7 @@ import org.kvorum.api.client.Txn;
 import org.kvorum.api.client.TxnResult;
 import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireReader;
+import org.kvorum.bytes.wire.WireReader;
 import org.kvorum.client.rpc.CallOptions;
 import org.kvorum.client.rpc.Messages;
 import org.kvorum.client.spi.RequestConverter;

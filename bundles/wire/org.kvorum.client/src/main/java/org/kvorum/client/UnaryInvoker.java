@@ -15,7 +15,7 @@ import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireWriter;
+import org.kvorum.bytes.wire.WireWriter;
 import org.kvorum.client.rpc.CallOptions;
 import org.kvorum.client.rpc.ClientFuture;
 import org.kvorum.client.rpc.ClusterHistory;

@@ -4,8 +4,8 @@
  * member and the proxy open an {@link org.kvorum.http.HttpServer} with the services of {@code org.kvorum.http.grpc} and
  * the routers of {@code org.kvorum.http.web}. Handlers run on its event loops and must not block.
  */
-@Export
-@Version("1.0.0")
+@Export(attribute = "x-internal:=true")
+@Version("0.1.0")
 @NullMarked
 package org.kvorum.http;
 

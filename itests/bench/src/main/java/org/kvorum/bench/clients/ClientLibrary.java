@@ -7,8 +7,8 @@ import io.etcd.jetcd.options.WatchOption;
 import java.util.concurrent.CompletableFuture;
 import org.kvorum.api.client.WatchRequest;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.KeyRange;
 import org.kvorum.client.KvorumClient;
-import org.kvorum.command.KeyRange;
 
 /** The operations that are measured. Each library has its default options. */
 interface ClientLibrary {

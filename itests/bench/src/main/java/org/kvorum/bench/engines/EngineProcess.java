@@ -3,8 +3,9 @@ package org.kvorum.bench.engines;
 
 import java.util.Arrays;
 import java.util.Map;
-import org.kvorum.api.storage.StorageEngine;
+import org.kvorum.api.storage.DatabaseEngine;
 import org.kvorum.env.system.SystemEnvironment;
+import org.kvorum.spi.storage.StorageEngine;
 
 /**
  * The main class of the virtual machine that runs one engine. Arguments: the engine's class, then those of the
@@ -21,11 +22,12 @@ final class EngineProcess {
     private EngineProcess() {}
 
     public static void main(String[] arguments) throws ReflectiveOperationException {
-        var engine = Class.forName(arguments[0])
-                .asSubclass(StorageEngine.class)
-                .getConstructor()
-                .newInstance()
-                .on(new SystemEnvironment().disk());
+        var engine = DatabaseEngine.on(
+                Class.forName(arguments[0])
+                        .asSubclass(StorageEngine.class)
+                        .getConstructor()
+                        .newInstance(),
+                new SystemEnvironment().disk());
         var workload = Workload.of(Arrays.asList(arguments).subList(1, arguments.length));
         new EngineRun(engine, workload)
                 .measure()

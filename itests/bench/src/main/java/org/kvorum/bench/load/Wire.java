@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.bench.load;
 
-import static org.kvorum.bytes.WireReader.VARINT;
+import static org.kvorum.bytes.wire.WireReader.VARINT;
 
 import io.netty.buffer.ByteBuf;
 

@@ -44,12 +44,12 @@ import org.kvorum.api.client.TxnCondition;
 import org.kvorum.api.client.TxnResult;
 import org.kvorum.api.client.WatchRequest;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.KeyRange;
 import org.kvorum.client.recipe.Candidacy;
 import org.kvorum.client.recipe.CompareAndSet;
 import org.kvorum.client.recipe.Election;
 import org.kvorum.client.recipe.PrefixCache;
 import org.kvorum.client.recipe.ServiceDiscovery;
-import org.kvorum.command.KeyRange;
 import org.kvorum.concurrent.Futures;
 
 /** What every {@link Client} does. All tests share one server, and each has its own prefix. */

@@ -5,16 +5,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import org.junit.jupiter.api.Test;
-import org.kvorum.client.net.NameServer;
+import org.kvorum.client.dns.NameServer;
 import org.kvorum.itests.support.SrvServer;
-import org.kvorum.text.HostPort;
 
 final class SrvTest {
     @Test
     void findsTheEndpointsOfAServiceName() throws Exception {
         try (var dns = new SrvServer("_etcd-client-blue._tcp.example.org")) {
             dns.add(2379);
-            var names = NameServer.at(HostPort.parse(dns.address()));
+            var names = NameServer.at(dns.address());
 
             assertThat(names.clientEndpoints("example.org", "blue", true, ignored -> {}))
                     .containsExactly(new NameServer.ClientEndpoint("http://localhost:2379", 0, 0));

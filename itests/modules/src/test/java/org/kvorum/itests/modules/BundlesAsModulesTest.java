@@ -37,10 +37,10 @@ class BundlesAsModulesTest {
 
     /** Bundles must offer these to frameworks and to ServiceLoader. */
     private static final Set<String> CHOSEN_BY_NAME = Set.of(
-            "org.kvorum.api.storage.StorageEngine",
-            "org.kvorum.api.discovery.Discovery",
+            "org.kvorum.spi.storage.StorageEngine",
+            "org.kvorum.spi.discovery.Discovery",
             "org.kvorum.api.extension.MemberExtensionFactory",
-            "org.kvorum.api.backup.store.BackupTarget");
+            "org.kvorum.spi.backup.BackupTarget");
 
     static Stream<BundleJar> bundles() throws IOException {
         return ModulePath.read().bundles().stream().map(BundleJar::new);

@@ -5,9 +5,9 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.io.TempDir;
-import org.kvorum.api.backup.store.BackupTarget;
 import org.kvorum.backup.contract.BackupTargetContract;
 import org.kvorum.itests.osgi.brought.guide.PlainTarget;
+import org.kvorum.spi.backup.BackupTarget;
 
 /** The example of docs/extend/extension-points.md keeps the contract. */
 final class PlainTargetTest extends BackupTargetContract {

@@ -30,7 +30,7 @@ import org.kvorum.api.rpc.RpcService;
 import org.kvorum.api.rpc.UnaryReply;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireFormatException;
+import org.kvorum.bytes.wire.WireFormatException;
 import org.kvorum.concurrent.EventLoop;
 import org.kvorum.lock.ElectionService;
 import org.kvorum.lock.LockService;

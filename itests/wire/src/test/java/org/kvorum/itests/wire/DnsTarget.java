@@ -10,8 +10,7 @@ import java.nio.ByteBuffer;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.Stream;
-import org.kvorum.client.net.NameServer;
-import org.kvorum.text.HostPort;
+import org.kvorum.client.dns.NameServer;
 
 /**
  * The response of a DNS server. After the kind of the query, the input has the response code, the number of records,
@@ -29,7 +28,7 @@ final class DnsTarget implements FuzzTarget {
         int count = in.u8();
         var records = in.take(PACKET_BYTES_MAX / 2);
         var socket = new DatagramSocket(0, InetAddress.getLoopbackAddress());
-        var names = NameServer.at(new HostPort("127.0.0.1", socket.getLocalPort()));
+        var names = NameServer.at("127.0.0.1:" + socket.getLocalPort());
         var server = new Thread(() -> serve(socket, code, count, records), "dns");
         server.start();
         try (socket) {

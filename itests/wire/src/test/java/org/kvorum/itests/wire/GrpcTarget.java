@@ -13,7 +13,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.zip.GZIPOutputStream;
 import org.kvorum.api.rpc.RpcMethod;
-import org.kvorum.bytes.WireFormatException;
+import org.kvorum.bytes.wire.WireFormatException;
 import org.kvorum.http.call.CallTransport;
 import org.kvorum.http.call.GrpcLimits;
 import org.kvorum.http.call.InboundMessage;

@@ -15,7 +15,7 @@ import org.kvorum.api.wal.WalOptions;
 import org.kvorum.api.wal.WalRecovery;
 import org.kvorum.api.wal.WalSnapshot;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireWriter;
+import org.kvorum.bytes.wire.WireWriter;
 import org.kvorum.env.sim.MemoryDisk;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.HardState;

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireFormatException;
+import org.kvorum.bytes.wire.WireFormatException;
 import org.kvorum.command.Envelope;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.Message;

@@ -27,7 +27,7 @@ import org.kvorum.api.client.rpc.RequestStream;
 import org.kvorum.api.client.rpc.ResponseStream;
 import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireWriter;
+import org.kvorum.bytes.wire.WireWriter;
 import org.kvorum.client.KvorumClient;
 import org.kvorum.client.net.MemberConnector;
 import org.kvorum.client.recipe.PrefixCache;

@@ -2,7 +2,7 @@
 package org.kvorum.api.client;
 
 import org.kvorum.bytes.Bytes;
-import org.kvorum.command.KeyRange;
+import org.kvorum.bytes.KeyRange;
 
 /**
  * Deletes keys.

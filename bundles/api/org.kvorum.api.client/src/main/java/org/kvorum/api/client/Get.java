@@ -3,7 +3,7 @@ package org.kvorum.api.client;
 
 import java.util.Optional;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.command.KeyRange;
+import org.kvorum.bytes.KeyRange;
 
 /**
  * A request to read keys. It is linearizable by default: it sees every write that was acknowledged before it started.

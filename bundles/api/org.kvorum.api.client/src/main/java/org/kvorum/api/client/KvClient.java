@@ -4,7 +4,7 @@ package org.kvorum.api.client;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.command.KeyRange;
+import org.kvorum.bytes.KeyRange;
 import org.kvorum.concurrent.Futures;
 import org.osgi.annotation.versioning.ProviderType;
 

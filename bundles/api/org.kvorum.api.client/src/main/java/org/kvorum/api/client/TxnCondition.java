@@ -2,7 +2,7 @@
 package org.kvorum.api.client;
 
 import org.kvorum.bytes.Bytes;
-import org.kvorum.command.KeyRange;
+import org.kvorum.bytes.KeyRange;
 
 /**
  * A condition of a transaction: for every key in the range, {@code target relation operand} must hold. A missing key

@@ -4,7 +4,7 @@ package org.kvorum.api.client;
 import java.util.ArrayList;
 import java.util.List;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.command.KeyRange;
+import org.kvorum.bytes.KeyRange;
 
 /**
  * A request to watch keys.

@@ -3,8 +3,8 @@
  * Assembles a member without an OSGi framework. Bundles offer their parts to {@link java.util.ServiceLoader}; the code
  * that starts a member passes them on. Called once for each member, on the thread that starts it.
  */
-@Export
-@Version("1.0.0")
+@Export(attribute = "x-internal:=true")
+@Version("0.1.0")
 @NullMarked
 package org.kvorum.api.assembly;
 

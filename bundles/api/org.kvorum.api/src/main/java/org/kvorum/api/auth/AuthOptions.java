@@ -2,6 +2,7 @@
 package org.kvorum.api.auth;
 
 import java.time.Duration;
+import org.kvorum.spi.auth.TokenProvider;
 
 /**
  * The authentication settings.

@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.function.Supplier;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.storage.Backend;
+import org.kvorum.spi.auth.TokenProvider;
 import org.osgi.annotation.versioning.ProviderType;
 
 /** Opens the users and roles of members. */

@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.ErrorCode;
+import org.kvorum.bytes.KeyRange;
 import org.kvorum.command.KeyPermission;
-import org.kvorum.command.KeyRange;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**

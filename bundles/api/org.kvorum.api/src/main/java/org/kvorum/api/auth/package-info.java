@@ -2,10 +2,10 @@
 /**
  * Authentication and role-based access control (RBAC): users, roles, permissions and tokens. {@code org.kvorum.auth}
  * stores them and checks permissions; a member checks every request of a client with it; a bundle can add another kind
- * of token as a {@link org.kvorum.api.auth.TokenProvider} service.
+ * of token as a {@link org.kvorum.spi.auth.TokenProvider} service.
  */
-@Export
-@Version("1.0.0")
+@Export(attribute = "x-internal:=true")
+@Version("0.1.0")
 @NullMarked
 package org.kvorum.api.auth;
 

@@ -3,8 +3,8 @@
  * The continuous backup ({@code --backup-to}), and point-in-time recovery (PITR) from it. Implemented by
  * {@code org.kvorum.backup}, as a {@link org.kvorum.api.extension.MemberExtension}.
  */
-@Export
-@Version("1.0.0")
+@Export(attribute = "x-internal:=true")
+@Version("0.1.0")
 @NullMarked
 package org.kvorum.api.backup;
 

@@ -3,8 +3,8 @@
  * The members of the cluster and the cluster version. Implemented by {@code org.kvorum.cluster}, called by the member:
  * changes on the apply loop, reads on any thread; nothing blocks.
  */
-@Export
-@Version("1.0.0")
+@Export(attribute = "x-internal:=true")
+@Version("0.1.0")
 @NullMarked
 package org.kvorum.api.cluster;
 

@@ -1,25 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.api.env;
 
-import java.time.InstantSource;
 import java.util.Optional;
 import java.util.function.Consumer;
-import java.util.random.RandomGenerator;
 import org.kvorum.concurrent.EventLoop;
 import org.kvorum.concurrent.Ticker;
+import org.kvorum.spi.PluginContext;
 import org.osgi.annotation.versioning.ProviderType;
 
 /** Access to time, randomness, disk, memory and threads. One instance for each member. */
 @ProviderType
-public interface Environment {
-    /** Returns the wall clock; it may jump. */
-    InstantSource clock();
+public interface Environment extends PluginContext {
+    /** Returns the environment that a built-in plugin has received as its context. */
+    static Environment of(PluginContext context) {
+        return (Environment) context;
+    }
 
     /** Returns the monotonic clock. */
     Ticker ticker();
-
-    /** Returns a thread-safe source of randomness. */
-    RandomGenerator random();
 
     /** Returns the disk. */
     Disk disk();

@@ -4,8 +4,8 @@
  * system, in the simulator from a seed. Implemented by {@code org.kvorum.env.system} and {@code org.kvorum.env.sim},
  * called by every part, on any thread unless a type says otherwise.
  */
-@Export
-@Version("1.2.0")
+@Export(attribute = "x-internal:=true")
+@Version("0.1.0")
 @NullMarked
 package org.kvorum.api.env;
 

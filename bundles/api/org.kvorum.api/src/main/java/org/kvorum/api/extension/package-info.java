@@ -4,8 +4,8 @@
  * {@link org.kvorum.api.extension.MemberExtension} and makes the decisions. The member implements
  * {@link org.kvorum.api.extension.RecoveringMember} and {@link org.kvorum.api.extension.SupervisedMember}, which act.
  */
-@Export
-@Version("1.0.0")
+@Export(attribute = "x-internal:=true")
+@Version("0.1.0")
 @NullMarked
 package org.kvorum.api.extension;
 

@@ -3,7 +3,7 @@ package org.kvorum.api.kv;
 
 import java.util.function.Predicate;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.command.KeyRange;
+import org.kvorum.bytes.KeyRange;
 import org.kvorum.command.RangeRequest;
 import org.osgi.annotation.versioning.ProviderType;
 

@@ -2,7 +2,7 @@
 package org.kvorum.api.kv;
 
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireWriter;
+import org.kvorum.bytes.wire.WireWriter;
 
 /**
  * One change of one key ({@code mvccpb.Event} without the previous pair). All watchers of the key share one instance.

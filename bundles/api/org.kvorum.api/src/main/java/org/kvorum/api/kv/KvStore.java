@@ -4,13 +4,13 @@ package org.kvorum.api.kv;
 import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.storage.StoreView;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.KeyRange;
 import org.kvorum.command.DeleteRangeRequest;
-import org.kvorum.command.KeyRange;
 import org.kvorum.command.PutRequest;
 import org.kvorum.command.RangeRequest;
 import org.kvorum.command.TxnRequest;
+import org.kvorum.spi.storage.StoreView;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**
@@ -143,7 +143,7 @@ public interface KvStore extends AutoCloseable {
     /**
      * Builds the index of a state that will replace the current one. Blocks. Thread-safe.
      *
-     * @throws org.kvorum.api.storage.StorageException if both indexes together would exceed
+     * @throws org.kvorum.spi.storage.StorageException if both indexes together would exceed
      *     {@link KvOptions#indexBytesMax}
      */
     Successor prepare(StoreView view);

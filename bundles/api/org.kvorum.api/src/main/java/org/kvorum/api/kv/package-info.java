@@ -4,8 +4,8 @@
  * loop writes, one log entry after the other. Implemented by {@code org.kvorum.mvcc}, called by the member, the watch
  * hub and the edge.
  */
-@Export
-@Version("1.0.0")
+@Export(attribute = "x-internal:=true")
+@Version("0.1.0")
 @NullMarked
 package org.kvorum.api.kv;
 

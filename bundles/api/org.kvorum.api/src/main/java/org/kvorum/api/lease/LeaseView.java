@@ -3,8 +3,8 @@ package org.kvorum.api.lease;
 
 import java.util.List;
 import java.util.Optional;
+import org.kvorum.bytes.KeyRange;
 import org.kvorum.command.KeyAccess;
-import org.kvorum.command.KeyRange;
 import org.osgi.annotation.versioning.ProviderType;
 
 /** Read-only access to the leases as they are applied on this member. Thread-safe; never blocks. */

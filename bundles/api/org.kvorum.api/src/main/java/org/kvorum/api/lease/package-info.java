@@ -3,8 +3,8 @@
  * Leases: keys attached to a lease are deleted when it expires. The lessor reports expired leases; only a log entry
  * ends a lease. Implemented by {@code org.kvorum.lease}, called by the member's apply loop and by the edge.
  */
-@Export
-@Version("1.0.0")
+@Export(attribute = "x-internal:=true")
+@Version("0.1.0")
 @NullMarked
 package org.kvorum.api.lease;
 

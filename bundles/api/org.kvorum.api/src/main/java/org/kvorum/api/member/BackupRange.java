@@ -1,16 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.api.member;
 
-import static org.kvorum.bytes.WireReader.BYTES;
-import static org.kvorum.bytes.WireReader.VARINT;
+import static org.kvorum.bytes.wire.WireReader.BYTES;
+import static org.kvorum.bytes.wire.WireReader.VARINT;
 
 import java.time.Instant;
 import org.kvorum.api.backup.RecoveryTarget;
 import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireReader;
-import org.kvorum.bytes.WireWriter;
-import org.kvorum.command.KeyRange;
+import org.kvorum.bytes.KeyRange;
+import org.kvorum.bytes.wire.WireReader;
+import org.kvorum.bytes.wire.WireWriter;
 
 /**
  * A read of one page of keys from the continuous backup: the request of {@link ApiMethod#RANGE_BACKUP}. The response is
@@ -42,7 +42,7 @@ public record BackupRange(KeyRange keys, long limit, RecoveryTarget recoveryTarg
     /**
      * Reads the wire format.
      *
-     * @throws org.kvorum.bytes.WireFormatException if it is malformed
+     * @throws org.kvorum.bytes.wire.WireFormatException if it is malformed
      */
     public static BackupRange decode(Bytes message) {
         Bytes key = Bytes.EMPTY;

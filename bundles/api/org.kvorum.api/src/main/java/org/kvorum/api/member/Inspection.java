@@ -105,7 +105,7 @@ public record Inspection(
      * Reads a response. Leaves out fields, limits and reports in {@link #repairs} that only a later version knows. An
      * unknown state in {@link #report} is read as {@code STALLED}, so that it does not count as healthy.
      *
-     * @throws org.kvorum.bytes.WireFormatException if it is malformed
+     * @throws org.kvorum.bytes.wire.WireFormatException if it is malformed
      */
     public static Inspection decode(Bytes response) {
         return InspectionCodec.decode(response);

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.api.member;
 
-import static org.kvorum.bytes.WireReader.BYTES;
-import static org.kvorum.bytes.WireReader.VARINT;
-import static org.kvorum.bytes.WireReader.findBytes;
-import static org.kvorum.bytes.WireReader.findMessage;
-import static org.kvorum.bytes.WireReader.findMessageOrEmpty;
-import static org.kvorum.bytes.WireReader.findNumber;
-import static org.kvorum.bytes.WireReader.findText;
+import static org.kvorum.bytes.wire.WireReader.BYTES;
+import static org.kvorum.bytes.wire.WireReader.VARINT;
+import static org.kvorum.bytes.wire.WireReader.findBytes;
+import static org.kvorum.bytes.wire.WireReader.findMessage;
+import static org.kvorum.bytes.wire.WireReader.findMessageOrEmpty;
+import static org.kvorum.bytes.wire.WireReader.findNumber;
+import static org.kvorum.bytes.wire.WireReader.findText;
 
 import java.time.DateTimeException;
 import java.time.Duration;
@@ -26,9 +26,9 @@ import org.kvorum.api.kv.PrefixSize;
 import org.kvorum.api.member.MaintenanceStatus.Defragmentation;
 import org.kvorum.api.member.MemberHealth.Quality;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireFormatException;
-import org.kvorum.bytes.WireReader;
-import org.kvorum.bytes.WireWriter;
+import org.kvorum.bytes.wire.WireFormatException;
+import org.kvorum.bytes.wire.WireReader;
+import org.kvorum.bytes.wire.WireWriter;
 
 /**
  * The wire format of an {@link Inspection}, as {@code kvorum.proto} defines it. It is written by hand because generated

@@ -117,7 +117,7 @@ public record MemberHealth(
     /**
      * Reads a report.
      *
-     * @throws org.kvorum.bytes.WireFormatException if it is malformed
+     * @throws org.kvorum.bytes.wire.WireFormatException if it is malformed
      */
     public static MemberHealth decode(Bytes message) {
         return InspectionCodec.health(message);

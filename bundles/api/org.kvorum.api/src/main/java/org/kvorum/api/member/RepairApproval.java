@@ -3,8 +3,8 @@ package org.kvorum.api.member;
 
 import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireReader;
-import org.kvorum.bytes.WireWriter;
+import org.kvorum.bytes.wire.WireReader;
+import org.kvorum.bytes.wire.WireWriter;
 
 /**
  * An operator's permission for a member to quarantine its data and rejoin with a new ID: the request of
@@ -27,7 +27,7 @@ public record RepairApproval(long token, long term, long revision) {
     /**
      * Reads that message.
      *
-     * @throws org.kvorum.bytes.WireFormatException if it is malformed
+     * @throws org.kvorum.bytes.wire.WireFormatException if it is malformed
      */
     public static RepairApproval decode(Bytes in) {
         return new RepairApproval(

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.api.member;
 
-import static org.kvorum.bytes.WireReader.BYTES;
+import static org.kvorum.bytes.wire.WireReader.BYTES;
 
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Optional;
 import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireReader;
-import org.kvorum.bytes.WireWriter;
+import org.kvorum.bytes.wire.WireReader;
+import org.kvorum.bytes.wire.WireWriter;
 
 /**
  * When the revisions were written, as far as one member knows: the response of {@link ApiMethod#REVISION_TIMES}. A time
@@ -129,7 +129,7 @@ public record RevisionTimes(List<Span> spans, List<Gap> gaps) {
     /**
      * Reads the wire format.
      *
-     * @throws org.kvorum.bytes.WireFormatException if it is malformed
+     * @throws org.kvorum.bytes.wire.WireFormatException if it is malformed
      */
     public static RevisionTimes decode(Bytes message) {
         var spans = new ArrayList<Span>();

@@ -3,8 +3,8 @@
  * The member as the edge sees it: propose commands, read, query the state. Implemented by {@code org.kvorum.server},
  * called by RPC services, locks, shells and the HTTP endpoints, on any thread; nothing blocks.
  */
-@Export
-@Version("1.0.0")
+@Export(attribute = "x-internal:=true")
+@Version("0.1.0")
 @NullMarked
 package org.kvorum.api.member;
 

@@ -3,8 +3,8 @@
  * Offline operations on the files of a stopped member. Implemented by {@code org.kvorum.server}; used by
  * {@code kvorumutl}, and to restore a backup. Every call blocks.
  */
-@Export
-@Version("1.0.0")
+@Export(attribute = "x-internal:=true")
+@Version("0.1.0")
 @NullMarked
 package org.kvorum.api.offline;
 

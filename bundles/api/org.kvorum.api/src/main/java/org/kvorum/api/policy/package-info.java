@@ -3,8 +3,8 @@
  * Request policies: rate limits, quotas and the audit log. Implemented by {@code org.kvorum.policy}, called by the
  * member's admission on the thread of each request.
  */
-@Export
-@Version("1.0.0")
+@Export(attribute = "x-internal:=true")
+@Version("0.1.0")
 @NullMarked
 package org.kvorum.api.policy;
 

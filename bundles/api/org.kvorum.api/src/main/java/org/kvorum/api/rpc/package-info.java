@@ -4,8 +4,8 @@
  * served over gRPC and, if it has a binding, by the JSON gateway. Implemented by the edge and by bundles with services
  * of their own. Handlers run on the transport's event loops and must not block.
  */
-@Export
-@Version("1.0.0")
+@Export(attribute = "x-internal:=true")
+@Version("0.1.0")
 @NullMarked
 package org.kvorum.api.rpc;
 

@@ -2,7 +2,7 @@
 package org.kvorum.api.snapshot;
 
 import java.io.IOException;
-import org.kvorum.api.storage.WriteBatch;
+import org.kvorum.spi.storage.WriteBatch;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /** Receives the records of a snapshot file. */

@@ -6,12 +6,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import org.kvorum.api.env.Disk;
-import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.Hints;
-import org.kvorum.api.storage.StorageEngine;
-import org.kvorum.api.storage.Store;
-import org.kvorum.api.storage.StoreView;
+import org.kvorum.api.storage.DatabaseEngine;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.spi.storage.Bucket;
+import org.kvorum.spi.storage.Hints;
+import org.kvorum.spi.storage.SnapshotContent;
+import org.kvorum.spi.storage.StorageEngine;
+import org.kvorum.spi.storage.Store;
+import org.kvorum.spi.storage.StoreView;
 import org.osgi.annotation.versioning.ProviderType;
 
 /** A file format for buckets of records. Thread-safe and stateless; every call blocks. */
@@ -44,7 +46,7 @@ public interface SnapshotFormat {
      * @param meta the records of {@link Bucket#META}
      * @param findings for {@link StorageEngine#adopt}, which then need not read the file again
      */
-    record Outline(long sizeBytes, List<Bucket> buckets, Map<Bytes, Bytes> meta, StorageEngine.Findings findings) {
+    record Outline(long sizeBytes, List<Bucket> buckets, Map<Bytes, Bytes> meta, DatabaseEngine.Findings findings) {
         public Outline {
             meta = Map.copyOf(meta);
             buckets = List.copyOf(buckets);

@@ -4,8 +4,8 @@
  * {@link org.kvorum.api.snapshot.SnapshotFormat} is implemented by {@code org.kvorum.storage.bbolt}, called by the
  * member and by the Snapshot RPC, on loops that may block.
  */
-@Export
-@Version("1.0.0")
+@Export(attribute = "x-internal:=true")
+@Version("0.1.0")
 @NullMarked
 package org.kvorum.api.snapshot;
 

@@ -5,6 +5,8 @@ import java.util.function.Consumer;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.concurrent.EventLoop;
+import org.kvorum.spi.storage.CorruptStoreException;
+import org.kvorum.spi.storage.Store;
 import org.osgi.annotation.versioning.ProviderType;
 
 /** Opens backends on stores. */

@@ -2,6 +2,7 @@
 package org.kvorum.api.storage;
 
 import java.io.IOException;
+import org.kvorum.spi.storage.CorruptStoreException;
 import org.osgi.annotation.versioning.ProviderType;
 
 /**

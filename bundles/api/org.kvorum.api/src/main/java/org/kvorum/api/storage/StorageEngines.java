@@ -4,6 +4,7 @@ package org.kvorum.api.storage;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.kvorum.spi.storage.StorageEngine;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /** The storage engines that are installed now; bundles may add and remove some. Thread-safe. */

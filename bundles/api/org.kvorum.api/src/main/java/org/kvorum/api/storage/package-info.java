@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * Storage engines, and the backend in front of them. An engine stores ordered buckets of byte strings; it does not know
- * revisions or Raft. {@link org.kvorum.api.storage.StorageEngine} is implemented by engine bundles (consumer types,
+ * revisions or Raft. {@link org.kvorum.spi.storage.StorageEngine} is implemented by engine bundles (consumer types,
  * whiteboard); {@link org.kvorum.api.storage.Backend} by {@code org.kvorum.storage}, and called by the parts that apply
  * commands.
  */
-@Export
-@Version("1.0.0")
+@Export(attribute = "x-internal:=true")
+@Version("0.1.0")
 @NullMarked
 package org.kvorum.api.storage;
 

@@ -3,8 +3,8 @@
  * Counters, gauges and histograms. Implemented by {@code org.kvorum.metrics}, called by all parts with metrics, on any
  * thread; nothing blocks. Where etcd has a metric, the name, type and labels are the same.
  */
-@Export
-@Version("1.0.0")
+@Export(attribute = "x-internal:=true")
+@Version("0.1.0")
 @NullMarked
 package org.kvorum.api.telemetry;
 

@@ -4,8 +4,8 @@ package org.kvorum.api.transport;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireReader;
-import org.kvorum.bytes.WireWriter;
+import org.kvorum.bytes.wire.WireReader;
+import org.kvorum.bytes.wire.WireWriter;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.MemoryLog;
 
@@ -112,7 +112,7 @@ public record LogDigest(long clusterId, long memberId, long commit, long firstIn
     /**
      * Reads that message.
      *
-     * @throws org.kvorum.bytes.WireFormatException if it is malformed
+     * @throws org.kvorum.bytes.wire.WireFormatException if it is malformed
      */
     public static LogDigest decode(Bytes in) {
         return new LogDigest(

@@ -5,8 +5,8 @@
  * {@link org.kvorum.api.transport.PeerHandler} and {@link org.kvorum.api.transport.PeerService}, which are called on a
  * loop of the transport and must not block.
  */
-@Export
-@Version("1.0.0")
+@Export(attribute = "x-internal:=true")
+@Version("0.1.0")
 @NullMarked
 package org.kvorum.api.transport;
 

@@ -3,8 +3,8 @@
  * The write-ahead log and the snapshot files beside it, in etcd's formats. Implemented by {@code org.kvorum.wal},
  * called by the member's log loop and at startup; every call may block.
  */
-@Export
-@Version("1.0.0")
+@Export(attribute = "x-internal:=true")
+@Version("0.1.0")
 @NullMarked
 package org.kvorum.api.wal;
 

@@ -2,7 +2,7 @@
 package org.kvorum.api.watch;
 
 import org.kvorum.api.auth.Caller;
-import org.kvorum.command.KeyRange;
+import org.kvorum.bytes.KeyRange;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /**

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.api.watch;
 
-import static org.kvorum.bytes.WireReader.BYTES;
-import static org.kvorum.bytes.WireReader.VARINT;
+import static org.kvorum.bytes.wire.WireReader.BYTES;
+import static org.kvorum.bytes.wire.WireReader.VARINT;
 
 import org.kvorum.api.auth.Caller;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireReader;
-import org.kvorum.command.KeyRange;
+import org.kvorum.bytes.KeyRange;
+import org.kvorum.bytes.wire.WireReader;
 
 /**
  * A request to watch keys ({@code etcdserverpb.WatchCreateRequest}).

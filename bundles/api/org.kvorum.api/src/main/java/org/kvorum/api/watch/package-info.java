@@ -3,8 +3,8 @@
  * Watches: streams of past and future changes. Implemented by {@code org.kvorum.watch}, called by the edge, by locks
  * and by in-process clients. A hub works on its own loop; a slow stream delays no other stream.
  */
-@Export
-@Version("1.0.0")
+@Export(attribute = "x-internal:=true")
+@Version("0.1.0")
 @NullMarked
 package org.kvorum.api.watch;
 

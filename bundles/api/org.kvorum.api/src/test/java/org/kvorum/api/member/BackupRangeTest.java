@@ -8,7 +8,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.backup.RecoveryTarget;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.command.KeyRange;
+import org.kvorum.bytes.KeyRange;
 
 final class BackupRangeTest {
     @Test

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
 import org.kvorum.api.lease.Lessor;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.command.KeyRange;
+import org.kvorum.bytes.KeyRange;
 import org.kvorum.console.request.Base64Text;
 import org.kvorum.console.request.Query;
 import org.kvorum.text.Json;

@@ -14,7 +14,7 @@ import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.lease.Lessor;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.command.KeyRange;
+import org.kvorum.bytes.KeyRange;
 import org.kvorum.command.KeyValue;
 import org.kvorum.command.RangeRequest;
 import org.kvorum.console.request.Base64Text;

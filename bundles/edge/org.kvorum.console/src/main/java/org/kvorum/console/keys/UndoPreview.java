@@ -18,7 +18,7 @@ import org.kvorum.admin.history.UndoWriter;
 import org.kvorum.api.backup.RecoveryTarget;
 import org.kvorum.api.client.KvorumException;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.command.KeyRange;
+import org.kvorum.bytes.KeyRange;
 import org.kvorum.proto.mvccpb.KeyValue;
 
 /**

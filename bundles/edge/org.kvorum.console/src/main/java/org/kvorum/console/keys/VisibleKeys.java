@@ -14,8 +14,8 @@ import org.kvorum.api.kv.KeyUsage;
 import org.kvorum.api.member.AdmissionRequest;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.KeyRange;
 import org.kvorum.command.KeyAccess;
-import org.kvorum.command.KeyRange;
 import org.kvorum.command.RequestText;
 import org.kvorum.console.request.Query;
 

@@ -13,8 +13,8 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.member.Usage;
-import org.kvorum.api.telemetry.MetricsSnapshot;
 import org.kvorum.concurrent.EventLoop;
+import org.kvorum.spi.metrics.MetricsSnapshot;
 import org.kvorum.text.Json;
 
 /** The metrics of the last hours, in a ring of about 250 kB, so that no external tool is needed to see them. */

@@ -8,9 +8,9 @@ import java.util.NavigableMap;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Predicate;
-import org.kvorum.api.telemetry.MetricFamily;
-import org.kvorum.api.telemetry.MetricsSnapshot;
-import org.kvorum.api.telemetry.Sample;
+import org.kvorum.spi.metrics.MetricFamily;
+import org.kvorum.spi.metrics.MetricsSnapshot;
+import org.kvorum.spi.metrics.Sample;
 
 /** All metrics at one time, by name. */
 final class MetricValues {

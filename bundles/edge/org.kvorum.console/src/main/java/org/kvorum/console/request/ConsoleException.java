@@ -6,8 +6,8 @@ import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.member.RequestException;
-import org.kvorum.api.web.WebResponse;
 import org.kvorum.concurrent.Futures;
+import org.kvorum.spi.web.WebResponse;
 
 /** A request that is not carried out. The message is for humans: it says what is wrong, and what to do. */
 public final class ConsoleException extends RuntimeException {

@@ -15,9 +15,9 @@ import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.member.AdmissionRequest;
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.RequestException;
-import org.kvorum.api.web.WebRequest;
-import org.kvorum.api.web.WebResponse;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.spi.web.WebRequest;
+import org.kvorum.spi.web.WebResponse;
 
 /** Finds the route of a request, admits the request, and has the right member carry it out. Thread-safe. */
 public final class ConsoleRouter {

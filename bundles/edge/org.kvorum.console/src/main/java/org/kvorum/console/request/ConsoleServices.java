@@ -7,8 +7,8 @@ import org.kvorum.api.assembly.InstalledPlugins;
 import org.kvorum.api.client.rpc.RpcChannel;
 import org.kvorum.api.rpc.CallerChannels;
 import org.kvorum.api.rpc.SlowRequests.SlowRequest;
-import org.kvorum.api.telemetry.MetricsSnapshot;
 import org.kvorum.settings.MemberSettings;
+import org.kvorum.spi.metrics.MetricsSnapshot;
 import org.osgi.framework.BundleContext;
 
 /** The console's view of other bundles, which may come and go. */

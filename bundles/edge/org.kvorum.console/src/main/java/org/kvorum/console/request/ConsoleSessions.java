@@ -8,12 +8,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.auth.ClientCall;
-import org.kvorum.api.auth.Tokens;
 import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.api.member.KvorumMember;
-import org.kvorum.api.web.WebRequest;
 import org.kvorum.command.KeyPermission;
 import org.kvorum.settings.Setting;
+import org.kvorum.spi.auth.Tokens;
+import org.kvorum.spi.web.WebRequest;
 import org.kvorum.text.Json;
 
 /** Finds out who has sent a request, by the same rules as over gRPC. Thread-safe. */

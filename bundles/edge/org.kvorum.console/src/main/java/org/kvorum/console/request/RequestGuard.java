@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.member.MemberInfo;
-import org.kvorum.api.web.WebRequest;
-import org.kvorum.api.web.WebResponse;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.settings.MemberSettings;
 import org.kvorum.settings.Setting;
+import org.kvorum.spi.web.WebRequest;
+import org.kvorum.spi.web.WebResponse;
 
 /** The checks that protect the console, and the headers that every response has. */
 public final class RequestGuard {

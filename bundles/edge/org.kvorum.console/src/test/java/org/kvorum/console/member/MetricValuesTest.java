@@ -9,9 +9,9 @@ import java.util.Map;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
-import org.kvorum.api.telemetry.MetricFamily;
-import org.kvorum.api.telemetry.MetricsSnapshot;
-import org.kvorum.api.telemetry.Sample;
+import org.kvorum.spi.metrics.MetricFamily;
+import org.kvorum.spi.metrics.MetricsSnapshot;
+import org.kvorum.spi.metrics.Sample;
 
 final class MetricValuesTest {
     private static final MetricValues.Selector X = MetricValues.Selector.all("x");

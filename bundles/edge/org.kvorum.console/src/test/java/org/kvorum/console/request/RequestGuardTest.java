@@ -11,10 +11,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.api.member.MemberInfo;
-import org.kvorum.api.web.WebRequest;
-import org.kvorum.api.web.WebResponse;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.settings.MemberSettings;
+import org.kvorum.spi.web.WebRequest;
+import org.kvorum.spi.web.WebResponse;
 
 final class RequestGuardTest {
     private static final List<MemberInfo> MEMBERS =

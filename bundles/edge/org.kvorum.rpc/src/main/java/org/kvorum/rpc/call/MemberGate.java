@@ -15,7 +15,6 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
-import org.kvorum.api.auth.Tokens;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.StatusCode;
 import org.kvorum.api.client.rpc.ApiMethod;
@@ -39,6 +38,7 @@ import org.kvorum.http.call.ServerErrors;
 import org.kvorum.http.grpc.Interceptor;
 import org.kvorum.http.grpc.MountedMethod;
 import org.kvorum.sockets.UnexpectedErrors;
+import org.kvorum.spi.auth.Tokens;
 
 /**
  * Delays or rejects calls, like etcd's interceptors. Runs admission control for the calls whose handlers do not. Ends

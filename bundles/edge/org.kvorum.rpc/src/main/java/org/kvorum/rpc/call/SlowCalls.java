@@ -12,7 +12,7 @@ import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.SlowRequests;
 import org.kvorum.api.rpc.SlowRequests.SlowRequest;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireFormatException;
+import org.kvorum.bytes.wire.WireFormatException;
 import org.kvorum.command.DeleteRangeRequest;
 import org.kvorum.command.PutRequest;
 import org.kvorum.command.RangeRequest;

@@ -5,7 +5,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.web.WebPages;
+import org.kvorum.spi.web.WebPages;
 
 /** The pages of other bundles. They can be added and removed while clients are served. Thread-safe. */
 public final class PageMounts {

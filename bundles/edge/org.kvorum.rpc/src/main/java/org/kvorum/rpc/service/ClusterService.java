@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.rpc.service;
 
-import static org.kvorum.bytes.WireReader.BYTES;
+import static org.kvorum.bytes.wire.WireReader.BYTES;
 import static org.kvorum.proto.etcdserverpb.Member.CLIENTURLS_FIELD_NUMBER;
 import static org.kvorum.proto.etcdserverpb.Member.ID_FIELD_NUMBER;
 import static org.kvorum.proto.etcdserverpb.Member.ISLEARNER_FIELD_NUMBER;
@@ -22,8 +22,8 @@ import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.UnaryReply;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireReader;
-import org.kvorum.bytes.WireWriter;
+import org.kvorum.bytes.wire.WireReader;
+import org.kvorum.bytes.wire.WireWriter;
 import org.kvorum.proto.etcdserverpb.MemberAddRequest;
 import org.kvorum.proto.etcdserverpb.MemberAddResponse;
 import org.kvorum.proto.etcdserverpb.MemberListRequest;

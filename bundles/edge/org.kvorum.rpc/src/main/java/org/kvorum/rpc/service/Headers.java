@@ -3,7 +3,7 @@ package org.kvorum.rpc.service;
 
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireWriter;
+import org.kvorum.bytes.wire.WireWriter;
 
 /** Writes response headers ({@code etcdserverpb.ResponseHeader}); the ids are encoded once. Any thread. */
 final class Headers {

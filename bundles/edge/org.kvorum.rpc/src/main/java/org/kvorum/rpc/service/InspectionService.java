@@ -17,7 +17,7 @@ import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.UnaryReply;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireReader;
+import org.kvorum.bytes.wire.WireReader;
 import org.kvorum.raft.RaftStatus;
 
 /** {@code kvorum.Member}: diagnostic data, historical reads and repairs, which etcd's API does not offer. */

@@ -8,7 +8,7 @@ import org.kvorum.api.kv.TxnOpResult;
 import org.kvorum.api.kv.WriteResult;
 import org.kvorum.api.rpc.LargeMessage;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireWriter;
+import org.kvorum.bytes.wire.WireWriter;
 
 /** Encodes the responses of the KV service. Copies stored pairs without decoding them. */
 final class KvResponses {

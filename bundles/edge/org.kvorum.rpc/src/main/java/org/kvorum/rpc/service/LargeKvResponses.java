@@ -7,7 +7,7 @@ import org.kvorum.api.kv.StoredPairs;
 import org.kvorum.api.kv.TxnOpResult;
 import org.kvorum.api.kv.WriteResult;
 import org.kvorum.api.rpc.LargeMessage;
-import org.kvorum.bytes.WireWriter;
+import org.kvorum.bytes.wire.WireWriter;
 
 /**
  * Encodes the responses of the KV service with pairs that are still in the store. {@link KvResponses} encodes all

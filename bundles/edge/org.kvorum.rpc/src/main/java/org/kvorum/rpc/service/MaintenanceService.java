@@ -16,7 +16,7 @@ import org.kvorum.api.rpc.RpcContext;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.UnaryReply;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireReader;
+import org.kvorum.bytes.wire.WireReader;
 import org.kvorum.command.AlarmRequest;
 import org.kvorum.proto.etcdserverpb.AlarmMember;
 import org.kvorum.proto.etcdserverpb.AlarmResponse;

@@ -3,7 +3,7 @@ package org.kvorum.rpc.service;
 
 import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.rpc.RpcService;
-import org.kvorum.bytes.WireWriter;
+import org.kvorum.bytes.wire.WireWriter;
 
 /** A service that serves one member, with its header in each response. */
 abstract class MemberRpcService implements RpcService {

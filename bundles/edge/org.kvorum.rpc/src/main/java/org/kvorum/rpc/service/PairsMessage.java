@@ -7,7 +7,7 @@ import java.util.List;
 import org.kvorum.api.kv.StoredPairs;
 import org.kvorum.api.rpc.LargeMessage;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireWriter;
+import org.kvorum.bytes.wire.WireWriter;
 
 /**
  * A response with pairs that are still in the store. It is built field by field, like a message; embedded messages must

@@ -50,16 +50,15 @@ import org.kvorum.api.member.RepairApproval;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.api.member.RevisionTimes;
 import org.kvorum.api.member.StorageState;
-import org.kvorum.api.snapshot.SnapshotContent;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.watch.WatchHub;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.KeyRange;
 import org.kvorum.command.AlarmRequest;
 import org.kvorum.command.AuthCommand;
 import org.kvorum.command.Command;
 import org.kvorum.command.CompactionRequest;
 import org.kvorum.command.DeleteRangeRequest;
-import org.kvorum.command.KeyRange;
 import org.kvorum.command.KeyValue;
 import org.kvorum.command.LeaseGrantRequest;
 import org.kvorum.command.LeaseRevokeRequest;
@@ -68,6 +67,7 @@ import org.kvorum.command.RangeRequest;
 import org.kvorum.command.RequestOp;
 import org.kvorum.command.TxnRequest;
 import org.kvorum.concurrent.Cancellable;
+import org.kvorum.spi.storage.SnapshotContent;
 
 /** A fake member, the only one of its cluster. */
 public final class FakeMember

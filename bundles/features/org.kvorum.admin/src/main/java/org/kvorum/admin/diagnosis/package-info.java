@@ -5,8 +5,8 @@
  * {@code kvorumctl doctor} collects the observations and prints the result. No clock and no network are used; all
  * values are immutable.
  */
-@Export
-@Version("1.0.0")
+@Export(attribute = "x-internal:=true")
+@Version("0.1.0")
 @NullMarked
 package org.kvorum.admin.diagnosis;
 

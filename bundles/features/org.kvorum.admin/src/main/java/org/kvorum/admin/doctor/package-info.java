@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Queries the members of a cluster for the observations that {@code org.kvorum.admin.diagnosis} evaluates. */
-@Export
-@Version("1.0.0")
+@Export(attribute = "x-internal:=true")
+@Version("0.1.0")
 @NullMarked
 package org.kvorum.admin.doctor;
 

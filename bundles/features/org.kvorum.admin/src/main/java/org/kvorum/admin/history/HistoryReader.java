@@ -20,7 +20,7 @@ import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.api.member.BackupRange;
 import org.kvorum.api.member.RevisionTimes;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.command.KeyRange;
+import org.kvorum.bytes.KeyRange;
 import org.kvorum.proto.etcdserverpb.RangeRequest;
 import org.kvorum.proto.etcdserverpb.RangeResponse;
 import org.kvorum.proto.etcdserverpb.WatchCreateRequest;

@@ -5,8 +5,8 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.backup.store.ObjectStore;
-import org.kvorum.api.backup.store.StoredObject;
+import org.kvorum.spi.backup.ObjectStore;
+import org.kvorum.spi.backup.StoredObject;
 
 /** Opens a store at its first use, because the SDK loads two thousand classes. Thread-safe. */
 final class LazyStore implements ObjectStore {

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.backup.s3;
 
-import org.kvorum.api.backup.store.BackupTarget;
-import org.kvorum.api.backup.store.ObjectStore;
-import org.kvorum.api.env.Environment;
+import org.kvorum.spi.PluginContext;
+import org.kvorum.spi.backup.BackupTarget;
+import org.kvorum.spi.backup.ObjectStore;
 import org.osgi.service.component.annotations.Component;
 
 /** Keeps backups in a bucket. The credentials come from the usual chain of the AWS SDK. */
@@ -20,7 +20,7 @@ public final class S3Target implements BackupTarget {
     }
 
     @Override
-    public ObjectStore open(String url, Environment environment) {
+    public ObjectStore open(String url, PluginContext context) {
         var location = S3Location.parse(url, System.getenv());
         return new LazyStore(location.toString(), () -> S3Objects.connect(location));
     }

@@ -28,8 +28,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.kvorum.api.backup.store.ObjectStore;
 import org.kvorum.env.system.SystemEnvironment;
+import org.kvorum.spi.backup.ObjectStore;
 
 /**
  * The requests on the wire, and answers that a real server seldom gives. The contract runs in {@code itests/process}.

@@ -18,11 +18,11 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.regex.Pattern;
-import org.kvorum.api.backup.store.ObjectStore;
-import org.kvorum.api.backup.store.StoredObject;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.DiskFile;
 import org.kvorum.api.env.Environment;
+import org.kvorum.spi.backup.ObjectStore;
+import org.kvorum.spi.backup.StoredObject;
 import org.kvorum.text.FileFailure;
 
 /**

@@ -4,9 +4,10 @@ package org.kvorum.backup.file;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.kvorum.api.backup.store.BackupTarget;
-import org.kvorum.api.backup.store.ObjectStore;
 import org.kvorum.api.env.Environment;
+import org.kvorum.spi.PluginContext;
+import org.kvorum.spi.backup.BackupTarget;
+import org.kvorum.spi.backup.ObjectStore;
 import org.kvorum.text.Url;
 import org.osgi.service.component.annotations.Component;
 
@@ -26,11 +27,11 @@ public final class FileTarget implements BackupTarget {
     }
 
     @Override
-    public ObjectStore open(String url, Environment environment) {
+    public ObjectStore open(String url, PluginContext context) {
         if (!url.startsWith("file:///") || url.contains("?") || url.contains("#")) {
             throw new IllegalArgumentException(
                     "expected file:///DIRECTORY, with three slashes and without a query, such as file:///mnt/backup");
         }
-        return new FileObjects(Path.of(Url.parse(url).path()).normalize(), environment, seen);
+        return new FileObjects(Path.of(Url.parse(url).path()).normalize(), Environment.of(context), seen);
     }
 }

@@ -8,8 +8,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.backup.store.StoredObject;
 import org.kvorum.api.env.Environment;
+import org.kvorum.spi.backup.StoredObject;
 
 /**
  * Lists directories in pages. A directory can only be read as a whole, so the pages that directly follow a full one are
@@ -29,7 +29,7 @@ final class Listings {
         this.environment = environment;
     }
 
-    /** See {@link org.kvorum.api.backup.store.ObjectStore#list}. */
+    /** See {@link org.kvorum.spi.backup.ObjectStore#list}. */
     List<StoredObject> page(Path directory, String after, int countMax) throws IOException {
         long now = environment.ticker().nanos();
         var known = rest.getAndSet(null);

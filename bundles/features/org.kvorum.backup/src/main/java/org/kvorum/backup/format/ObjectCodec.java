@@ -12,7 +12,7 @@ import java.io.OutputStream;
 import java.util.function.LongConsumer;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.backup.BackupException;
-import org.kvorum.api.backup.store.ObjectStore;
+import org.kvorum.spi.backup.ObjectStore;
 
 /** Compresses and encrypts objects, and reverses that. */
 final class ObjectCodec {

@@ -17,10 +17,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.kvorum.api.backup.store.BackupTarget;
-import org.kvorum.api.backup.store.StoredObject;
 import org.kvorum.backup.contract.BackupTargetContract;
 import org.kvorum.env.sim.Simulation;
+import org.kvorum.spi.backup.BackupTarget;
+import org.kvorum.spi.backup.StoredObject;
 
 final class FileTargetTest extends BackupTargetContract {
     private static final String SIMULATED = "file:///mnt/backup";

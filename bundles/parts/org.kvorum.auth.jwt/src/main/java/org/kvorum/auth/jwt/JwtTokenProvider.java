@@ -8,9 +8,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
-import org.kvorum.api.auth.TokenProvider;
-import org.kvorum.api.auth.Tokens;
 import org.kvorum.api.env.Environment;
+import org.kvorum.spi.PluginContext;
+import org.kvorum.spi.auth.TokenProvider;
+import org.kvorum.spi.auth.Tokens;
 import org.kvorum.text.GoDuration;
 import org.kvorum.tls.FileBacked;
 import org.osgi.service.component.annotations.Component;
@@ -41,7 +42,8 @@ public final class JwtTokenProvider implements TokenProvider {
     }
 
     @Override
-    public Tokens open(Map<String, String> options, Duration ttl, Environment environment) {
+    public Tokens open(Map<String, String> options, Duration ttl, PluginContext context) {
+        var environment = Environment.of(context);
         var unknown = new TreeSet<>(options.keySet());
         unknown.removeAll(Set.of(METHOD, PRIVATE, PUBLIC, TTL));
         if (!unknown.isEmpty()) {

@@ -31,9 +31,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.kvorum.api.auth.Tokens;
-import org.kvorum.api.auth.Tokens.Identity;
 import org.kvorum.env.sim.Simulation;
+import org.kvorum.spi.auth.Tokens;
+import org.kvorum.spi.auth.Tokens.Identity;
 
 final class JwtTokensTest {
     @TempDir

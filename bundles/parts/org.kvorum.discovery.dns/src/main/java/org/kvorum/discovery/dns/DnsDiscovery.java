@@ -2,24 +2,17 @@
 package org.kvorum.discovery.dns;
 
 import java.util.concurrent.CompletableFuture;
-import java.util.regex.Pattern;
-import org.kvorum.api.discovery.DiscoveredCluster;
-import org.kvorum.api.discovery.Discovery;
-import org.kvorum.api.discovery.DiscoveryException;
-import org.kvorum.api.discovery.DiscoveryRequest;
-import org.kvorum.client.net.NameServer;
-import org.kvorum.settings.Setting;
-import org.kvorum.text.HostPort;
+import org.kvorum.client.dns.NameServer;
+import org.kvorum.spi.discovery.DiscoveredCluster;
+import org.kvorum.spi.discovery.Discovery;
+import org.kvorum.spi.discovery.DiscoveryException;
+import org.kvorum.spi.discovery.DiscoveryRequest;
 import org.osgi.service.component.annotations.Component;
 
 /** Discovers the initial members from the SRV records of {@code --discovery-srv}. */
 @Component(property = Discovery.MODE + "=" + DnsDiscovery.NAME)
 public final class DnsDiscovery implements Discovery {
     static final String NAME = "dns";
-
-    private static final int PORT = 53;
-    /** A name or an IPv4 address, else an IPv6 address. */
-    private static final Pattern HOST = Pattern.compile("[^:\\[\\]/]+|[0-9a-fA-F:.]+");
 
     @Override
     public String mode() {
@@ -29,29 +22,20 @@ public final class DnsDiscovery implements Discovery {
     @Override
     public CompletableFuture<DiscoveredCluster> discover(DiscoveryRequest request) {
         try {
-            if (request.settings().get(Setting.DISCOVERY_SRV).isEmpty()) {
+            if (request.flag("discovery-srv").isEmpty()) {
                 throw new DiscoveryException("--discovery-mode=dns requires --discovery-srv");
             }
-            return new SrvSearch(request, names(request.settings().get(Setting.DISCOVERY_DNS_SERVER))).begin();
+            return new SrvSearch(request, names(request.flag("discovery-dns-server"))).begin();
         } catch (DiscoveryException e) {
             return CompletableFuture.failedFuture(e);
         }
     }
 
     private static NameServer names(String server) {
-        return server.isEmpty() ? NameServer.ofSystem() : NameServer.at(parse(server));
-    }
-
-    /** Parses {@code host} or {@code host:port}. An IPv6 address with a port needs brackets. */
-    static HostPort parse(String text) {
         try {
-            var server = HostPort.hasPort(text) ? HostPort.parse(text) : new HostPort(HostPort.hostOf(text), PORT);
-            if (HOST.matcher(server.host()).matches() && server.port() > 0 && server.port() < 1 << 16) {
-                return server;
-            }
+            return server.isEmpty() ? NameServer.ofSystem() : NameServer.at(server);
         } catch (IllegalArgumentException e) {
-            // reported below
+            throw new DiscoveryException("--discovery-dns-server " + e.getMessage());
         }
-        throw new DiscoveryException("--discovery-dns-server \"" + text + "\" is not of the form host or host:port");
     }
 }

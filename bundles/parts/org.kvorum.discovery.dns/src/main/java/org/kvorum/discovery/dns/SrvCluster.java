@@ -11,11 +11,10 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import org.kvorum.api.discovery.DiscoveryException;
-import org.kvorum.client.net.NameServer;
-import org.kvorum.client.net.SrvRecord;
-import org.kvorum.text.HostPort;
-import org.kvorum.text.Url;
+import org.kvorum.client.dns.NameServer;
+import org.kvorum.client.dns.SrvRecord;
+import org.kvorum.spi.discovery.DiscoveryException;
+import org.kvorum.spi.discovery.PeerUrl;
 
 /**
  * Derives the initial cluster from the SRV records of a domain. The member itself has its own name; the other members
@@ -47,18 +46,14 @@ final class SrvCluster {
 
     private record Service(String scheme, String name) {}
 
-    private record Endpoint(String scheme, HostPort endpoint) {
+    private record Endpoint(String scheme, String host, int port) {
         static List<Endpoint> of(List<String> texts) {
             var urls = new ArrayList<Endpoint>();
             for (var text : texts) {
-                var url = Url.ofMember(text);
+                var url = PeerUrl.parse(text);
                 // A Unix socket has no address to compare.
                 if (!url.isSocket()) {
-                    urls.add(new Endpoint(
-                            url.scheme(),
-                            new HostPort(
-                                    SrvRecord.withoutDot(url.host()),
-                                    url.address().port())));
+                    urls.add(new Endpoint(url.scheme(), SrvRecord.withoutDot(url.host()), url.port()));
                 }
             }
             return urls;
@@ -66,7 +61,7 @@ final class SrvCluster {
 
         @Override
         public String toString() {
-            return scheme + "://" + endpoint;
+            return scheme + "://" + (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
         }
     }
 
@@ -87,7 +82,7 @@ final class SrvCluster {
             names.services(service.name()).stream()
                     .filter(record -> !record.target().isEmpty())
                     .sorted(ORDER)
-                    .forEach(record -> found.add(new Endpoint(service.scheme(), record.endpoint())));
+                    .forEach(record -> found.add(new Endpoint(service.scheme(), record.target(), record.port())));
         }
         if (found.isEmpty()) {
             throw new IOException("no SRV records for "
@@ -99,7 +94,7 @@ final class SrvCluster {
     private Map<Endpoint, Set<InetAddress>> ownUrls() throws IOException {
         var own = new HashMap<Endpoint, Set<InetAddress>>();
         for (var url : Endpoint.of(peerUrls)) {
-            own.put(url, names.addresses(url.endpoint().host()));
+            own.put(url, names.addresses(url.host()));
         }
         if (own.isEmpty()) {
             throw new DiscoveryException(
@@ -131,10 +126,9 @@ final class SrvCluster {
     }
 
     private boolean isOwn(Endpoint url, Map<Endpoint, Set<InetAddress>> own) throws IOException {
-        var addresses = names.addresses(url.endpoint().host());
+        var addresses = names.addresses(url.host());
         for (var mine : own.entrySet()) {
-            if (mine.getKey().endpoint().port() == url.endpoint().port()
-                    && !Collections.disjoint(mine.getValue(), addresses)) {
+            if (mine.getKey().port() == url.port() && !Collections.disjoint(mine.getValue(), addresses)) {
                 if (!mine.getKey().scheme().equals(url.scheme())) {
                     throw new DiscoveryException(
                             "bootstrap at " + url + " from DNS has scheme mismatch with expected peer "

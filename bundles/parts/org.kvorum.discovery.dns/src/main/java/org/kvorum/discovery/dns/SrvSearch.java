@@ -4,11 +4,10 @@ package org.kvorum.discovery.dns;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import org.kvorum.api.discovery.DiscoveredCluster;
-import org.kvorum.api.discovery.DiscoveryException;
-import org.kvorum.api.discovery.DiscoveryRequest;
-import org.kvorum.client.net.NameServer;
-import org.kvorum.settings.Setting;
+import org.kvorum.client.dns.NameServer;
+import org.kvorum.spi.discovery.DiscoveredCluster;
+import org.kvorum.spi.discovery.DiscoveryException;
+import org.kvorum.spi.discovery.DiscoveryRequest;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,7 +29,7 @@ final class SrvSearch {
     }
 
     CompletableFuture<DiscoveredCluster> begin() {
-        request.loop().execute(this::ask);
+        request.schedule(Duration.ZERO, this::ask);
         return result;
     }
 
@@ -38,8 +37,8 @@ final class SrvSearch {
         if (result.isDone()) {
             return;
         }
-        var domain = request.settings().get(Setting.DISCOVERY_SRV);
-        var suffix = request.settings().get(Setting.DISCOVERY_SRV_NAME);
+        var domain = request.flag("discovery-srv");
+        var suffix = request.flag("discovery-srv-name");
         try {
             var members = new SrvCluster(names, request.name(), request.peerUrls())
                     .find(domain, suffix.isEmpty() ? "" : "-" + suffix);
@@ -47,14 +46,14 @@ final class SrvSearch {
                     .addKeyValue("discovery-srv", domain)
                     .addKeyValue("initial-cluster", members)
                     .log("got bootstrap from DNS");
-            result.complete(new DiscoveredCluster(members, request.settings().get(Setting.INITIAL_CLUSTER_TOKEN)));
+            result.complete(new DiscoveredCluster(members, request.flag("initial-cluster-token")));
         } catch (IOException e) {
             LOG.atWarn()
                     .addKeyValue("discovery-srv", domain)
                     .addKeyValue("error", e.getMessage())
                     .addKeyValue("retry-after", pause.toSeconds() + "s")
                     .log("failed to resolve during SRV discovery; retrying");
-            request.loop().schedule(pause, this::ask);
+            request.schedule(pause, this::ask);
             var twice = pause.plus(pause);
             pause = twice.compareTo(BACKOFF_MAX) < 0 ? twice : BACKOFF_MAX;
         } catch (DiscoveryException e) {

@@ -12,12 +12,12 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.kvorum.api.discovery.DiscoveredCluster;
-import org.kvorum.api.discovery.DiscoveryException;
-import org.kvorum.api.discovery.DiscoveryRequest;
+import org.kvorum.api.cluster.MemberDiscoveryRequest;
 import org.kvorum.concurrent.EventLoop;
 import org.kvorum.env.sim.Simulation;
 import org.kvorum.settings.MemberSettings;
+import org.kvorum.spi.discovery.DiscoveredCluster;
+import org.kvorum.spi.discovery.DiscoveryException;
 
 /** Tests with simulated time and a real name server. */
 final class DnsDiscoveryTest {
@@ -193,6 +193,7 @@ final class DnsDiscoveryTest {
             int equals = flag.indexOf('=');
             values.put(flag.substring(2, equals), flag.substring(equals + 1));
         }
-        return new DnsDiscovery().discover(new DiscoveryRequest(new MemberSettings(values), loop, (self, token) -> 0));
+        return new DnsDiscovery()
+                .discover(new MemberDiscoveryRequest(new MemberSettings(values), loop, (self, token) -> 0));
     }
 }

@@ -3,11 +3,12 @@ package org.kvorum.discovery.etcd;
 
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import org.kvorum.api.discovery.DiscoveredCluster;
-import org.kvorum.api.discovery.Discovery;
-import org.kvorum.api.discovery.DiscoveryException;
-import org.kvorum.api.discovery.DiscoveryRequest;
+import org.kvorum.api.cluster.MemberDiscoveryRequest;
 import org.kvorum.settings.Setting;
+import org.kvorum.spi.discovery.DiscoveredCluster;
+import org.kvorum.spi.discovery.Discovery;
+import org.kvorum.spi.discovery.DiscoveryException;
+import org.kvorum.spi.discovery.DiscoveryRequest;
 import org.osgi.service.component.annotations.Component;
 
 /**
@@ -34,14 +35,18 @@ public final class EtcdDiscovery implements Discovery {
 
     CompletableFuture<DiscoveredCluster> discover(DiscoveryRequest request, Duration backoffUnit) {
         try {
-            var keys = new RegistryKeys(request.settings().get(Setting.DISCOVERY_TOKEN));
-            if (request.settings().get(Setting.INITIAL_CLUSTER_STATE).equals("existing")) {
+            var keys = new RegistryKeys(
+                    MemberDiscoveryRequest.of(request).settings().get(Setting.DISCOVERY_TOKEN));
+            if (MemberDiscoveryRequest.of(request)
+                    .settings()
+                    .get(Setting.INITIAL_CLUSTER_STATE)
+                    .equals("existing")) {
                 throw new DiscoveryException(
                         "the discovery service lists only initial members: to join a running cluster, list its"
                                 + " members in --initial-cluster instead of using --discovery-endpoints");
             }
             long id = request.memberId(keys.token());
-            var client = RegistryClient.of(request.settings());
+            var client = RegistryClient.of(MemberDiscoveryRequest.of(request).settings());
             var search = new RegistrySearch(request, client.services(), keys, id, backoffUnit).begin();
             var unused = search.whenComplete((cluster, failure) -> client.close());
             return search;

@@ -6,7 +6,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.stream.Collectors;
 import org.kvorum.api.client.KvEntry;
-import org.kvorum.api.discovery.DiscoveryException;
+import org.kvorum.spi.discovery.DiscoveryException;
 
 /**
  * The contents of a registry at one revision. The first {@code size} entries, in the order of their creation, are the

@@ -3,7 +3,6 @@ package org.kvorum.discovery.etcd;
 
 import java.io.IOException;
 import org.kvorum.api.client.Client;
-import org.kvorum.api.discovery.DiscoveryException;
 import org.kvorum.client.KvorumClient;
 import org.kvorum.client.net.Balancer;
 import org.kvorum.client.net.ConnectionOptions;
@@ -13,6 +12,7 @@ import org.kvorum.client.rpc.RpcClient;
 import org.kvorum.client.rpc.Scheduler;
 import org.kvorum.settings.MemberSettings;
 import org.kvorum.settings.Setting;
+import org.kvorum.spi.discovery.DiscoveryException;
 import org.kvorum.text.Url;
 import org.kvorum.tls.TlsFiles;
 

@@ -2,7 +2,7 @@
 package org.kvorum.discovery.etcd;
 
 import java.util.List;
-import org.kvorum.api.discovery.DiscoveryException;
+import org.kvorum.spi.discovery.DiscoveryException;
 
 /**
  * The keys of a registry. Its creator writes the size, and each member registers itself:

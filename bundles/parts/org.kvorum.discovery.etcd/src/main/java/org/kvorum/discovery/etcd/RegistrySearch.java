@@ -15,14 +15,15 @@ import org.kvorum.api.client.Txn;
 import org.kvorum.api.client.TxnCondition;
 import org.kvorum.api.client.WatchRequest;
 import org.kvorum.api.client.listener.WatchListener;
-import org.kvorum.api.discovery.DiscoveredCluster;
-import org.kvorum.api.discovery.DiscoveryException;
-import org.kvorum.api.discovery.DiscoveryRequest;
+import org.kvorum.api.cluster.MemberDiscoveryRequest;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.KeyRange;
 import org.kvorum.client.rpc.Errors;
-import org.kvorum.command.KeyRange;
 import org.kvorum.concurrent.Backoff;
 import org.kvorum.concurrent.Futures;
+import org.kvorum.spi.discovery.DiscoveredCluster;
+import org.kvorum.spi.discovery.DiscoveryException;
+import org.kvorum.spi.discovery.DiscoveryRequest;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -166,6 +167,6 @@ final class RegistrySearch {
                 .addKeyValue("error", Errors.of(failure).getMessage())
                 .addKeyValue("backoff", pause)
                 .log("retry connecting to discovery service");
-        request.loop().schedule(pause, this::attempt);
+        MemberDiscoveryRequest.of(request).loop().schedule(pause, this::attempt);
     }
 }

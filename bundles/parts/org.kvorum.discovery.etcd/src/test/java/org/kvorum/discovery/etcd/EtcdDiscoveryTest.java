@@ -18,13 +18,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.kvorum.api.discovery.DiscoveredCluster;
-import org.kvorum.api.discovery.DiscoveryException;
-import org.kvorum.api.discovery.DiscoveryRequest;
+import org.kvorum.api.cluster.MemberDiscoveryRequest;
 import org.kvorum.cluster.BackendMembershipFactory;
 import org.kvorum.concurrent.EventLoop;
 import org.kvorum.env.system.SystemEnvironment;
 import org.kvorum.settings.MemberSettings;
+import org.kvorum.spi.discovery.DiscoveredCluster;
+import org.kvorum.spi.discovery.DiscoveryException;
 import org.kvorum.tls.TestCertificates;
 
 final class EtcdDiscoveryTest {
@@ -216,7 +216,7 @@ final class EtcdDiscoveryTest {
             int equals = flag.indexOf('=');
             values.put(flag.substring(2, equals), flag.substring(equals + 1));
         }
-        var request = new DiscoveryRequest(
+        var request = new MemberDiscoveryRequest(
                 new MemberSettings(values),
                 loop,
                 (self, token) ->

@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
-import org.kvorum.api.discovery.DiscoveryException;
+import org.kvorum.spi.discovery.DiscoveryException;
 
 /** The peer URLs of the members by name. */
 record MemberList(Map<String, List<String>> urlsByName) {

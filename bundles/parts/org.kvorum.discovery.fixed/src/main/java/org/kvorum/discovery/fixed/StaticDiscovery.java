@@ -2,11 +2,10 @@
 package org.kvorum.discovery.fixed;
 
 import java.util.concurrent.CompletableFuture;
-import org.kvorum.api.discovery.DiscoveredCluster;
-import org.kvorum.api.discovery.Discovery;
-import org.kvorum.api.discovery.DiscoveryException;
-import org.kvorum.api.discovery.DiscoveryRequest;
-import org.kvorum.settings.Setting;
+import org.kvorum.spi.discovery.DiscoveredCluster;
+import org.kvorum.spi.discovery.Discovery;
+import org.kvorum.spi.discovery.DiscoveryException;
+import org.kvorum.spi.discovery.DiscoveryRequest;
 import org.osgi.service.component.annotations.Component;
 
 /** Reads the initial members from {@code --initial-cluster}. Completes immediately. */
@@ -22,9 +21,9 @@ public final class StaticDiscovery implements Discovery {
     @Override
     public CompletableFuture<DiscoveredCluster> discover(DiscoveryRequest request) {
         try {
-            var members = MemberList.parse(request.settings().get(Setting.INITIAL_CLUSTER));
+            var members = MemberList.parse(request.flag("initial-cluster"));
             return CompletableFuture.completedFuture(
-                    new DiscoveredCluster(members.text(), request.settings().get(Setting.INITIAL_CLUSTER_TOKEN)));
+                    new DiscoveredCluster(members.text(), request.flag("initial-cluster-token")));
         } catch (DiscoveryException e) {
             return CompletableFuture.failedFuture(e);
         }

@@ -8,12 +8,12 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.kvorum.api.discovery.DiscoveredCluster;
-import org.kvorum.api.discovery.DiscoveryException;
-import org.kvorum.api.discovery.DiscoveryRequest;
+import org.kvorum.api.cluster.MemberDiscoveryRequest;
 import org.kvorum.concurrent.EventLoop;
 import org.kvorum.env.sim.Simulation;
 import org.kvorum.settings.MemberSettings;
+import org.kvorum.spi.discovery.DiscoveredCluster;
+import org.kvorum.spi.discovery.DiscoveryException;
 
 final class StaticDiscoveryTest {
     private final EventLoop loop = new Simulation(1).newEnvironment("a").newEventLoop("start", failure -> {});
@@ -53,7 +53,7 @@ final class StaticDiscoveryTest {
     private DiscoveredCluster discover(String list) {
         var config = new MemberSettings(Map.of("initial-cluster", list, "initial-cluster-token", "etcd-cluster"));
         return new StaticDiscovery()
-                .discover(new DiscoveryRequest(config, loop, (self, token) -> 0))
+                .discover(new MemberDiscoveryRequest(config, loop, (self, token) -> 0))
                 .join();
     }
 }

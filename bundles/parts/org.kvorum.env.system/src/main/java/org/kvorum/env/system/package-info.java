@@ -3,8 +3,8 @@
  * Implements {@link org.kvorum.api.env.Environment} with the clocks, random numbers, threads and files of the operating
  * system. No other package uses these directly. Created by the OSGi framework or with {@code new}; thread-safe.
  */
-@Export
-@Version("1.0.0")
+@Export(attribute = "x-internal:=true")
+@Version("0.1.0")
 @NullMarked
 package org.kvorum.env.system;
 

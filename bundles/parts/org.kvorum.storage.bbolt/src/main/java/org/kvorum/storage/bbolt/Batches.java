@@ -3,9 +3,9 @@ package org.kvorum.storage.bbolt;
 
 import java.io.IOException;
 import org.kvorum.api.snapshot.BatchConsumer;
-import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.spi.storage.Bucket;
+import org.kvorum.spi.storage.WriteBatch;
 
 /** Collects records into batches of limited size. */
 final class Batches {

@@ -3,8 +3,8 @@ package org.kvorum.storage.bbolt;
 
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.storage.StoreCursor;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.spi.storage.StoreCursor;
 
 /** A cursor that returns parts of the pages. */
 final class BboltCursor implements StoreCursor {

@@ -13,11 +13,12 @@ import org.kvorum.api.env.DiskFile;
 import org.kvorum.api.env.DiskLockedException;
 import org.kvorum.api.env.UnsupportedFormatException;
 import org.kvorum.api.snapshot.SnapshotException;
-import org.kvorum.api.storage.CorruptStoreException;
-import org.kvorum.api.storage.StorageEngine;
-import org.kvorum.api.storage.StorageException;
-import org.kvorum.api.storage.Store;
-import org.kvorum.api.storage.StoreOptions;
+import org.kvorum.api.storage.DatabaseEngine;
+import org.kvorum.spi.storage.CorruptStoreException;
+import org.kvorum.spi.storage.StorageEngine;
+import org.kvorum.spi.storage.StorageException;
+import org.kvorum.spi.storage.Store;
+import org.kvorum.spi.storage.StoreOptions;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 
@@ -27,8 +28,8 @@ import org.osgi.service.component.annotations.Component;
  *
  * <p>It needs the disk of {@link #on}.
  */
-@Component(property = StorageEngine.NAME + "=" + BboltEngine.ENGINE)
-public final class BboltEngine implements StorageEngine {
+@Component(service = StorageEngine.class, property = StorageEngine.NAME + "=" + BboltEngine.ENGINE)
+public final class BboltEngine implements DatabaseEngine {
     static final String ENGINE = "bbolt";
 
     /** The name of the database file. */

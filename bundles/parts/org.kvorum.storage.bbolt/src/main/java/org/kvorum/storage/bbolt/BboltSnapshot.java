@@ -4,9 +4,9 @@ package org.kvorum.storage.bbolt;
 import java.nio.ByteBuffer;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.snapshot.SnapshotContent;
-import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.StoreView;
+import org.kvorum.spi.storage.Bucket;
+import org.kvorum.spi.storage.SnapshotContent;
+import org.kvorum.spi.storage.StoreView;
 
 /** Produces the pages of a view while they are read. */
 final class BboltSnapshot implements SnapshotContent {

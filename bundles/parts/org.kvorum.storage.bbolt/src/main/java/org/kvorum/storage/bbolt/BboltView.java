@@ -5,15 +5,16 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.snapshot.SnapshotContent;
 import org.kvorum.api.snapshot.SnapshotException;
-import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.CorruptStoreException;
-import org.kvorum.api.storage.StorageException;
-import org.kvorum.api.storage.StoreCursor;
-import org.kvorum.api.storage.StoreView;
-import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.spi.storage.Bucket;
+import org.kvorum.spi.storage.CorruptStoreException;
+import org.kvorum.spi.storage.SnapshotContent;
+import org.kvorum.spi.storage.StorageException;
+import org.kvorum.spi.storage.StoreCursor;
+import org.kvorum.spi.storage.StoreScan;
+import org.kvorum.spi.storage.StoreView;
+import org.kvorum.spi.storage.WriteBatch;
 
 /** A view of one state of the file. */
 final class BboltView implements StoreView {
@@ -81,14 +82,14 @@ final class BboltView implements StoreView {
     }
 
     @Override
-    public StoreCursor scan(Bucket bucket, Bytes from, Bytes to) {
+    public StoreScan scan(Bucket bucket, Bytes from, Bytes to) {
         var block = takeBuffer();
         try {
             var root = root(bucket);
-            return new BboltCursor(
+            return new StoreScan(new BboltCursor(
                     root == null ? null : PageTreeCursor.overwriting(pages, root, from, to, block),
                     this,
-                    block::release);
+                    block::release));
         } catch (IOException e) {
             throw failure(e);
         }

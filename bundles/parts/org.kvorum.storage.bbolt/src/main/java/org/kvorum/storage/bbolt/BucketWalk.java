@@ -5,10 +5,10 @@ import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.StoreCursor;
-import org.kvorum.api.storage.StoreView;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.spi.storage.Bucket;
+import org.kvorum.spi.storage.StoreCursor;
+import org.kvorum.spi.storage.StoreView;
 
 /**
  * Adds the records of all buckets to their trees, one by one, and the buckets to the root. The same view always

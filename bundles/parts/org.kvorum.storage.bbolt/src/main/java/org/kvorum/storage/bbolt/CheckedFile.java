@@ -4,9 +4,9 @@ package org.kvorum.storage.bbolt;
 import java.util.BitSet;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.BucketSize;
-import org.kvorum.api.storage.StorageEngine;
+import org.kvorum.api.storage.DatabaseEngine;
+import org.kvorum.spi.storage.Bucket;
+import org.kvorum.spi.storage.BucketSize;
 
 /**
  * The result of a {@link TreeReader}. A store takes it over, and changes it.
@@ -24,4 +24,4 @@ record CheckedFile(
         PageSums sums,
         long pagesRead,
         List<Bucket> buckets,
-        @Nullable BucketSize keys) implements StorageEngine.Findings {}
+        @Nullable BucketSize keys) implements DatabaseEngine.Findings {}

@@ -8,11 +8,11 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.function.Function;
-import org.kvorum.api.snapshot.SnapshotContent;
-import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.StorageException;
-import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.spi.storage.Bucket;
+import org.kvorum.spi.storage.SnapshotContent;
+import org.kvorum.spi.storage.StorageException;
+import org.kvorum.spi.storage.WriteBatch;
 import org.kvorum.storage.bbolt.TreeUpdate.Moved;
 
 /**

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /**
  * etcd's database format, which is that of bbolt: a storage engine that works on a database in place, and snapshot
- * files. Called through {@link org.kvorum.api.storage.StorageEngine} and
+ * files. Called through {@link org.kvorum.spi.storage.StorageEngine} and
  * {@link org.kvorum.api.snapshot.SnapshotFormat}. Both classes are public for applications that assemble a member
  * without a framework.
  *
@@ -24,8 +24,8 @@
  * and compares it at each read. Their total is the seal of the meta page, which is compared when the file is opened. A
  * file that etcd has written last has no seal: only its structure can be checked.
  */
-@Export
-@Version("1.0.0")
+@Export(attribute = "x-internal:=true")
+@Version("0.1.0")
 @NullMarked
 package org.kvorum.storage.bbolt;
 

@@ -13,13 +13,13 @@ import java.util.Objects;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.env.Disk;
-import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.StorageEngine;
-import org.kvorum.api.storage.StorageException;
-import org.kvorum.api.storage.StoreOptions;
-import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.env.system.SystemEnvironment;
+import org.kvorum.spi.storage.Bucket;
+import org.kvorum.spi.storage.StorageEngine;
+import org.kvorum.spi.storage.StorageException;
+import org.kvorum.spi.storage.StoreOptions;
+import org.kvorum.spi.storage.WriteBatch;
 import org.kvorum.storage.contract.StorageEngineContract;
 
 final class BboltEngineTest extends StorageEngineContract {

@@ -7,12 +7,12 @@ import java.util.Locale;
 import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
-import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.StoreOptions;
-import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.Castagnoli;
+import org.kvorum.bytes.wire.Castagnoli;
 import org.kvorum.env.system.SystemEnvironment;
+import org.kvorum.spi.storage.Bucket;
+import org.kvorum.spi.storage.StoreOptions;
+import org.kvorum.spi.storage.WriteBatch;
 
 /**
  * Measures the CPU time of the checksums of pages, beside that of the engine's reads and writes; to be started by hand.

@@ -8,10 +8,10 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.StoreCursor;
-import org.kvorum.api.storage.StoreView;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.spi.storage.Bucket;
+import org.kvorum.spi.storage.StoreCursor;
+import org.kvorum.spi.storage.StoreView;
 
 /** Buckets of records in memory: the input for a file, and the expected result of reading it. */
 record Model(SortedMap<String, TreeMap<Bytes, Bytes>> buckets) implements StoreView {

@@ -12,14 +12,14 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.kvorum.api.snapshot.SnapshotContent;
-import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.CorruptStoreException;
-import org.kvorum.api.storage.Store;
-import org.kvorum.api.storage.StoreOptions;
-import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.env.sim.MemoryDisk;
+import org.kvorum.spi.storage.Bucket;
+import org.kvorum.spi.storage.CorruptStoreException;
+import org.kvorum.spi.storage.SnapshotContent;
+import org.kvorum.spi.storage.Store;
+import org.kvorum.spi.storage.StoreOptions;
+import org.kvorum.spi.storage.WriteBatch;
 
 /** A copy of the pages has the records of its view and the additional writes, whatever the store does meanwhile. */
 final class PageExportTest {

@@ -13,14 +13,14 @@ import java.util.SplittableRandom;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.snapshot.SnapshotException;
-import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.CorruptStoreException;
-import org.kvorum.api.storage.Hints;
-import org.kvorum.api.storage.Store;
-import org.kvorum.api.storage.StoreOptions;
-import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.env.sim.MemoryDisk;
+import org.kvorum.spi.storage.Bucket;
+import org.kvorum.spi.storage.CorruptStoreException;
+import org.kvorum.spi.storage.Hints;
+import org.kvorum.spi.storage.Store;
+import org.kvorum.spi.storage.StoreOptions;
+import org.kvorum.spi.storage.WriteBatch;
 import org.kvorum.support.HintFiles;
 
 /** A store that is opened with a hint reads little, and is the same store as without it. */

@@ -11,15 +11,15 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.StorageException;
-import org.kvorum.api.storage.Store;
-import org.kvorum.api.storage.StoreOptions;
-import org.kvorum.api.storage.StoreView;
-import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.env.sim.MemoryDisk;
 import org.kvorum.env.sim.PowerFailure;
+import org.kvorum.spi.storage.Bucket;
+import org.kvorum.spi.storage.StorageException;
+import org.kvorum.spi.storage.Store;
+import org.kvorum.spi.storage.StoreOptions;
+import org.kvorum.spi.storage.StoreView;
+import org.kvorum.spi.storage.WriteBatch;
 
 /**
  * Cuts the power at random steps of a disk that loses and tears unsynced writes. Afterwards, the store has exactly the

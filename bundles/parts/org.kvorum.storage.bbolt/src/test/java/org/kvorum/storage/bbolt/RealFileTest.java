@@ -12,12 +12,12 @@ import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.StoreOptions;
-import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.Castagnoli;
-import org.kvorum.bytes.WireReader;
+import org.kvorum.bytes.wire.Castagnoli;
+import org.kvorum.bytes.wire.WireReader;
+import org.kvorum.spi.storage.Bucket;
+import org.kvorum.spi.storage.StoreOptions;
+import org.kvorum.spi.storage.WriteBatch;
 
 /** Reads files that were written by other programs. */
 final class RealFileTest {

@@ -14,8 +14,8 @@ import java.util.random.RandomGenerator;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.kvorum.api.storage.Bucket;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.spi.storage.Bucket;
 
 final class RoundTripTest {
     private final RandomGenerator dice = new SplittableRandom(1);

@@ -2,8 +2,8 @@
 package org.kvorum.storage.memory;
 
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.storage.StoreCursor;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.spi.storage.StoreCursor;
 
 /** Iterates over the leaves of an immutable tree. */
 final class MemoryCursor implements StoreCursor {

@@ -7,7 +7,7 @@ import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import org.kvorum.api.storage.CorruptStoreException;
+import org.kvorum.spi.storage.CorruptStoreException;
 import org.rocksdb.RocksDBException;
 
 /**

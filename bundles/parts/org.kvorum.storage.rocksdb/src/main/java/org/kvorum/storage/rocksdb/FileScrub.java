@@ -3,8 +3,8 @@ package org.kvorum.storage.rocksdb;
 
 import java.util.Comparator;
 import java.util.List;
-import org.kvorum.api.storage.ScrubResult;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.spi.storage.ScrubResult;
 import org.rocksdb.BlockBasedTableConfig;
 import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.Options;

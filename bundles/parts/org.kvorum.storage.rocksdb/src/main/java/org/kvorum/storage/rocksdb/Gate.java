@@ -6,7 +6,7 @@ import java.nio.file.Path;
 import java.util.concurrent.locks.ReadWriteLock;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.storage.StorageException;
+import org.kvorum.spi.storage.StorageException;
 import org.rocksdb.RocksDBException;
 
 /**

@@ -7,7 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
-import org.kvorum.api.storage.StorageException;
+import org.kvorum.spi.storage.StorageException;
 import org.rocksdb.RocksDB;
 import org.rocksdb.util.Environment;
 

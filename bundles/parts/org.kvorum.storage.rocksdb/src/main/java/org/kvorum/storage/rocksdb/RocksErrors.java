@@ -4,8 +4,8 @@ package org.kvorum.storage.rocksdb;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import org.kvorum.api.storage.CorruptStoreException;
-import org.kvorum.api.storage.StorageException;
+import org.kvorum.spi.storage.CorruptStoreException;
+import org.kvorum.spi.storage.StorageException;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 

@@ -5,10 +5,10 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.StoreCursor;
-import org.kvorum.api.storage.StoreView;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.spi.storage.Bucket;
+import org.kvorum.spi.storage.StoreCursor;
+import org.kvorum.spi.storage.StoreView;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.Snapshot;
 

@@ -2,10 +2,10 @@
 package org.kvorum.storage.rocksdb;
 
 import java.nio.file.Path;
-import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.StoreOptions;
-import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.spi.storage.Bucket;
+import org.kvorum.spi.storage.StoreOptions;
+import org.kvorum.spi.storage.WriteBatch;
 
 /** A process that writes numbered batches until it is killed, and prints the number of each durable batch. */
 final class EndlessWriter {

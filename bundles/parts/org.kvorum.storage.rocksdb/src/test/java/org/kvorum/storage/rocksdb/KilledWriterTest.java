@@ -9,10 +9,10 @@ import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.StoreOptions;
-import org.kvorum.api.storage.StoreView;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.spi.storage.Bucket;
+import org.kvorum.spi.storage.StoreOptions;
+import org.kvorum.spi.storage.StoreView;
 
 /**
  * After a SIGKILL in the middle of its batches, a process has lost no acknowledged batch, and no batch is incomplete.

@@ -8,8 +8,8 @@ import jetbrains.exodus.ByteIterable;
 import jetbrains.exodus.env.Store;
 import jetbrains.exodus.env.Transaction;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.storage.CorruptStoreException;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.spi.storage.CorruptStoreException;
 
 /**
  * The records of a bucket. Xodus cannot store a record that is larger than one of its log files, so large values are

@@ -4,8 +4,8 @@ package org.kvorum.storage.xodus;
 import jetbrains.exodus.ByteIterable;
 import jetbrains.exodus.env.Transaction;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.storage.StoreCursor;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.spi.storage.StoreCursor;
 
 /** A cursor with an upper limit. */
 final class XodusCursor implements StoreCursor {

@@ -5,12 +5,12 @@ import java.nio.file.Path;
 import jetbrains.exodus.env.EnvironmentConfig;
 import jetbrains.exodus.env.EnvironmentImpl;
 import jetbrains.exodus.env.Environments;
-import org.kvorum.api.storage.CorruptStoreException;
-import org.kvorum.api.storage.StorageEngine;
-import org.kvorum.api.storage.StorageException;
-import org.kvorum.api.storage.Store;
-import org.kvorum.api.storage.StoreDirectory;
-import org.kvorum.api.storage.StoreOptions;
+import org.kvorum.spi.storage.CorruptStoreException;
+import org.kvorum.spi.storage.StorageEngine;
+import org.kvorum.spi.storage.StorageException;
+import org.kvorum.spi.storage.Store;
+import org.kvorum.spi.storage.StoreDirectory;
+import org.kvorum.spi.storage.StoreOptions;
 import org.osgi.service.component.annotations.Component;
 
 /** Opens Xodus environments. */

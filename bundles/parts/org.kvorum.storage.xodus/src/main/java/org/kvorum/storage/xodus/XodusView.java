@@ -5,11 +5,11 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import jetbrains.exodus.env.Transaction;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.StorageException;
-import org.kvorum.api.storage.StoreCursor;
-import org.kvorum.api.storage.StoreView;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.spi.storage.Bucket;
+import org.kvorum.spi.storage.StorageException;
+import org.kvorum.spi.storage.StoreCursor;
+import org.kvorum.spi.storage.StoreView;
 
 /**
  * A view of a snapshot. A Xodus transaction keeps a position in each tree, so only one thread at a time can use it.

@@ -3,7 +3,7 @@ package org.kvorum.transport.codec;
 
 import io.netty.buffer.ByteBuf;
 import java.util.List;
-import org.kvorum.bytes.WireWriter;
+import org.kvorum.bytes.wire.WireWriter;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.Message;
 import org.kvorum.raft.RaftCodec;

@@ -4,7 +4,7 @@ package org.kvorum.transport.codec;
 import io.netty.buffer.ByteBuf;
 import java.util.Arrays;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireFormatException;
+import org.kvorum.bytes.wire.WireFormatException;
 
 /**
  * Reads a known number of bytes, which may be split between buffers. Each frame has its own array, so that slices of it

@@ -12,7 +12,7 @@ public interface StreamDecoder {
      * Reads all bytes of the buffer, which may end within a message, and passes on each complete message. Ignores link
      * heartbeats. Messages do not reference the buffer.
      *
-     * @throws org.kvorum.bytes.WireFormatException if the stream is malformed; the decoder must not be used again
+     * @throws org.kvorum.bytes.wire.WireFormatException if the stream is malformed; the decoder must not be used again
      */
     void decode(ByteBuf in, Consumer<Message> messages);
 }

@@ -35,7 +35,7 @@ import org.kvorum.api.transport.PeerVersions;
 import org.kvorum.api.transport.PromoteReply;
 import org.kvorum.api.transport.TransportOptions;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireFormatException;
+import org.kvorum.bytes.wire.WireFormatException;
 import org.kvorum.raft.Message;
 import org.kvorum.raft.RaftCodec;
 import org.kvorum.sockets.UnexpectedErrors;

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.transport.net;
 
-import static org.kvorum.bytes.WireReader.BYTES;
-import static org.kvorum.bytes.WireReader.VARINT;
+import static org.kvorum.bytes.wire.WireReader.BYTES;
+import static org.kvorum.bytes.wire.WireReader.VARINT;
 
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -10,9 +10,9 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.kvorum.api.transport.PeerLeaseResponse;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireFormatException;
-import org.kvorum.bytes.WireReader;
-import org.kvorum.bytes.WireWriter;
+import org.kvorum.bytes.wire.WireFormatException;
+import org.kvorum.bytes.wire.WireReader;
+import org.kvorum.bytes.wire.WireWriter;
 
 /**
  * Encodes and decodes the messages between members about leases: {@code LeaseKeepAlive…}, and {@code LeaseInternal…}

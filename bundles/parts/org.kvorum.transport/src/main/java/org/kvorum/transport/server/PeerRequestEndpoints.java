@@ -23,7 +23,7 @@ import org.kvorum.api.transport.PeerQuery;
 import org.kvorum.api.transport.PeerService;
 import org.kvorum.api.transport.PromoteReply;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireFormatException;
+import org.kvorum.bytes.wire.WireFormatException;
 import org.kvorum.http.web.HttpBody;
 import org.kvorum.http.web.HttpExchange;
 import org.kvorum.sockets.UnexpectedErrors;

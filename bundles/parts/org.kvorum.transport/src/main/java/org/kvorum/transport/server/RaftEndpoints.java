@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.member.StepProgress;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireFormatException;
+import org.kvorum.bytes.wire.WireFormatException;
 import org.kvorum.http.web.HttpBody;
 import org.kvorum.http.web.HttpExchange;
 import org.kvorum.raft.Message;

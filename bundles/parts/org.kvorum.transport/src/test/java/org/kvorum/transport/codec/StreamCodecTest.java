@@ -15,7 +15,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireFormatException;
+import org.kvorum.bytes.wire.WireFormatException;
 import org.kvorum.raft.ConfState;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.EntryType;

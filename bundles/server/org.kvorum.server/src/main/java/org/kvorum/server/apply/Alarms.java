@@ -1,18 +1,18 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server.apply;
 
-import static org.kvorum.bytes.WireReader.VARINT;
+import static org.kvorum.bytes.wire.WireReader.VARINT;
 
 import java.util.ArrayList;
 import java.util.List;
 import org.kvorum.api.storage.Backend;
-import org.kvorum.api.storage.Bucket;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireReader;
-import org.kvorum.bytes.WireWriter;
+import org.kvorum.bytes.wire.WireReader;
+import org.kvorum.bytes.wire.WireWriter;
 import org.kvorum.command.AlarmRequest;
 import org.kvorum.proto.etcdserverpb.AlarmMember;
+import org.kvorum.spi.storage.Bucket;
 
 /** The active alarms, in the alarm bucket. Changed on the apply loop, read on any thread. */
 public final class Alarms {

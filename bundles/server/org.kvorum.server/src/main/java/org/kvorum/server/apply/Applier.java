@@ -23,7 +23,6 @@ import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.storage.Backend;
-import org.kvorum.api.storage.StorageException;
 import org.kvorum.api.telemetry.Tracer;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.Envelope;
@@ -36,6 +35,7 @@ import org.kvorum.raft.Snapshot;
 import org.kvorum.server.log.Proposals;
 import org.kvorum.server.runtime.LatencyMeter;
 import org.kvorum.server.settings.SkippedEntries;
+import org.kvorum.spi.storage.StorageException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

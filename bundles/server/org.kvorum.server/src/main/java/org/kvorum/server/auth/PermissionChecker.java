@@ -13,10 +13,10 @@ import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.api.lease.LeaseView;
 import org.kvorum.api.member.AdmissionRequest;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.KeyRange;
 import org.kvorum.command.AuthCommand;
 import org.kvorum.command.Command;
 import org.kvorum.command.KeyAccess;
-import org.kvorum.command.KeyRange;
 
 /**
  * Compares requests with the permissions of their callers. Every check returns the reason to reject the caller, or

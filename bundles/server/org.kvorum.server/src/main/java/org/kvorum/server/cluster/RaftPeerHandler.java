@@ -10,7 +10,7 @@ import org.kvorum.api.env.FailPoint;
 import org.kvorum.api.env.FailPoints;
 import org.kvorum.api.transport.PeerHandler;
 import org.kvorum.api.transport.SendFailure;
-import org.kvorum.bytes.WireFormatException;
+import org.kvorum.bytes.wire.WireFormatException;
 import org.kvorum.command.Envelope;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.EntryType;

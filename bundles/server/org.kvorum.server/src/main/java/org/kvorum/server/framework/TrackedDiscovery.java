@@ -7,11 +7,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.discovery.DiscoveredCluster;
-import org.kvorum.api.discovery.Discovery;
-import org.kvorum.api.discovery.DiscoveryRequest;
+import org.kvorum.api.cluster.MemberDiscoveryRequest;
 import org.kvorum.settings.MemberSettings;
 import org.kvorum.settings.Setting;
+import org.kvorum.spi.discovery.DiscoveredCluster;
+import org.kvorum.spi.discovery.Discovery;
+import org.kvorum.spi.discovery.DiscoveryRequest;
 import org.kvorum.support.MemberServiceTracker;
 import org.osgi.framework.BundleContext;
 import org.osgi.framework.ServiceReference;
@@ -38,7 +39,11 @@ final class TrackedDiscovery extends ServiceTracker<Discovery, Discovery> {
     TrackedDiscovery(BundleContext context, DiscoveryRequest request) {
         super(
                 context,
-                MemberServiceTracker.filter(context, Discovery.class, Discovery.MODE, mode(request.settings())),
+                MemberServiceTracker.filter(
+                        context,
+                        Discovery.class,
+                        Discovery.MODE,
+                        mode(MemberDiscoveryRequest.of(request).settings())),
                 null);
         this.request = request;
     }

@@ -2,7 +2,7 @@
 package org.kvorum.server.lease;
 
 import java.util.function.LongSupplier;
-import org.kvorum.bytes.WireFormatException;
+import org.kvorum.bytes.wire.WireFormatException;
 import org.kvorum.command.Envelope;
 import org.kvorum.command.LeaseRevokeRequest;
 import org.kvorum.raft.Entry;

@@ -10,13 +10,13 @@ import org.kvorum.api.offline.OfflineMaintenance.Finding;
 import org.kvorum.api.offline.OfflineMaintenance.Verdict;
 import org.kvorum.api.snapshot.SnapshotException;
 import org.kvorum.api.storage.Backend;
-import org.kvorum.api.storage.CorruptStoreException;
 import org.kvorum.api.storage.ScrubPass;
-import org.kvorum.api.storage.StorageException;
 import org.kvorum.api.wal.WalException;
-import org.kvorum.bytes.WireFormatException;
+import org.kvorum.bytes.wire.WireFormatException;
 import org.kvorum.server.start.MemberParts;
 import org.kvorum.server.start.StoppedMember;
+import org.kvorum.spi.storage.CorruptStoreException;
+import org.kvorum.spi.storage.StorageException;
 
 /** Verifies the files of a stopped member: all that its start reads, and all that its scrub reads. Used once. */
 final class FileCheck {

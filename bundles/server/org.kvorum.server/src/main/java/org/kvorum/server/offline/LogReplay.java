@@ -9,12 +9,12 @@ import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.offline.OfflineState;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.BackendOptions;
-import org.kvorum.api.storage.StorageException;
-import org.kvorum.api.storage.Store;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.raft.Entry;
 import org.kvorum.server.settings.HeapUse;
 import org.kvorum.server.start.MemberParts;
+import org.kvorum.spi.storage.StorageException;
+import org.kvorum.spi.storage.Store;
 import org.slf4j.MDC;
 
 /**

@@ -14,11 +14,9 @@ import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.offline.OfflineMaintenance;
 import org.kvorum.api.storage.Backend;
-import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.StorageException;
 import org.kvorum.api.wal.WalRecovery;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireFormatException;
+import org.kvorum.bytes.wire.WireFormatException;
 import org.kvorum.concurrent.Futures;
 import org.kvorum.server.settings.ReleaseVersion;
 import org.kvorum.server.start.MemberParts;
@@ -26,6 +24,8 @@ import org.kvorum.server.start.StoppedMember;
 import org.kvorum.server.state.EngineStores;
 import org.kvorum.settings.MemberSettings;
 import org.kvorum.settings.Setting;
+import org.kvorum.spi.storage.Bucket;
+import org.kvorum.spi.storage.StorageException;
 
 /** Inspects and maintains the data of members that do not run, with the parts of a running one. */
 public record Maintenance(MemberParts parts) implements OfflineMaintenance {

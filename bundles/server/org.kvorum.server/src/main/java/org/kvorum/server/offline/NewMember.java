@@ -14,9 +14,6 @@ import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.offline.OfflineTools;
 import org.kvorum.api.storage.Backend;
-import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.StorageException;
-import org.kvorum.api.storage.StoreView;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.wal.WalOptions;
 import org.kvorum.bytes.Bytes;
@@ -33,6 +30,9 @@ import org.kvorum.server.start.WalMetadata;
 import org.kvorum.server.state.EngineRecord;
 import org.kvorum.server.state.EngineStores;
 import org.kvorum.settings.MemberSettings;
+import org.kvorum.spi.storage.Bucket;
+import org.kvorum.spi.storage.StorageException;
+import org.kvorum.spi.storage.StoreView;
 import org.kvorum.support.SmallFiles;
 
 /** Creates the data directory of an initial member from a database, as etcdutl does. */

@@ -9,10 +9,10 @@ import java.util.Set;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.offline.OfflineMaintenance.Summary;
-import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.CorruptStoreException;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.KeyValue;
+import org.kvorum.spi.storage.Bucket;
+import org.kvorum.spi.storage.CorruptStoreException;
 
 /** Computes the status of a snapshot as etcdutl does, from its records in the order of their buckets and keys. */
 final class Summarizer {

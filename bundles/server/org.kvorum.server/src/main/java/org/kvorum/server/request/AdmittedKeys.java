@@ -10,8 +10,8 @@ import org.kvorum.api.kv.KeyUsage;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.KeyRange;
 import org.kvorum.command.KeyAccess;
-import org.kvorum.command.KeyRange;
 import org.kvorum.command.RangeRequest;
 
 /** Limits a store to the ranges that a request was admitted to read. The ranges should not overlap. */

@@ -10,9 +10,9 @@ import org.kvorum.api.env.MemoryBudget;
 import org.kvorum.api.env.MemoryBudget.Share;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.member.RequestException;
+import org.kvorum.bytes.KeyRange;
 import org.kvorum.command.Command;
 import org.kvorum.command.KeyAccess;
-import org.kvorum.command.KeyRange;
 import org.kvorum.command.RequestOp;
 import org.kvorum.command.TxnRequest;
 

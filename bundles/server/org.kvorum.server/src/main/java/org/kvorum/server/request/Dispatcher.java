@@ -11,9 +11,9 @@ import org.kvorum.api.member.AdmissionRequest;
 import org.kvorum.api.member.ApplyResult;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.KeyRange;
 import org.kvorum.command.Command;
 import org.kvorum.command.KeyAccess;
-import org.kvorum.command.KeyRange;
 import org.kvorum.server.admission.Admission;
 import org.kvorum.server.runtime.Lifecycle;
 

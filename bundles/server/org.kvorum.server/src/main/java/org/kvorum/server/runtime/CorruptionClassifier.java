@@ -7,10 +7,10 @@ import org.kvorum.api.member.Corruption;
 import org.kvorum.api.member.RestartException;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.snapshot.SnapshotException;
-import org.kvorum.api.storage.CorruptStoreException;
 import org.kvorum.api.wal.CorruptWalException;
 import org.kvorum.raft.DivergedLogError;
 import org.kvorum.raft.LostEntriesError;
+import org.kvorum.spi.storage.CorruptStoreException;
 
 /** Distinguishes corruption from other failures, which a repair would not fix. */
 public final class CorruptionClassifier {

@@ -14,11 +14,11 @@ import org.kvorum.api.member.SpaceStatus;
 import org.kvorum.api.member.SpaceStatus.DiskUsage;
 import org.kvorum.api.member.SpaceStatus.Forecast;
 import org.kvorum.api.member.SpaceStatus.Limit;
-import org.kvorum.api.storage.StorageException;
 import org.kvorum.server.apply.Quota;
 import org.kvorum.server.runtime.MemberRuntime;
 import org.kvorum.server.space.GrowthForecast.Point;
 import org.kvorum.settings.Setting;
+import org.kvorum.spi.storage.StorageException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -18,11 +18,6 @@ import org.kvorum.api.member.Corruption;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.storage.Backend;
-import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.CorruptStoreException;
-import org.kvorum.api.storage.Hints;
-import org.kvorum.api.storage.StorageEngine;
-import org.kvorum.api.storage.Store;
 import org.kvorum.api.wal.WalSnapshot;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.raft.Entry;
@@ -36,6 +31,11 @@ import org.kvorum.server.state.EngineStores;
 import org.kvorum.server.state.StateFiles;
 import org.kvorum.server.state.StorageVersion;
 import org.kvorum.settings.Setting;
+import org.kvorum.spi.storage.Bucket;
+import org.kvorum.spi.storage.CorruptStoreException;
+import org.kvorum.spi.storage.Hints;
+import org.kvorum.spi.storage.StorageEngine;
+import org.kvorum.spi.storage.Store;
 import org.kvorum.text.FileFailure;
 
 /**

@@ -5,8 +5,6 @@ import java.io.IOException;
 import org.kvorum.api.env.MemoryBudget.Share;
 import org.kvorum.api.env.UnsupportedFormatException;
 import org.kvorum.api.member.StartException;
-import org.kvorum.api.storage.Hints;
-import org.kvorum.api.storage.StorageEngine;
 import org.kvorum.server.settings.ServerSettings;
 import org.kvorum.server.state.ConsistentIndex;
 import org.kvorum.server.state.EngineRecord;
@@ -14,6 +12,8 @@ import org.kvorum.server.state.EngineStores;
 import org.kvorum.server.state.ReceivedDatabases;
 import org.kvorum.server.state.StateFiles;
 import org.kvorum.settings.Setting;
+import org.kvorum.spi.storage.Hints;
+import org.kvorum.spi.storage.StorageEngine;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

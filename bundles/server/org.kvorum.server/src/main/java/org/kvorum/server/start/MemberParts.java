@@ -16,7 +16,6 @@ import org.kvorum.api.member.StartException;
 import org.kvorum.api.policy.PolicyFactory;
 import org.kvorum.api.snapshot.SnapshotFormat;
 import org.kvorum.api.storage.BackendFactory;
-import org.kvorum.api.storage.StorageEngine;
 import org.kvorum.api.storage.StorageEngines;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.telemetry.Tracer;
@@ -27,6 +26,7 @@ import org.kvorum.api.watch.WatchHubFactory;
 import org.kvorum.server.settings.ServerSettings;
 import org.kvorum.settings.MemberSettings;
 import org.kvorum.settings.Setting;
+import org.kvorum.spi.storage.StorageEngine;
 
 /**
  * The parts that a member is assembled from.

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server.start;
 
-import static org.kvorum.bytes.WireReader.VARINT;
+import static org.kvorum.bytes.wire.WireReader.VARINT;
 
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireReader;
-import org.kvorum.bytes.WireWriter;
+import org.kvorum.bytes.wire.WireReader;
+import org.kvorum.bytes.wire.WireWriter;
 import org.kvorum.proto.etcdserverpb.Metadata;
 
 /**

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server.state;
 
-import static org.kvorum.bytes.WireReader.BYTES;
+import static org.kvorum.bytes.wire.WireReader.BYTES;
 
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
@@ -10,16 +10,16 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Locale;
 import org.kvorum.api.env.Disk;
-import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.CorruptStoreException;
 import org.kvorum.api.storage.ScrubPass;
-import org.kvorum.api.storage.Store;
-import org.kvorum.api.storage.StoreView;
-import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireFormatException;
-import org.kvorum.bytes.WireReader;
-import org.kvorum.bytes.WireWriter;
+import org.kvorum.bytes.wire.WireFormatException;
+import org.kvorum.bytes.wire.WireReader;
+import org.kvorum.bytes.wire.WireWriter;
+import org.kvorum.spi.storage.Bucket;
+import org.kvorum.spi.storage.CorruptStoreException;
+import org.kvorum.spi.storage.Store;
+import org.kvorum.spi.storage.StoreView;
+import org.kvorum.spi.storage.WriteBatch;
 import org.kvorum.support.BlockFile;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

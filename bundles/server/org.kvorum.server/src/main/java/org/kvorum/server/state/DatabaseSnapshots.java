@@ -4,13 +4,13 @@ package org.kvorum.server.state;
 import java.nio.ByteBuffer;
 import java.util.concurrent.CompletableFuture;
 import org.kvorum.api.cluster.Membership;
-import org.kvorum.api.snapshot.SnapshotContent;
 import org.kvorum.api.snapshot.SnapshotFormat;
 import org.kvorum.api.storage.Backend;
-import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.StoreView;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.raft.ConfState;
+import org.kvorum.spi.storage.Bucket;
+import org.kvorum.spi.storage.SnapshotContent;
+import org.kvorum.spi.storage.StoreView;
 
 /** Creates snapshots of the whole database, for backups and for members that are far behind. */
 public record DatabaseSnapshots(StateLoops loops, Backend backend, Membership membership, SnapshotFormat format) {

@@ -12,10 +12,11 @@ import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Disk;
-import org.kvorum.api.storage.Hints;
-import org.kvorum.api.storage.StorageEngine;
-import org.kvorum.api.storage.Store;
-import org.kvorum.api.storage.StoreOptions;
+import org.kvorum.api.storage.DatabaseEngine;
+import org.kvorum.spi.storage.Hints;
+import org.kvorum.spi.storage.StorageEngine;
+import org.kvorum.spi.storage.Store;
+import org.kvorum.spi.storage.StoreOptions;
 
 /**
  * The directories with the stores of one engine. A store that is filled from a received database gets its own
@@ -54,7 +55,7 @@ public final class EngineStores {
             Hints hints) {
         this.hints = hints;
         this.disk = disk;
-        this.engine = engine.on(disk);
+        this.engine = DatabaseEngine.on(engine, disk);
         this.parent = parent;
         this.cacheBytesMax = cacheBytesMax;
         this.nativeBytesMax = nativeBytesMax;
@@ -133,9 +134,9 @@ public final class EngineStores {
      * Opens a received database in place, if the engine can. Its name is that of the file, which must be next to etcd's
      * database. Call {@link #takeOver} before the state changes.
      */
-    Optional<Named> adopt(Path received, StorageEngine.@Nullable Findings findings) {
-        return isOfEtcd()
-                ? engine.adopt(
+    Optional<Named> adopt(Path received, DatabaseEngine.@Nullable Findings findings) {
+        return isOfEtcd() && engine instanceof DatabaseEngine database
+                ? database.adopt(
                                 received,
                                 findings,
                                 new StoreOptions(directoryOfEtcd(), cacheBytesMax, fsync, hints.unread()))

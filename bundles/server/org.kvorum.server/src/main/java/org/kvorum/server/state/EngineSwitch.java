@@ -11,11 +11,11 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.member.EngineSwitchException;
 import org.kvorum.api.member.StorageState;
 import org.kvorum.api.storage.Backend;
-import org.kvorum.api.storage.StorageEngine;
 import org.kvorum.api.storage.StorageEngines;
-import org.kvorum.api.storage.StorageException;
-import org.kvorum.api.storage.Store;
 import org.kvorum.concurrent.Futures;
+import org.kvorum.spi.storage.StorageEngine;
+import org.kvorum.spi.storage.StorageException;
+import org.kvorum.spi.storage.Store;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

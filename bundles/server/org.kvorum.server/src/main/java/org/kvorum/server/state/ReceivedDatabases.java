@@ -11,11 +11,11 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.snapshot.SnapshotException;
 import org.kvorum.api.snapshot.SnapshotFormat;
-import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.StorageEngine;
-import org.kvorum.api.storage.Store;
-import org.kvorum.api.storage.WriteBatch;
+import org.kvorum.api.storage.DatabaseEngine;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.spi.storage.Bucket;
+import org.kvorum.spi.storage.Store;
+import org.kvorum.spi.storage.WriteBatch;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,7 +42,7 @@ public final class ReceivedDatabases {
     /** The last check, until its file is loaded. */
     private final AtomicReference<@Nullable Check> lastCheck = new AtomicReference<>();
 
-    private record Check(long index, StorageEngine.Findings findings) {}
+    private record Check(long index, DatabaseEngine.Findings findings) {}
 
     /**
      * Creates the object.
@@ -62,7 +62,7 @@ public final class ReceivedDatabases {
      *
      * @param index the log index of the snapshot
      */
-    public static StorageEngine.Findings check(SnapshotFormat format, Disk disk, Path file, long index)
+    public static DatabaseEngine.Findings check(SnapshotFormat format, Disk disk, Path file, long index)
             throws IOException {
         var outline = format.check(disk, file);
         var meta = outline.meta();

@@ -8,12 +8,12 @@ import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Environment;
-import org.kvorum.api.storage.CorruptStoreException;
 import org.kvorum.api.storage.ScrubPass;
-import org.kvorum.api.storage.StorageException;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.wal.CorruptWalException;
 import org.kvorum.concurrent.EventLoop;
+import org.kvorum.spi.storage.CorruptStoreException;
+import org.kvorum.spi.storage.StorageException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -9,9 +9,9 @@ import org.kvorum.api.env.FailPoint;
 import org.kvorum.api.env.FailPoints;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.storage.Backend;
-import org.kvorum.api.storage.Store;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.raft.Snapshot;
+import org.kvorum.spi.storage.Store;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -9,13 +9,13 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
-import org.kvorum.api.snapshot.SnapshotContent;
-import org.kvorum.api.storage.StorageException;
 import org.kvorum.api.transport.DatabaseSource;
 import org.kvorum.api.transport.Transport;
 import org.kvorum.concurrent.EventLoop;
 import org.kvorum.raft.Message;
 import org.kvorum.raft.Snapshot;
+import org.kvorum.spi.storage.SnapshotContent;
+import org.kvorum.spi.storage.StorageException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -8,13 +8,13 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.MemoryBudget;
 import org.kvorum.api.env.MemoryBudget.Share;
 import org.kvorum.api.storage.Backend;
-import org.kvorum.api.storage.StorageException;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.raft.ConfState;
 import org.kvorum.raft.Snapshot;
 import org.kvorum.server.log.LogWriter;
 import org.kvorum.server.settings.ServerSettings;
 import org.kvorum.settings.Setting;
+import org.kvorum.spi.storage.StorageException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

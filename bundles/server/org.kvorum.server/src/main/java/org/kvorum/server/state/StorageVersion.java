@@ -12,11 +12,11 @@ import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.UnsupportedFormatException;
 import org.kvorum.api.snapshot.SnapshotException;
 import org.kvorum.api.snapshot.SnapshotFormat;
-import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.Store;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.server.cluster.ClusterVersions;
 import org.kvorum.server.settings.ReleaseVersion;
+import org.kvorum.spi.storage.Bucket;
+import org.kvorum.spi.storage.Store;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.member.RevisionTimes;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.Castagnoli;
-import org.kvorum.bytes.WireFormatException;
+import org.kvorum.bytes.wire.Castagnoli;
+import org.kvorum.bytes.wire.WireFormatException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

@@ -13,16 +13,17 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.member.StartException;
-import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.StorageEngine;
-import org.kvorum.api.storage.StoreOptions;
-import org.kvorum.api.storage.WriteBatch;
+import org.kvorum.api.storage.DatabaseEngine;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.AlarmRequest;
 import org.kvorum.command.CompactionRequest;
 import org.kvorum.env.system.SystemEnvironment;
 import org.kvorum.server.LocalCluster;
 import org.kvorum.server.RealParts;
+import org.kvorum.spi.storage.Bucket;
+import org.kvorum.spi.storage.StorageEngine;
+import org.kvorum.spi.storage.StoreOptions;
+import org.kvorum.spi.storage.WriteBatch;
 
 /** One of three members has a corrupt value on its disk. The checks detect this with every durable engine. */
 class CorruptionChecksTest {
@@ -84,7 +85,7 @@ class CorruptionChecksTest {
     /** Replaces the value of the first key, without a trace in the log. */
     private static void corruption(StorageEngine engine, Path store) {
         var disk = new SystemEnvironment().disk();
-        try (var opened = engine.on(disk).open(new StoreOptions(store, 1 << 20, true))) {
+        try (var opened = DatabaseEngine.on(engine, disk).open(new StoreOptions(store, 1 << 20, true))) {
             var batch = new WriteBatch();
             try (var view = opened.view();
                     var cursor = view.cursor(Bucket.KEY, Bytes.EMPTY, Bytes.EMPTY)) {

@@ -9,12 +9,13 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
-import org.kvorum.api.discovery.DiscoveredCluster;
-import org.kvorum.api.discovery.Discovery;
-import org.kvorum.api.discovery.DiscoveryRequest;
+import org.kvorum.api.cluster.MemberDiscoveryRequest;
 import org.kvorum.concurrent.EventLoop;
 import org.kvorum.env.system.SystemEnvironment;
 import org.kvorum.settings.MemberSettings;
+import org.kvorum.spi.discovery.DiscoveredCluster;
+import org.kvorum.spi.discovery.Discovery;
+import org.kvorum.spi.discovery.DiscoveryRequest;
 import org.osgi.framework.ServiceReference;
 
 /** Discovery services that appear and disappear during a search. */
@@ -26,7 +27,8 @@ final class TrackedDiscoveryTest {
     private TrackedDiscovery search(String mode) {
         return new TrackedDiscovery(
                 framework.context(),
-                new DiscoveryRequest(new MemberSettings(Map.of("discovery-mode", mode)), loop, (self, token) -> 1));
+                new MemberDiscoveryRequest(
+                        new MemberSettings(Map.of("discovery-mode", mode)), loop, (self, token) -> 1));
     }
 
     @AfterEach

@@ -16,8 +16,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.MemoryBudget;
 import org.kvorum.api.offline.OfflineState;
+import org.kvorum.api.storage.DatabaseEngine;
 import org.kvorum.api.storage.StorageEngines;
-import org.kvorum.api.storage.StoreOptions;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.wal.Wal;
 import org.kvorum.api.wal.WalFactory;
@@ -48,6 +48,7 @@ import org.kvorum.server.settings.ServerSettings;
 import org.kvorum.server.start.MemberParts;
 import org.kvorum.settings.MemberSettings;
 import org.kvorum.settings.Setting;
+import org.kvorum.spi.storage.StoreOptions;
 import org.kvorum.storage.bbolt.BboltEngine;
 
 /** Runs on a simulated disk, and without any loop of the environment. */
@@ -71,7 +72,9 @@ class OfflineTest {
         parts = MemberParts.of(RealParts.factories(), engine, StorageEngines.of(engine), Metrics.none(), () -> null)
                 .with(environment);
         offline = new Offline(parts);
-        engine.on(environment.disk()).open(new StoreOptions(DIRECTORY, 0, true)).close();
+        DatabaseEngine.on(engine, environment.disk())
+                .open(new StoreOptions(DIRECTORY, 0, true))
+                .close();
         environment.disk().rename(DIRECTORY.resolve("db"), FILE);
         environment.disk().syncDirectory(DIRECTORY);
     }

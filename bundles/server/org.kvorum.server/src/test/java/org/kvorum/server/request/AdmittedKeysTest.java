@@ -12,8 +12,8 @@ import org.kvorum.api.auth.Caller;
 import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.api.member.AdmissionRequest;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.KeyRange;
 import org.kvorum.command.KeyAccess;
-import org.kvorum.command.KeyRange;
 import org.kvorum.command.RangeRequest;
 import org.kvorum.server.LocalCluster;
 

@@ -13,9 +13,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.kvorum.api.member.StartException;
-import org.kvorum.api.storage.StoreDirectory;
 import org.kvorum.env.system.SystemEnvironment;
 import org.kvorum.settings.MemberSettings;
+import org.kvorum.spi.storage.StoreDirectory;
 
 final class EngineRecordTest {
     @TempDir

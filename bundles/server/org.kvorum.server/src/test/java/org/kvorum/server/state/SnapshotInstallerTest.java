@@ -39,12 +39,7 @@ import org.kvorum.api.lease.LessorOptions;
 import org.kvorum.api.snapshot.SnapshotFormat;
 import org.kvorum.api.storage.Backend;
 import org.kvorum.api.storage.BackendOptions;
-import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.Hints;
-import org.kvorum.api.storage.StorageEngine;
-import org.kvorum.api.storage.Store;
-import org.kvorum.api.storage.StoreOptions;
-import org.kvorum.api.storage.WriteBatch;
+import org.kvorum.api.storage.DatabaseEngine;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.wal.Wal;
 import org.kvorum.api.watch.WatchCreate;
@@ -54,8 +49,8 @@ import org.kvorum.api.watch.WatchOptions;
 import org.kvorum.api.watch.WatchSink;
 import org.kvorum.auth.BackendAuthStoreFactory;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.KeyRange;
 import org.kvorum.cluster.BackendMembershipFactory;
-import org.kvorum.command.KeyRange;
 import org.kvorum.command.PutRequest;
 import org.kvorum.command.RangeRequest;
 import org.kvorum.concurrent.EventLoop;
@@ -72,6 +67,12 @@ import org.kvorum.server.log.LogWriter;
 import org.kvorum.server.log.SlowDisk;
 import org.kvorum.server.settings.ServerSettings;
 import org.kvorum.settings.MemberSettings;
+import org.kvorum.spi.storage.Bucket;
+import org.kvorum.spi.storage.Hints;
+import org.kvorum.spi.storage.StorageEngine;
+import org.kvorum.spi.storage.Store;
+import org.kvorum.spi.storage.StoreOptions;
+import org.kvorum.spi.storage.WriteBatch;
 import org.kvorum.storage.BufferedBackend;
 import org.kvorum.storage.bbolt.BboltEngine;
 import org.kvorum.storage.bbolt.BboltFormat;
@@ -234,7 +235,7 @@ class SnapshotInstallerTest {
                 environment.disk(), engine, directory.resolve("kvorum"), 1 << 20, 1 << 20, false, Hints.NONE);
         write(stores.create(20), 20);
         write(
-                engine.on(environment.disk())
+                DatabaseEngine.on(engine, environment.disk())
                         .open(new StoreOptions(directory.resolve("snap"), 1 << 20, false, Hints.NONE)),
                 30);
         var newest = stores.openNewest();

@@ -4,8 +4,8 @@
  * unsynced data. Used by simulations and tests, never part of the distribution. Everything runs on the thread of the
  * {@link org.kvorum.env.sim.Simulation}; only {@link org.kvorum.env.sim.MemoryDisk} is thread-safe.
  */
-@Export
-@Version("1.0.0")
+@Export(attribute = "x-internal:=true")
+@Version("0.1.0")
 @NullMarked
 package org.kvorum.env.sim;
 

@@ -29,16 +29,16 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.kvorum.api.storage.Bucket;
-import org.kvorum.api.storage.CorruptStoreException;
-import org.kvorum.api.storage.StorageEngine;
-import org.kvorum.api.storage.StorageException;
-import org.kvorum.api.storage.Store;
-import org.kvorum.api.storage.StoreCursor;
-import org.kvorum.api.storage.StoreOptions;
-import org.kvorum.api.storage.StoreView;
-import org.kvorum.api.storage.WriteBatch;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.spi.storage.Bucket;
+import org.kvorum.spi.storage.CorruptStoreException;
+import org.kvorum.spi.storage.StorageEngine;
+import org.kvorum.spi.storage.StorageException;
+import org.kvorum.spi.storage.Store;
+import org.kvorum.spi.storage.StoreCursor;
+import org.kvorum.spi.storage.StoreOptions;
+import org.kvorum.spi.storage.StoreView;
+import org.kvorum.spi.storage.WriteBatch;
 
 /**
  * The contract of {@link StorageEngine} as tests. Every engine must pass them: extend this class and return the engine
@@ -214,10 +214,12 @@ public abstract class StorageEngineContract {
                     var other = view.scan(A, Bytes.EMPTY, Bytes.EMPTY)) {
                 for (var record : range(view, A, key(5), key(290)).entrySet()) {
                     assertThat(scan.next() && other.next()).isTrue();
-                    assertThat(scan.key()).isEqualTo(record.getKey());
-                    assertThat(scan.value()).isEqualTo(record.getValue());
+                    assertThat(scan.key().copy()).isEqualTo(record.getKey());
+                    assertThat(scan.value().copy()).isEqualTo(record.getValue());
                 }
+                var kept = scan.value();
                 assertThat(scan.next()).isFalse();
+                assertThatThrownBy(kept::copy).isInstanceOf(IllegalStateException.class);
             }
         }
     }

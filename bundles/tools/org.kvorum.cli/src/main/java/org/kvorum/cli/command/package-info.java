@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** This package describes a command, runs it, and makes its blocking calls to the cluster. */
-@Export
-@Version("1.0.0")
+@Export(attribute = "x-internal:=true")
+@Version("0.1.0")
 @NullMarked
 package org.kvorum.cli.command;
 

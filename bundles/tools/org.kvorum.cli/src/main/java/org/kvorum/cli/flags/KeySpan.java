@@ -4,10 +4,10 @@ package org.kvorum.cli.flags;
 import com.google.protobuf.ByteString;
 import java.util.List;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.KeyRange;
 import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.Values;
 import org.kvorum.cli.text.Utf8;
-import org.kvorum.command.KeyRange;
 
 /**
  * A range of keys, as in requests.

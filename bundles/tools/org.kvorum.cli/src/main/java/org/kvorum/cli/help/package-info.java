@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The catalogue of all commands, how a command line selects one, and the commands about the executable. */
-@Export
-@Version("1.0.0")
+@Export(attribute = "x-internal:=true")
+@Version("0.1.0")
 @NullMarked
 package org.kvorum.cli.help;
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** The responses of commands in each output format. */
-@Export
-@Version("1.0.0")
+@Export(attribute = "x-internal:=true")
+@Version("0.1.0")
 @NullMarked
 package org.kvorum.cli.reply;
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** {@code kvorumctl shell}, its protocol, and the line editor that it shares with a member's own terminal. */
-@Export
-@Version("1.0.0")
+@Export(attribute = "x-internal:=true")
+@Version("0.1.0")
 @NullMarked
 package org.kvorum.cli.shell;
 

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** Parses and formats strings like the Go libraries of etcdctl: quoted strings, JSON, numbers, tables. */
-@Export
-@Version("1.0.0")
+@Export(attribute = "x-internal:=true")
+@Version("0.1.0")
 @NullMarked
 package org.kvorum.cli.text;
 

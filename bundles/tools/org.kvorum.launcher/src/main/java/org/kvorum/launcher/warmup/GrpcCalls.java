@@ -8,7 +8,7 @@ import java.io.IOException;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import org.kvorum.bytes.WireWriter;
+import org.kvorum.bytes.wire.WireWriter;
 
 /**
  * A minimal gRPC client for small messages on one connection. The classes of a full client would end up in the AOT

@@ -13,7 +13,7 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManager;
 import javax.net.ssl.X509TrustManager;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireWriter;
+import org.kvorum.bytes.wire.WireWriter;
 import org.kvorum.text.HostPort;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;

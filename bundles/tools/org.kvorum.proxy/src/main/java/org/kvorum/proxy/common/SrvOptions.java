@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.util.List;
 import org.kvorum.cli.Values;
 import org.kvorum.cli.flags.Flag;
-import org.kvorum.client.net.NameServer;
+import org.kvorum.client.dns.NameServer;
 import org.slf4j.LoggerFactory;
 
 /** The options of an executable that finds the members by SRV records. */

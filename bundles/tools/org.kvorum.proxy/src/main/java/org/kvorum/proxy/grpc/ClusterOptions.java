@@ -13,8 +13,8 @@ import java.util.concurrent.Semaphore;
 import org.kvorum.cli.Values;
 import org.kvorum.cli.flags.Flag;
 import org.kvorum.cli.flags.Kind;
+import org.kvorum.client.dns.NameServer;
 import org.kvorum.client.net.ConnectionOptions;
-import org.kvorum.client.net.NameServer;
 import org.kvorum.proxy.common.SrvOptions;
 import org.kvorum.tls.TlsFiles;
 

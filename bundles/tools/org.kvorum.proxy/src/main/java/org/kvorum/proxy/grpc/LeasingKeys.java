@@ -5,9 +5,9 @@ import static org.kvorum.proto.etcdserverpb.Compare.CREATE_REVISION_FIELD_NUMBER
 
 import java.util.List;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.KeyRange;
 import org.kvorum.command.Compare;
 import org.kvorum.command.DeleteRangeRequest;
-import org.kvorum.command.KeyRange;
 import org.kvorum.command.PutRequest;
 import org.kvorum.command.RangeRequest;
 import org.kvorum.command.RequestOp;

@@ -23,8 +23,8 @@ import org.kvorum.api.client.rpc.ResponseStream;
 import org.kvorum.api.client.rpc.RpcChannel;
 import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.KeyRange;
 import org.kvorum.client.rpc.ChannelSource;
-import org.kvorum.command.KeyRange;
 import org.kvorum.proto.etcdserverpb.WatchCreateRequest;
 
 /**

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 import org.kvorum.api.client.StatusCode;
 import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireFormatException;
+import org.kvorum.bytes.wire.WireFormatException;
 import org.kvorum.command.Command;
 import org.kvorum.command.KeyAccess;
 import org.kvorum.proto.etcdserverpb.RpcProto;

@@ -7,9 +7,9 @@ import org.kvorum.api.client.StatusCode;
 import org.kvorum.api.client.rpc.ApiMethod;
 import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.KeyRange;
 import org.kvorum.client.rpc.Errors;
 import org.kvorum.client.rpc.Scheduler;
-import org.kvorum.command.KeyRange;
 import org.kvorum.command.RangeRequest;
 import org.kvorum.proto.etcdserverpb.WatchResponse;
 

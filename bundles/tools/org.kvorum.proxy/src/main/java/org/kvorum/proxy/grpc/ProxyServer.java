@@ -8,7 +8,6 @@ import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.Origin;
 import org.kvorum.api.rpc.RpcService;
 import org.kvorum.api.telemetry.Metrics;
-import org.kvorum.api.web.WebPages;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.RequestBytes;
 import org.kvorum.http.Binding;
@@ -23,6 +22,7 @@ import org.kvorum.http.grpc.Mounts;
 import org.kvorum.http.web.HttpBody;
 import org.kvorum.http.web.HttpRouter;
 import org.kvorum.http.web.Profiles;
+import org.kvorum.spi.web.WebPages;
 import org.kvorum.text.MemberUrl;
 
 /** Serves the services and the pages of a proxy to clients. The cluster checks the calls, so all are accepted. */

@@ -17,7 +17,7 @@ import org.kvorum.api.client.rpc.ResponseStream;
 import org.kvorum.api.client.rpc.RpcChannel;
 import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.command.KeyRange;
+import org.kvorum.bytes.KeyRange;
 import org.kvorum.concurrent.Cancellable;
 import org.kvorum.concurrent.EventLoop;
 import org.kvorum.proto.etcdserverpb.Compare;

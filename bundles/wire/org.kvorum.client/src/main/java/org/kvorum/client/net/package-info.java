@@ -2,10 +2,10 @@
 /**
  * The connections of a client: gRPC over HTTP/2 on the JDK's sockets, with TLS, and the choice among the endpoints of a
  * cluster. {@link Balancer} is the entry point; pass it to a {@code org.kvorum.client.rpc.RpcClient}. Each connection
- * has one daemon thread that reads, and one that writes. {@link NameServer} finds endpoints by SRV records.
+ * has one daemon thread that reads, and one that writes.
  */
-@Export
-@Version("1.0.0")
+@Export(attribute = "x-internal:=true")
+@Version("0.1.0")
 @NullMarked
 package org.kvorum.client.net;
 

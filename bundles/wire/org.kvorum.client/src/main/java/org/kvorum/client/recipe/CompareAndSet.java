@@ -14,7 +14,7 @@ import org.kvorum.api.client.Put;
 import org.kvorum.api.client.Txn;
 import org.kvorum.api.client.TxnCondition;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.command.KeyRange;
+import org.kvorum.bytes.KeyRange;
 import org.kvorum.concurrent.Futures;
 
 /** Updates a value with optimistic concurrency control (compare-and-swap), so that no concurrent update is lost. */

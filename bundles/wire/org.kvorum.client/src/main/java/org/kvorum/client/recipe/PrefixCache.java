@@ -20,10 +20,10 @@ import org.kvorum.api.client.Watch;
 import org.kvorum.api.client.WatchRequest;
 import org.kvorum.api.client.listener.WatchListener;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.KeyRange;
 import org.kvorum.client.rpc.ClientFuture;
 import org.kvorum.client.rpc.Errors;
 import org.kvorum.client.spi.ClientRuntime;
-import org.kvorum.command.KeyRange;
 
 /**
  * An in-memory copy of all keys with a prefix, which a watch keeps current. It always shows the state of one revision.

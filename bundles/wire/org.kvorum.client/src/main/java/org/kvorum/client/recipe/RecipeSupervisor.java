@@ -16,10 +16,10 @@ import org.kvorum.api.client.KvEntry;
 import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.client.Put;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.KeyRange;
 import org.kvorum.client.rpc.Errors;
 import org.kvorum.client.rpc.SerialExecutor;
 import org.kvorum.client.spi.ClientRuntime;
-import org.kvorum.command.KeyRange;
 
 /**
  * Keeps a recipe open, for a component that has no caller to report an error to. It opens the recipe again after any

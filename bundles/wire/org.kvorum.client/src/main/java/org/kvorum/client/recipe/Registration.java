@@ -13,10 +13,10 @@ import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.client.Put;
 import org.kvorum.api.client.WatchRequest;
 import org.kvorum.api.client.listener.WatchListener;
+import org.kvorum.bytes.KeyRange;
 import org.kvorum.client.rpc.ClientFuture;
 import org.kvorum.client.rpc.Errors;
 import org.kvorum.client.spi.ClientRuntime;
-import org.kvorum.command.KeyRange;
 import org.kvorum.concurrent.Futures;
 
 /**

@@ -10,7 +10,7 @@ import org.kvorum.api.client.Client;
 import org.kvorum.api.client.KvEntry;
 import org.kvorum.api.client.KvorumException;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.command.KeyRange;
+import org.kvorum.bytes.KeyRange;
 import org.kvorum.text.Json;
 
 /**

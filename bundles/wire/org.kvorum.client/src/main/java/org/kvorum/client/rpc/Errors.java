@@ -5,7 +5,7 @@ import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.client.StatusCode;
 import org.kvorum.api.client.rpc.RpcException;
-import org.kvorum.bytes.WireFormatException;
+import org.kvorum.bytes.wire.WireFormatException;
 import org.kvorum.concurrent.Futures;
 
 /** Converts and inspects the failures of calls. */

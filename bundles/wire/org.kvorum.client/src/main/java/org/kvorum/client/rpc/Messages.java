@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.client.rpc;
 
-import static org.kvorum.bytes.WireReader.BYTES;
+import static org.kvorum.bytes.wire.WireReader.BYTES;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -9,8 +9,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.KvEntry;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireFormatException;
-import org.kvorum.bytes.WireReader;
+import org.kvorum.bytes.wire.WireFormatException;
+import org.kvorum.bytes.wire.WireReader;
 
 /** Reads the parts that many of etcd's messages have. All methods throw {@link WireFormatException} for bad input. */
 public final class Messages {

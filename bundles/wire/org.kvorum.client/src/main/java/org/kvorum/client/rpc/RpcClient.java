@@ -14,8 +14,8 @@ import org.kvorum.api.client.rpc.ResponseStream;
 import org.kvorum.api.client.rpc.RpcChannel;
 import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireReader;
-import org.kvorum.bytes.WireWriter;
+import org.kvorum.bytes.wire.WireReader;
+import org.kvorum.bytes.wire.WireWriter;
 
 /**
  * Calls the methods of a cluster as one user. It logs in, and again when the token is rejected. Calls wait for a

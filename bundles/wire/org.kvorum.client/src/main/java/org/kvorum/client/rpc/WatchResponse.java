@@ -7,7 +7,7 @@ import org.kvorum.api.client.KeyEvent;
 import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.client.StatusCode;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireReader;
+import org.kvorum.bytes.wire.WireReader;
 
 /**
  * A message of a watch ({@code etcdserverpb.WatchResponse}).

@@ -8,8 +8,8 @@
  * survives its stream. Time and randomness come from a {@link Scheduler}, so all this also runs in a simulation.
  * Thread-safe; nothing blocks. Callbacks run on the thread of a connection or of the timer, and must not block.
  */
-@Export
-@Version("1.0.0")
+@Export(attribute = "x-internal:=true")
+@Version("0.1.0")
 @NullMarked
 package org.kvorum.client.rpc;
 

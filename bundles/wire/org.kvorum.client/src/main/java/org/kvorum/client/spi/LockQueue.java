@@ -18,11 +18,11 @@ import org.kvorum.api.client.TxnCondition;
 import org.kvorum.api.client.TxnResult;
 import org.kvorum.api.client.WatchRequest;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.KeyRange;
 import org.kvorum.client.rpc.ResumingWatch;
 import org.kvorum.client.rpc.SerialExecutor;
 import org.kvorum.client.rpc.WatchResponse;
 import org.kvorum.client.rpc.WatchSource;
-import org.kvorum.command.KeyRange;
 
 /**
  * etcd's queue for locks and elections, which Go's package {@code concurrency} and etcdctl use too. Each contender

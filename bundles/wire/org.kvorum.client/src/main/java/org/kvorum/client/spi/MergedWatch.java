@@ -12,12 +12,12 @@ import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.client.StatusCode;
 import org.kvorum.api.client.WatchRequest;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.KeyRange;
 import org.kvorum.client.rpc.Errors;
 import org.kvorum.client.rpc.ResumingWatch;
 import org.kvorum.client.rpc.SerialExecutor;
 import org.kvorum.client.rpc.WatchResponse;
 import org.kvorum.client.rpc.WatchSource;
-import org.kvorum.command.KeyRange;
 
 /**
  * Watches each range of a request separately, and reports them as one watch. A revision is reported when every range

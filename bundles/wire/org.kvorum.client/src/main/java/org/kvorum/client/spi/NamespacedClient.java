@@ -29,7 +29,7 @@ import org.kvorum.api.client.Watch;
 import org.kvorum.api.client.WatchRequest;
 import org.kvorum.api.client.listener.WatchListener;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.command.KeyRange;
+import org.kvorum.bytes.KeyRange;
 import org.kvorum.concurrent.Futures;
 
 /** A view of a client that adds a prefix to the keys of all requests, and removes it from all results. */

@@ -10,8 +10,8 @@ import org.kvorum.api.client.KvorumException;
 import org.kvorum.api.client.WatchRequest;
 import org.kvorum.api.client.listener.WatchListener;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.KeyRange;
 import org.kvorum.client.rpc.ClientFuture;
-import org.kvorum.command.KeyRange;
 
 /** A held lock. It is lost with its lease, or when another client deletes its key. */
 final class OwnedLock implements HeldLock, WatchListener {

@@ -8,7 +8,7 @@ import java.util.TreeMap;
 import org.kvorum.api.client.KeyEvent;
 import org.kvorum.api.client.WatchRequest;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.command.KeyRange;
+import org.kvorum.bytes.KeyRange;
 
 /**
  * Watches several ranges with one watcher that spans all of them. A member sends the events of one watcher in order,

@@ -4,8 +4,8 @@
  * etcd's queue for locks and elections. An implementation provides only its reads, writes and watch streams; see
  * {@link AbstractClient}. Thread-safe; nothing blocks.
  */
-@Export
-@Version("1.0.0")
+@Export(attribute = "x-internal:=true")
+@Version("0.1.0")
 @NullMarked
 package org.kvorum.client.spi;
 

@@ -13,12 +13,12 @@ import org.kvorum.api.client.rpc.RequestStream;
 import org.kvorum.api.client.rpc.ResponseStream;
 import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.bytes.WireWriter;
+import org.kvorum.bytes.KeyRange;
+import org.kvorum.bytes.wire.WireWriter;
 import org.kvorum.client.rpc.ResumingWatch;
 import org.kvorum.client.rpc.SerialExecutor;
 import org.kvorum.client.rpc.WatchResponse;
 import org.kvorum.client.rpc.WatchSource;
-import org.kvorum.command.KeyRange;
 
 /** A server that ignores progress requests, like etcd's gRPC proxy. */
 final class MergedWatchTest implements WatchSource, RequestStream, ResumingWatch.Listener {

@@ -3,8 +3,8 @@
  * The contract between a transport and the handlers of its calls: the events of a call, the output to its client, and
  * the memory of its connection. Implemented by HTTP/2 and by transports within the process.
  */
-@Export
-@Version("1.0.0")
+@Export(attribute = "x-internal:=true")
+@Version("0.1.0")
 @NullMarked
 package org.kvorum.http.call;
 

@@ -3,8 +3,8 @@
  * The calls of gRPC services, for any transport: finds their method, passes them through an interceptor to their
  * handler, counts them, and sends long responses as fast as the client reads. Messages stay encoded.
  */
-@Export
-@Version("1.0.0")
+@Export(attribute = "x-internal:=true")
+@Version("0.1.0")
 @NullMarked
 package org.kvorum.http.grpc;
 

@@ -30,11 +30,11 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import javax.net.ssl.SSLSession;
 import org.jspecify.annotations.Nullable;
-import org.kvorum.api.web.WebRequest;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.http.call.ConnectionMemory;
 import org.kvorum.sockets.AddressText;
 import org.kvorum.sockets.UnexpectedErrors;
+import org.kvorum.spi.web.WebRequest;
 import org.kvorum.tls.CertificateNames;
 
 /** A request and its response, which any thread may send, but only once. */

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.http.web;
 
-import org.kvorum.api.web.WebPages;
+import org.kvorum.spi.web.WebPages;
 import org.osgi.annotation.versioning.ConsumerType;
 
 /** Selects the handler for a request. Called on event loops; must not block. */

@@ -4,11 +4,11 @@ package org.kvorum.http.web;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import org.kvorum.api.web.WebPages;
-import org.kvorum.api.web.WebRequest;
-import org.kvorum.api.web.WebResponse;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.concurrent.Futures;
+import org.kvorum.spi.web.WebPages;
+import org.kvorum.spi.web.WebRequest;
+import org.kvorum.spi.web.WebResponse;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 

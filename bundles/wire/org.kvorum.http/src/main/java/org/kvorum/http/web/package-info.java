@@ -3,8 +3,8 @@
  * Requests that are not for gRPC, with the same routers over HTTP/1.1, HTTP/2 and WebSockets. Routers run on the event
  * loop of the connection and must not block; any thread may respond.
  */
-@Export
-@Version("1.0.0")
+@Export(attribute = "x-internal:=true")
+@Version("0.1.0")
 @NullMarked
 package org.kvorum.http.web;
 

@@ -11,10 +11,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.kvorum.api.backup.store.BackupTarget;
 import org.kvorum.backup.contract.BackupTargetContract;
 import org.kvorum.backup.s3.S3Target;
 import org.kvorum.itests.support.FreePorts;
+import org.kvorum.spi.backup.BackupTarget;
 
 /** The contract, for the built bundle with its SDK. */
 @Tag("full")

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 /** gRPC calls with encoded messages, and the table of methods. For tools and proxies; applications do not need it. */
-@Export
-@Version("1.0.0")
+@Export(attribute = "x-internal:=true")
+@Version("0.1.0")
 @NullMarked
 package org.kvorum.api.client.rpc;
 

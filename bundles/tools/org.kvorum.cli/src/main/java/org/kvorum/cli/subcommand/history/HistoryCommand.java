@@ -4,6 +4,7 @@ package org.kvorum.cli.subcommand.history;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.admin.history.HistoryReader;
+import org.kvorum.bytes.KeyRange;
 import org.kvorum.cli.command.Invocation;
 import org.kvorum.cli.command.Manual;
 import org.kvorum.cli.command.Subcommand;
@@ -11,7 +12,6 @@ import org.kvorum.cli.flags.Flag;
 import org.kvorum.cli.reply.OutputFormat;
 import org.kvorum.cli.reply.Reply;
 import org.kvorum.cli.reply.SimplePrinter;
-import org.kvorum.command.KeyRange;
 import org.kvorum.proto.mvccpb.Event;
 import org.kvorum.proto.mvccpb.KeyValue;
 

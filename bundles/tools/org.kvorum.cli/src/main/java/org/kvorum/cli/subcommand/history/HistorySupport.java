@@ -4,11 +4,11 @@ package org.kvorum.cli.subcommand.history;
 import org.kvorum.admin.AdminException;
 import org.kvorum.admin.history.HistoryReader;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.KeyRange;
 import org.kvorum.cli.CommandFailure;
 import org.kvorum.cli.command.CommandHandler;
 import org.kvorum.cli.command.Invocation;
 import org.kvorum.cli.text.Utf8;
-import org.kvorum.command.KeyRange;
 
 /** The parts that the commands of this package share. */
 final class HistorySupport {

@@ -39,7 +39,7 @@ import org.kvorum.api.member.RevisionTimes;
 import org.kvorum.api.member.SpaceStatus;
 import org.kvorum.api.member.StepProgress;
 import org.kvorum.bytes.Bytes;
-import org.kvorum.command.KeyRange;
+import org.kvorum.bytes.KeyRange;
 import org.kvorum.embed.KvorumConfig;
 import org.kvorum.embed.KvorumServer;
 import org.kvorum.proto.etcdserverpb.KVGrpc;

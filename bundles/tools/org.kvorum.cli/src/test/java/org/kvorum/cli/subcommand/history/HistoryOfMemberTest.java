@@ -22,9 +22,9 @@ import org.kvorum.api.backup.RecoveryTarget;
 import org.kvorum.api.kv.RangeResult;
 import org.kvorum.api.member.BackupRange;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.bytes.KeyRange;
 import org.kvorum.cli.CommandFailure;
 import org.kvorum.client.rpc.Credentials;
-import org.kvorum.command.KeyRange;
 import org.kvorum.embed.KvorumConfig;
 import org.kvorum.embed.KvorumServer;
 

@@ -6,9 +6,9 @@ import java.util.concurrent.CompletionStage;
 import org.kvorum.api.client.rpc.MethodAccess;
 import org.kvorum.api.rpc.RpcMethod;
 import org.kvorum.api.rpc.RpcService;
-import org.kvorum.api.web.WebPages;
-import org.kvorum.api.web.WebRequest;
-import org.kvorum.api.web.WebResponse;
+import org.kvorum.spi.web.WebPages;
+import org.kvorum.spi.web.WebRequest;
+import org.kvorum.spi.web.WebResponse;
 import org.osgi.service.component.annotations.Component;
 
 /** Fails in each request, as code with a bug or with a library of another version does. */

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.itests.osgi.brought.faulty;
 
-import org.kvorum.api.storage.StorageEngine;
-import org.kvorum.api.storage.StorageException;
-import org.kvorum.api.storage.Store;
-import org.kvorum.api.storage.StoreOptions;
+import org.kvorum.spi.storage.StorageEngine;
+import org.kvorum.spi.storage.StorageException;
+import org.kvorum.spi.storage.Store;
+import org.kvorum.spi.storage.StoreOptions;
 import org.osgi.service.component.annotations.Component;
 
 /** An engine that refuses to open, with the exception of the port. */

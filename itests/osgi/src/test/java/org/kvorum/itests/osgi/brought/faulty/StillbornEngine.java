@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.itests.osgi.brought.faulty;
 
-import org.kvorum.api.storage.StorageEngine;
-import org.kvorum.api.storage.Store;
-import org.kvorum.api.storage.StoreOptions;
+import org.kvorum.spi.storage.StorageEngine;
+import org.kvorum.spi.storage.Store;
+import org.kvorum.spi.storage.StoreOptions;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;
 

@@ -2,9 +2,9 @@
 package org.kvorum.itests.osgi.brought.guide;
 
 import java.util.concurrent.CompletableFuture;
-import org.kvorum.api.discovery.DiscoveredCluster;
-import org.kvorum.api.discovery.Discovery;
-import org.kvorum.api.discovery.DiscoveryRequest;
+import org.kvorum.spi.discovery.DiscoveredCluster;
+import org.kvorum.spi.discovery.Discovery;
+import org.kvorum.spi.discovery.DiscoveryRequest;
 import org.osgi.service.component.annotations.Component;
 
 /** Each member bootstraps a cluster of its own. */

@@ -3,9 +3,9 @@ package org.kvorum.itests.osgi.brought.guide;
 
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.kvorum.api.web.WebPages;
-import org.kvorum.api.web.WebRequest;
-import org.kvorum.api.web.WebResponse;
+import org.kvorum.spi.web.WebPages;
+import org.kvorum.spi.web.WebRequest;
+import org.kvorum.spi.web.WebResponse;
 import org.osgi.service.component.annotations.Component;
 
 /** A page on the client ports. */

@@ -10,8 +10,8 @@ import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.Comparator;
 import java.util.List;
-import org.kvorum.api.backup.store.ObjectStore;
-import org.kvorum.api.backup.store.StoredObject;
+import org.kvorum.spi.backup.ObjectStore;
+import org.kvorum.spi.backup.StoredObject;
 
 /** Objects as files. A new one is written under a hidden name, and renamed when it is whole. */
 final class PlainObjects implements ObjectStore {

@@ -2,9 +2,9 @@
 package org.kvorum.itests.osgi.brought.guide;
 
 import java.nio.file.Path;
-import org.kvorum.api.backup.store.BackupTarget;
-import org.kvorum.api.backup.store.ObjectStore;
-import org.kvorum.api.env.Environment;
+import org.kvorum.spi.PluginContext;
+import org.kvorum.spi.backup.BackupTarget;
+import org.kvorum.spi.backup.ObjectStore;
 import org.osgi.service.component.annotations.Component;
 
 /** Keeps backups in a directory. */
@@ -16,7 +16,7 @@ public final class PlainTarget implements BackupTarget {
     }
 
     @Override
-    public ObjectStore open(String url, Environment environment) {
+    public ObjectStore open(String url, PluginContext context) {
         if (!url.startsWith("plain:///")) {
             throw new IllegalArgumentException("expected plain:///DIRECTORY");
         }

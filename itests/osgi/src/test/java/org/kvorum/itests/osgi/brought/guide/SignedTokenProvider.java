@@ -4,9 +4,9 @@ package org.kvorum.itests.osgi.brought.guide;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
-import org.kvorum.api.auth.TokenProvider;
-import org.kvorum.api.auth.Tokens;
-import org.kvorum.api.env.Environment;
+import org.kvorum.spi.PluginContext;
+import org.kvorum.spi.auth.TokenProvider;
+import org.kvorum.spi.auth.Tokens;
 import org.osgi.service.component.annotations.Component;
 
 /** Provides {@link SignedTokens}. */
@@ -18,11 +18,11 @@ public final class SignedTokenProvider implements TokenProvider {
     }
 
     @Override
-    public Tokens open(Map<String, String> options, Duration ttl, Environment environment) {
+    public Tokens open(Map<String, String> options, Duration ttl, PluginContext context) {
         var keyFile = options.get("key-file");
         if (keyFile == null) {
             throw new IllegalArgumentException("--auth-token=signed needs the option key-file");
         }
-        return new SignedTokens(Path.of(keyFile), ttl, environment.clock());
+        return new SignedTokens(Path.of(keyFile), ttl, context.clock());
     }
 }

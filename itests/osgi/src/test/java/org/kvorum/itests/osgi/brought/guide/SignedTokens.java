@@ -13,7 +13,7 @@ import java.util.HexFormat;
 import java.util.Optional;
 import javax.crypto.Mac;
 import javax.crypto.spec.SecretKeySpec;
-import org.kvorum.api.auth.Tokens;
+import org.kvorum.spi.auth.Tokens;
 
 /** Tokens of the form {@code END.REVISION.USER.SIGNATURE}, which every member with the same key accepts. */
 final class SignedTokens implements Tokens {

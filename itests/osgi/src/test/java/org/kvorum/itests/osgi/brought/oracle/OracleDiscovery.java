@@ -2,10 +2,10 @@
 package org.kvorum.itests.osgi.brought.oracle;
 
 import java.util.concurrent.CompletableFuture;
-import org.kvorum.api.discovery.DiscoveredCluster;
-import org.kvorum.api.discovery.Discovery;
-import org.kvorum.api.discovery.DiscoveryException;
-import org.kvorum.api.discovery.DiscoveryRequest;
+import org.kvorum.spi.discovery.DiscoveredCluster;
+import org.kvorum.spi.discovery.Discovery;
+import org.kvorum.spi.discovery.DiscoveryException;
+import org.kvorum.spi.discovery.DiscoveryRequest;
 import org.osgi.framework.BundleContext;
 import org.osgi.service.component.annotations.Activate;
 import org.osgi.service.component.annotations.Component;

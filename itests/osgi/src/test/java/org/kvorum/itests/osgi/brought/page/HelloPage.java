@@ -4,10 +4,10 @@ package org.kvorum.itests.osgi.brought.page;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import org.kvorum.api.web.WebPages;
-import org.kvorum.api.web.WebRequest;
-import org.kvorum.api.web.WebResponse;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.spi.web.WebPages;
+import org.kvorum.spi.web.WebRequest;
+import org.kvorum.spi.web.WebResponse;
 import org.osgi.service.component.annotations.Component;
 
 /** An additional page of the console. */

@@ -1,0 +1,89 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.spi.storage;
+
+import java.util.Optional;
+import org.kvorum.bytes.Bytes;
+import org.osgi.annotation.versioning.ConsumerType;
+
+/**
+ * An open store: ordered buckets, one writer, many snapshot readers. Only one thread at a time calls {@link #write},
+ * {@link #reclaim}, {@link #scrub} and {@link #close}; all other methods must be thread-safe.
+ *
+ * <p>A store, its views and their cursors throw {@link CorruptStoreException} if the files do not hold what was
+ * written, and {@link StorageException} for other failures.
+ */
+@ConsumerType
+public interface Store extends AutoCloseable {
+    /**
+     * Applies all writes of the batch in order, atomically. When it returns, new views see them and, for a durable
+     * engine, they are on disk. Blocks.
+     *
+     * <p>The engine must not reject a write because of its size, because it has been acknowledged and is in the log of
+     * every member: keys have up to 32 KiB, values up to 256 MiB.
+     */
+    void write(WriteBatch batch);
+
+    /** Returns an immutable, consistent view of all batches written so far. The caller must close it. Cheap. */
+    StoreView view();
+
+    /** Returns the bytes used on disk, or in memory for an engine without files. */
+    long diskBytes();
+
+    /**
+     * Returns the size of the file if the store is a database that etcd may open and change; quota and status then use
+     * it. Empty for all other engines, for which the backend calculates the size. Called by the writer.
+     */
+    default Optional<DatabaseSize> databaseSize() {
+        return Optional.empty();
+    }
+
+    /**
+     * Returns whether the engine has verified, when it opened the store, that no record is missing and that no other
+     * software has written last. If not, startup counts all records, which reads their values.
+     */
+    default boolean isComplete() {
+        return false;
+    }
+
+    /**
+     * Returns the size of {@link Bucket#KEY} if the engine knows it without reading the records. Called by the writer.
+     */
+    default Optional<BucketSize> keysSize() {
+        return Optional.empty();
+    }
+
+    /**
+     * Returns whether the space of deleted records returns to the disk without {@link #reclaim}. Quota and status then
+     * count only the records that exist.
+     */
+    default boolean reclaimsByItself() {
+        return false;
+    }
+
+    /**
+     * Reclaims the space of deleted and overwritten records in small steps, so that writes can run between them;
+     * readers continue. Blocks for about a tenth of a second. Open views may prevent space from being reclaimed.
+     *
+     * @return whether another call can reclaim more
+     */
+    boolean reclaim();
+
+    /**
+     * Verifies a part of a bucket in the files. When a series of calls has reached the end of all buckets, it has found
+     * any corruption that the records had before the first call. Batches are written between the calls. Blocks.
+     *
+     * <p>The default reads a view. A durable engine that keeps data in memory must read the files instead.
+     *
+     * @param from empty at the start of the bucket, otherwise {@link ScrubResult#next} of the last call on this store
+     * @param bytesMax positive; the call ends with the record or page that reaches this size
+     */
+    default ScrubResult scrub(Bucket bucket, Bytes from, long bytesMax) {
+        try (var view = view()) {
+            return ScrubResult.byReading(view, bucket, from, bytesMax);
+        }
+    }
+
+    /** Closes the store. All views must be closed already. */
+    @Override
+    void close();
+}

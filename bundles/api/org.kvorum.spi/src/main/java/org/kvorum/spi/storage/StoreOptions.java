@@ -1,0 +1,25 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.spi.storage;
+
+import java.nio.file.Path;
+
+/**
+ * The settings for opening a store.
+ *
+ * @param directory the directory, which contains only this store
+ * @param cacheBytesMax the maximum memory for its cache, in bytes of the heap
+ * @param nativeBytesMax the maximum memory outside of the heap, for the caches and buffers of a native library
+ * @param fsync whether writes are forced to disk; {@code false} only with {@code --unsafe-no-fsync}
+ * @param hints where the engine may keep what saves it from reading the whole store when it opens it
+ */
+public record StoreOptions(Path directory, long cacheBytesMax, long nativeBytesMax, boolean fsync, Hints hints) {
+    /** Creates settings with the same limit in the heap and outside of it. */
+    public StoreOptions(Path directory, long cacheBytesMax, boolean fsync, Hints hints) {
+        this(directory, cacheBytesMax, cacheBytesMax, fsync, hints);
+    }
+
+    /** Creates settings without hints. */
+    public StoreOptions(Path directory, long cacheBytesMax, boolean fsync) {
+        this(directory, cacheBytesMax, fsync, Hints.NONE);
+    }
+}

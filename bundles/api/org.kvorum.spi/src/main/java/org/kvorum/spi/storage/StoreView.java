@@ -1,0 +1,73 @@
+// SPDX-License-Identifier: Apache-2.0
+package org.kvorum.spi.storage;
+
+import java.nio.ByteBuffer;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.bytes.Bytes;
+import org.osgi.annotation.versioning.ConsumerType;
+
+/**
+ * An immutable view of a store. Views are thread-safe; each cursor is for one thread at a time. Several views may be
+ * open at the same time. Any thread may close a view after its last use.
+ */
+@ConsumerType
+public interface StoreView extends AutoCloseable {
+    /** Returns the value of the key, {@code null} if there is none. */
+    @Nullable
+    Bytes get(Bucket bucket, Bytes key);
+
+    /**
+     * Reads the values of several keys. An engine may find many keys faster this way than one by one.
+     *
+     * @param keys in ascending order
+     * @param receiver called once for each key, in any order
+     */
+    default void getAll(Bucket bucket, List<Bytes> keys, ValueReceiver receiver) {
+        for (int i = 0; i < keys.size(); i++) {
+            var value = get(bucket, keys.get(i));
+            receiver.accept(i, value == null ? null : value.asByteBuffer());
+        }
+    }
+
+    /** Receives the values of several keys. */
+    @ConsumerType
+    interface ValueReceiver {
+        /**
+         * Receives the value of one key.
+         *
+         * @param index of the key in the list
+         * @param value the remaining bytes, which must not be changed; {@code null} if the key does not exist. Only
+         *     valid during this call, because the engine may use the same memory for the next one.
+         */
+        void accept(int index, @Nullable ByteBuffer value);
+    }
+
+    /**
+     * Returns a cursor before the first record in the range, in key order.
+     *
+     * @param from the first key, inclusive
+     * @param to the end, exclusive; empty for no end
+     */
+    StoreCursor cursor(Bucket bucket, Bytes from, Bytes to);
+
+    /** Like {@link #cursor}, but only lends the records. An engine may then read all of them into the same memory. */
+    default StoreScan scan(Bucket bucket, Bytes from, Bytes to) {
+        return new StoreScan(cursor(bucket, from, to));
+    }
+
+    /**
+     * Returns this view as a database file in etcd's format, if the engine can produce that faster than from its
+     * records. The view must stay open until the content is closed. Blocks.
+     *
+     * @param buckets the buckets of the file; one without records is written as an empty bucket
+     * @param changes writes that the file must contain in addition; they do not change the store
+     */
+    default Optional<SnapshotContent> export(List<Bucket> buckets, WriteBatch changes) {
+        return Optional.empty();
+    }
+
+    @Override
+    void close();
+}
