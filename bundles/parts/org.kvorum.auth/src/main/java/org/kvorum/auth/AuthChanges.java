@@ -146,7 +146,7 @@ record AuthChanges(AuthState state, SelectedTokens tokens, Passwords passwords) 
         state.putWithNewPassword(user.withPassword(hash));
         state.incrementRevision();
         forgetLogins(change.name());
-        LOG.atInfo().addKeyValue("user-name", change.name()).log("changed the password of a user");
+        LOG.atInfo().addKeyValue("user-name", change.name()).log("changed a password of a user");
         return null;
     }
 
@@ -163,7 +163,7 @@ record AuthChanges(AuthState state, SelectedTokens tokens, Passwords passwords) 
             state.incrementRevision();
             LOG.atInfo()
                     .addKeyValue("user-name", grant.user())
-                    .addKeyValue("role-name", grant.role())
+                    .addKeyValue("added-role-name", grant.role())
                     .log("granted a role to a user");
         }
         return null;
@@ -186,7 +186,7 @@ record AuthChanges(AuthState state, SelectedTokens tokens, Passwords passwords) 
         state.incrementRevision();
         LOG.atInfo()
                 .addKeyValue("user-name", revoke.user())
-                .addKeyValue("role-name", revoke.role())
+                .addKeyValue("revoked-role-name", revoke.role())
                 .log("revoked a role from a user");
         return null;
     }
@@ -200,7 +200,7 @@ record AuthChanges(AuthState state, SelectedTokens tokens, Passwords passwords) 
         }
         state.put(new Role(name, List.of()));
         state.incrementRevision();
-        LOG.atInfo().addKeyValue("role-name", name).log("added a role");
+        LOG.atInfo().addKeyValue("role-name", name).log("created a role");
         return null;
     }
 
@@ -230,7 +230,8 @@ record AuthChanges(AuthState state, SelectedTokens tokens, Passwords passwords) 
         }
         state.put(role.with(permission));
         state.incrementRevision();
-        logPermission(grant.role(), permission.keys(), "granted a permission to a role");
+        // etcd's message, although it is a role
+        logPermission(grant.role(), permission.keys(), "granted/updated a permission to a user");
         return null;
     }
 
@@ -245,7 +246,7 @@ record AuthChanges(AuthState state, SelectedTokens tokens, Passwords passwords) 
         }
         state.put(less);
         state.incrementRevision();
-        logPermission(revoke.role(), revoke.keys(), "revoked a permission from a role");
+        logPermission(revoke.role(), revoke.keys(), "revoked a permission on range");
         return null;
     }
 

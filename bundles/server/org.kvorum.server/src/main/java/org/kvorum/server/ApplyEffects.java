@@ -4,7 +4,9 @@ package org.kvorum.server;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import org.jspecify.annotations.Nullable;
 import org.kvorum.api.member.ApplyResult;
+import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.watch.WatchHub;
 import org.kvorum.raft.ConfChange;
 import org.kvorum.raft.ConfChangeType;
@@ -27,6 +29,7 @@ import org.kvorum.server.times.RevisionClock;
 /** Notifies the parts of the member which entries are applied. Apply loop. */
 record ApplyEffects(
         MemberRuntime runtime,
+        long clusterId,
         long memberId,
         StateMachine state,
         Persistence persistence,
@@ -100,6 +103,11 @@ record ApplyEffects(
     private boolean leadsIn(long term) {
         var view = consensus.view();
         return view.leader() == memberId && view.term() == term;
+    }
+
+    @Override
+    public void memberChanged(@Nullable MemberInfo before, @Nullable MemberInfo after) {
+        new MembershipLog(clusterId, memberId).changed(before, after);
     }
 
     @Override

@@ -356,6 +356,7 @@ final class MemberAssembly {
     private Applier newApplier(Writes writes) {
         var effects = new ApplyEffects(
                 runtime,
+                data.clusterId(),
                 data.memberId(),
                 state.machine,
                 storage.persistence,
@@ -402,6 +403,7 @@ final class MemberAssembly {
                 this::sendSnapshot,
                 raft.readIndexes,
                 raft.leadership,
+                () -> raft.consensus.view().term(),
                 raft.slowDisk,
                 state.machine.lessor(),
                 leases,

@@ -3,6 +3,7 @@ package org.kvorum.server;
 
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.LongSupplier;
 import org.kvorum.api.lease.Lessor;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.raft.Entry;
@@ -33,6 +34,7 @@ record RaftOutput(
         Consumer<Message.InstallSnapshot> snapshots,
         ReadIndexes readIndexes,
         Leadership leadership,
+        LongSupplier term,
         SlowDisk slowDisk,
         Lessor lessor,
         LeaderLeases leases,
@@ -100,15 +102,27 @@ record RaftOutput(
         if (leader != 0) {
             leaderChanges.add(1);
             readIndexes.leaderElected();
-            LOG.atInfo().addKeyValue("leader-id", Long.toHexString(leader)).log("raft.node: elected leader");
-        } else {
-            LOG.atInfo().addKeyValue("leader-id", Long.toHexString(before)).log("raft.node: lost leader");
         }
+        logLeader(before, leader);
         if (before != 0) {
             leases.leaderChanged();
         }
         if (leader != memberId) {
             lessor.demote();
         }
+    }
+
+    /** These messages of etcd's Raft library have the IDs and the term in their text. */
+    private void logLeader(long before, long leader) {
+        var own = Long.toHexString(memberId);
+        var id = Long.toHexString(leader == 0 ? before : leader);
+        var atTerm = " at term " + term.getAsLong();
+        if (leader == memberId) {
+            LOG.atInfo().addKeyValue("leader-id", id).log(own + " became leader" + atTerm);
+        }
+        var change = before == 0 ? " elected leader " : " changed leader from " + Long.toHexString(before) + " to ";
+        LOG.atInfo()
+                .addKeyValue("leader-id", id)
+                .log("raft.node: " + own + (leader == 0 ? " lost leader " : change) + id + atTerm);
     }
 }

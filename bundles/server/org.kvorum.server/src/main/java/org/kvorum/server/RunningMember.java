@@ -94,6 +94,7 @@ public final class RunningMember implements KvorumMember, AutoCloseable {
                 .addKeyValue("applied-index", parts.raft.applied.get())
                 .addKeyValue("revision", keys().revision())
                 .log("starting raft member");
+        parts.state.machine.membership().members().forEach(new MembershipLog(clusterId(), memberId())::recovered);
         int requestBytesMax =
                 options.requestBytesMax(parts.runtime.environment().memory());
         if (requestBytesMax < options.get(Setting.MAX_REQUEST_BYTES)) {

@@ -13,9 +13,14 @@ import org.kvorum.bytes.WireReader;
 import org.kvorum.bytes.WireWriter;
 import org.kvorum.command.AlarmRequest;
 import org.kvorum.proto.etcdserverpb.AlarmMember;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+import org.slf4j.spi.LoggingEventBuilder;
 
 /** The active alarms, in the alarm bucket. Changed on the apply loop, read on any thread. */
 public final class Alarms {
+    private static final Logger LOG = LoggerFactory.getLogger(Alarms.class);
+
     private final Backend backend;
     private final Metrics.Gauge shown;
     private volatile List<AlarmRequest> active;
@@ -92,9 +97,17 @@ public final class Alarms {
         return switch (request.action()) {
             case AlarmRequest.GET -> list(request.alarm());
             case AlarmRequest.ACTIVATE -> activate(request);
-            case AlarmRequest.DEACTIVATE -> deactivate(request);
+            case AlarmRequest.DEACTIVATE -> {
+                var disarmed = deactivate(request);
+                disarmed.forEach(alarm -> about(alarm, LOG.atInfo()).log("alarm disarmed"));
+                yield disarmed;
+            }
             default -> List.of();
         };
+    }
+
+    private static LoggingEventBuilder about(AlarmRequest alarm, LoggingEventBuilder line) {
+        return line.addKeyValue("alarm", kind(alarm)).addKeyValue("from", Long.toHexString(alarm.memberId()));
     }
 
     private List<AlarmRequest> activate(AlarmRequest request) {
@@ -108,6 +121,7 @@ public final class Alarms {
             changed.add(alarm);
             active = List.copyOf(changed);
             show(alarm, 1);
+            about(alarm, LOG.atWarn()).log("alarm raised");
         }
         return List.of(alarm);
     }

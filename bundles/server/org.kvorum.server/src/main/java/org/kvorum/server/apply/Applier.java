@@ -20,6 +20,7 @@ import org.kvorum.api.env.MemoryBudget;
 import org.kvorum.api.env.MemoryBudget.Share;
 import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.member.ApplyResult;
+import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.storage.Backend;
@@ -85,6 +86,9 @@ public final class Applier {
 
         /** Called when the applied term has changed, after the responses to all requests that are applied. */
         void termPublished(long term);
+
+        /** Called when a member was added, changed or removed; {@code null} if it is not in the cluster. */
+        default void memberChanged(@Nullable MemberInfo before, @Nullable MemberInfo after) {}
 
         /** Called after a membership change. {@code change} is empty if it was rejected. */
         void confChanged(Optional<ConfChange> change, CompletableFuture<ApplyResult> waiting);
@@ -330,7 +334,9 @@ public final class Applier {
         var change = RaftCodec.decodeConfChange(entry.data());
         Optional<ErrorCode> refusal = membership.validate(change);
         if (refusal.isEmpty()) {
+            var before = membership.member(change.nodeId()).orElse(null);
             membership.apply(change);
+            effects.memberChanged(before, membership.member(change.nodeId()).orElse(null));
         }
         backend.applied(entry.index(), entry.term());
         var waiting = Optional.ofNullable(proposals.take(change.id())).orElseGet(CompletableFuture::new);

@@ -16,6 +16,7 @@ import org.kvorum.server.settings.ServerSettings;
 import org.kvorum.settings.Setting;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.spi.LoggingEventBuilder;
 
 /** Brings a member from its start to the point where its cluster knows it and clients may be served. */
 public final class Joining {
@@ -127,6 +128,7 @@ public final class Joining {
         int attempt = attempts.incrementAndGet();
         var unused = publication.get().whenComplete((done, error) -> {
             if (error == null) {
+                describe(LOG.atInfo()).log("published local member to cluster through raft");
                 awaitVersion();
                 return;
             }
@@ -134,18 +136,19 @@ public final class Joining {
             if (!stopped
                     && attempt == attempts.get()
                     && !(cause instanceof RequestException refusal && refusal.error() == ErrorCode.STOPPED)) {
-                LOG.atWarn()
-                        .addKeyValue("local-member-id", Long.toHexString(id))
-                        .addKeyValue(
-                                "local-member-attributes",
-                                "{Name:" + options.name() + " ClientURLs:["
-                                        + String.join(" ", options.get(Setting.ADVERTISE_CLIENT_URLS)) + "]}")
-                        .addKeyValue("publish-timeout", options.requestTimeout())
+                describe(LOG.atWarn())
                         .addKeyValue("error", cause.getMessage())
                         .log("failed to publish local member to cluster through raft");
                 loop.schedule(PUBLISH_RETRY, this::tryToPublish);
             }
         });
+    }
+
+    private LoggingEventBuilder describe(LoggingEventBuilder line) {
+        var urls = String.join(" ", options.get(Setting.ADVERTISE_CLIENT_URLS));
+        return line.addKeyValue("local-member-id", Long.toHexString(id))
+                .addKeyValue("local-member-attributes", "{Name:" + options.name() + " ClientURLs:[" + urls + "]}")
+                .addKeyValue("publish-timeout", options.requestTimeout());
     }
 
     /** Waits until the leader has set a cluster version, because clients need one. */

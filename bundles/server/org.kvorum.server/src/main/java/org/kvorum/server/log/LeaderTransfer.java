@@ -51,6 +51,7 @@ public record LeaderTransfer(
         if (transferee != memberId) {
             LOG.atInfo()
                     .addKeyValue("local-member-id", Long.toHexString(memberId))
+                    .addKeyValue("current-leader-member-id", Long.toHexString(memberId))
                     .addKeyValue("transferee-member-id", Long.toHexString(transferee))
                     .log("leadership transfer starting");
         }
@@ -62,7 +63,8 @@ public record LeaderTransfer(
     private final class Transfer {
         private final long transferee;
         private final CompletableFuture<Void> done;
-        private final long deadlineNanos = ticker.nanos() + timeout.toNanos();
+        private final long begunNanos = ticker.nanos();
+        private final long deadlineNanos = begunNanos + timeout.toNanos();
 
         Transfer(long transferee, CompletableFuture<Void> done) {
             this.transferee = transferee;
@@ -79,6 +81,14 @@ public record LeaderTransfer(
         private void await(int number, long nextNanos) {
             long now = ticker.nanos();
             if (leader.getAsLong() == transferee) {
+                if (transferee != memberId) {
+                    LOG.atInfo()
+                            .addKeyValue("local-member-id", Long.toHexString(memberId))
+                            .addKeyValue("old-leader-member-id", Long.toHexString(memberId))
+                            .addKeyValue("new-leader-member-id", Long.toHexString(transferee))
+                            .addKeyValue("took", Duration.ofNanos(now - begunNanos))
+                            .log("leadership transfer finished");
+                }
                 done.complete(null);
             } else if (deadlineNanos - now < 0) {
                 done.completeExceptionally(new RequestException(ErrorCode.LEADER_TRANSFER_TIMEOUT));

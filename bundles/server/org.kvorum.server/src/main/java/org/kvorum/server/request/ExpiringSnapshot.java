@@ -29,6 +29,7 @@ final class ExpiringSnapshot implements SnapshotContent {
     private final EventLoop loop;
     private @Nullable SnapshotContent content;
     private int idleChecks;
+    private long readBytes;
 
     private ExpiringSnapshot(SnapshotContent content, EventLoop loop) {
         this.sizeBytes = content.sizeBytes();
@@ -38,6 +39,7 @@ final class ExpiringSnapshot implements SnapshotContent {
 
     static SnapshotContent of(SnapshotContent content, EventLoop loop) {
         var snapshot = new ExpiringSnapshot(content, loop);
+        LOG.atInfo().addKeyValue("total-bytes", snapshot.sizeBytes).log("sending database snapshot to client");
         loop.schedule(INTERVAL, snapshot::check);
         return snapshot;
     }
@@ -69,12 +71,15 @@ final class ExpiringSnapshot implements SnapshotContent {
 
     @Override
     public synchronized int read(ByteBuffer target) {
-        return use().read(target);
+        int count = use().read(target);
+        readBytes += Math.max(0, count);
+        return count;
     }
 
     @Override
     public synchronized void rewind() {
         use().rewind();
+        readBytes = 0;
     }
 
     @Override
@@ -82,6 +87,9 @@ final class ExpiringSnapshot implements SnapshotContent {
         if (content != null) {
             content.close();
             content = null;
+            if (readBytes == sizeBytes) {
+                LOG.atInfo().addKeyValue("total-bytes", sizeBytes).log("successfully sent database snapshot to client");
+            }
         }
     }
 }

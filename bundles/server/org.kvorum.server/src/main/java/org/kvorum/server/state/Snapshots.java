@@ -159,7 +159,7 @@ public final class Snapshots {
     private void saveRecord(Snapshot snapshot, long keptFromMax, CompletableFuture<Void> taken) {
         long index = snapshot.index();
         logWriter.saveSnapshot(snapshot, index, () -> {
-            LOG.atInfo().addKeyValue("snapshot-index", index).log("saved snapshot");
+            LOG.atInfo().addKeyValue("snapshot-index", index).log("saved snapshot to disk");
             context.stateSaved(index);
             loops.blocking().execute(() -> purgeSnapshots(index));
             context.taken(snapshot, compactIndex(snapshot, keptFromMax));
