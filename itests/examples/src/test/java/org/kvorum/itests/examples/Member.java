@@ -74,6 +74,10 @@ final class Member implements AutoCloseable {
         return this;
     }
 
+    void awaitExit() throws InterruptedException {
+        process.waitFor();
+    }
+
     List<String> log() throws IOException {
         return Files.readAllLines(log);
     }

@@ -96,7 +96,7 @@ class StorageEngineExampleTest {
     @Test
     void withoutTheJarTheMemberSaysWhereToPutIt() throws IOException, InterruptedException {
         try (var member = new Member(distribution(), directory, "--storage-engine=journal")) {
-            member.awaitLine("no bundle provides the storage engine");
+            member.awaitExit();
             assertThat(member.log())
                     .anyMatch(line -> line.contains("\"storage-engine\":\"journal\"")
                             && line.contains(distribution().resolve("plugins").toString()));

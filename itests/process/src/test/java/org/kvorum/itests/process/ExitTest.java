@@ -136,6 +136,16 @@ class ExitTest {
         assertThat(log()).contains(flag.substring(0, flag.indexOf('=')) + ": ").doesNotContain("still busy");
     }
 
+    @Test
+    void memberWithAMisspelledEngineNamesTheEnginesAndExits() throws Exception {
+        var flags = member();
+        flags.add("--storage-engine=bolt");
+        start(List.of(), flags, "storage-engines");
+
+        assertThat(log()).contains("\"fatal\"", "\"installed-storage-engines\":[\"bbolt\",\"memory\",\"xodus\"]");
+        assertThat(ending()).isEqualTo("status 1");
+    }
+
     private String url(int port) {
         return "http://127.0.0.1:" + ports[port];
     }

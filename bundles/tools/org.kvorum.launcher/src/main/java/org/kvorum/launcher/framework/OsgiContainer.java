@@ -15,6 +15,7 @@ import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.backup.store.BackupTarget;
+import org.kvorum.api.storage.StorageEngine;
 import org.kvorum.launcher.plugins.Plugins;
 import org.kvorum.settings.MemberSettings;
 import org.kvorum.settings.Setting;
@@ -204,8 +205,8 @@ public final class OsgiContainer {
             plugins.start(context);
         }
         var unused = plugins.warnIfEngineIsMissing(config.get(Setting.STORAGE_ENGINE), context);
-        if (backsUp() && !plugins.isPostponed()) {
-            requireBackupTarget(context);
+        if (!plugins.isPostponed()) {
+            requireServices(context);
         }
         plugins.watch(context, stopping::get);
         collectStartupGarbage();
@@ -217,27 +218,49 @@ public final class OsgiContainer {
         return !config.get(Setting.BACKUP_TO).isEmpty();
     }
 
-    /** Exits the process if the member would wait forever: a wrong scheme is more likely than a late plugin. */
-    private void requireBackupTarget(BundleContext context) {
-        var scheme = Url.parse(config.get(Setting.BACKUP_TO)).scheme();
-        var installed = backupSchemes(context);
-        if (!installed.contains(scheme) && !stopping.get()) {
+    /** With data, the member has recorded its engine, and ignores {@code --storage-engine}. */
+    private boolean hasData() {
+        return !Files.notExists(config.ownDirectory().resolve("engine"))
+                || !Files.notExists(config.ownDirectory().resolveSibling("snap"));
+    }
+
+    /** Exits the process if the member would wait forever: a wrong name is more likely than a late plugin. */
+    private void requireServices(BundleContext context) {
+        if (!hasData()) {
+            require(
+                    Setting.STORAGE_ENGINE.flag(),
+                    config.get(Setting.STORAGE_ENGINE),
+                    provided(context, StorageEngine.class, StorageEngine.NAME),
+                    "no bundle provides the engine of --storage-engine; correct the name, or add a plugin");
+        }
+        if (backsUp()) {
+            require(
+                    "backup-scheme",
+                    Url.parse(config.get(Setting.BACKUP_TO)).scheme(),
+                    provided(context, BackupTarget.class, BackupTarget.SCHEME),
+                    "no bundle provides the target type of --backup-to; correct the URL, or add a plugin");
+        }
+    }
+
+    private void require(String field, String name, List<String> installed, String message) {
+        if (!installed.contains(name) && !stopping.get()) {
             LOG.atError()
                     .addMarker(MarkerFactory.getMarker("fatal"))
-                    .addKeyValue("backup-scheme", scheme)
-                    .addKeyValue("installed-backup-schemes", installed)
-                    .log("no bundle provides the target type of --backup-to; correct the URL, or add a plugin");
+                    .addKeyValue(field, name)
+                    .addKeyValue("installed-" + field + "s", installed)
+                    .log(message);
             exit(1);
         }
     }
 
-    private static List<String> backupSchemes(BundleContext context) {
+    /** Returns the values of a property for all services of a type. */
+    private static List<String> provided(BundleContext context, Class<?> type, String property) {
         try {
-            var found = context.getAllServiceReferences(BackupTarget.class.getName(), null);
+            var found = context.getAllServiceReferences(type.getName(), null);
             return found == null
                     ? List.of()
                     : Stream.of(found)
-                            .map(target -> String.valueOf(target.getProperty(BackupTarget.SCHEME)))
+                            .map(service -> String.valueOf(service.getProperty(property)))
                             .sorted()
                             .toList();
         } catch (InvalidSyntaxException e) {
@@ -337,15 +360,30 @@ public final class OsgiContainer {
         }
     }
 
+    private void logClosing(String message) {
+        LOG.atInfo()
+                .addKeyValue("name", config.get(Setting.NAME))
+                .addKeyValue("data-dir", config.dataDirectory())
+                .addKeyValue("advertise-peer-urls", config.get(Setting.INITIAL_ADVERTISE_PEER_URLS))
+                .addKeyValue("advertise-client-urls", config.get(Setting.ADVERTISE_CLIENT_URLS))
+                .log(message);
+    }
+
     private void stop(Framework framework, CacheSlot slot) {
         stopping.set(true);
         platform.stop();
-        StopSignal.received()
-                .ifPresent(signal ->
-                        LOG.atInfo().addKeyValue("signal", signal.description()).log("received signal; shutting down"));
+        // After a failure, its cause must stay the last line.
+        var signal = StopSignal.received();
+        if (signal.isPresent()) {
+            LOG.atInfo().addKeyValue("signal", signal.get().description()).log("received signal; shutting down");
+            logClosing("closing etcd server");
+        }
         listener.stopping();
         try {
             if (GracefulShutdown.run(framework, GracefulShutdown.timeoutMillis(config.get(Setting.ELECTION_TIMEOUT)))) {
+                if (signal.isPresent()) {
+                    logClosing("closed etcd server");
+                }
                 slot.close();
             } else {
                 LOG.warn("exiting before everything has stopped");

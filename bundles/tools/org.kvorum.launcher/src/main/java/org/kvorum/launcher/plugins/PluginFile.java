@@ -38,6 +38,9 @@ final class PluginFile {
     private final Path jar;
     private final TrustedPaths trust;
 
+    /** While it stops, every plugin fails to start. That says nothing about the plugin, and is not reported. */
+    private final Bundle framework;
+
     /** Why the file was not installed. The bundle of an earlier file may still run. */
     private volatile String refusal = "";
 
@@ -49,8 +52,9 @@ final class PluginFile {
     /** The thread that has started the bundle last. */
     private @Nullable Thread starter;
 
-    PluginFile(Path jar, TrustedPaths trust) {
+    PluginFile(Path jar, TrustedPaths trust, Bundle framework) {
         this.jar = jar;
+        this.framework = framework;
         this.trust = trust;
     }
 
@@ -71,7 +75,15 @@ final class PluginFile {
 
     /** Returns why the current file does not run; empty if it does, or if an operator has stopped it. */
     String problem() {
-        return refusal.isEmpty() ? failure : refusal;
+        return isStopping() ? "" : refusal.isEmpty() ? failure : refusal;
+    }
+
+    private boolean isStopping() {
+        return framework.getState() != Bundle.ACTIVE;
+    }
+
+    boolean isStarting() {
+        return starter != null && starter.isAlive();
     }
 
     /** Returns the bundle, unless there is none or an operator has uninstalled it. */
@@ -160,7 +172,7 @@ final class PluginFile {
 
     /** Starts the bundle, if there is one, on its own thread. The same failure is logged only once. */
     void start(BundleContext context) {
-        if (starter != null && starter.isAlive()) {
+        if (isStarting()) {
             return;
         }
         var thread = new Thread(() -> startNow(context), "kvorum-plugin-start");
@@ -222,7 +234,6 @@ final class PluginFile {
             }
             failure = reason;
         } catch (RuntimeException e) {
-            // also when the framework stops
             failure = reason(e);
             warn(failure, "copy the jar again");
         }
@@ -258,6 +269,9 @@ final class PluginFile {
     }
 
     private void warn(String message, String reason, String hint) {
+        if (isStopping()) {
+            return;
+        }
         LOG.atWarn()
                 .addKeyValue("jar", jar)
                 .addKeyValue("reason", reason)

@@ -128,9 +128,9 @@ public final class Plugins {
         this.configurationKnown = configurationKnown;
     }
 
-    /** Returns whether {@link #start} has left the plugins to {@link #watch}. Call it between the two. */
+    /** Returns whether a plugin may still start after {@link #start}. Call it before {@link #watch}. */
     public boolean isPostponed() {
-        return !seen.equals(applied);
+        return !seen.equals(applied) || plugins.values().stream().anyMatch(PluginFile::isStarting);
     }
 
     /** Installs and starts all plugins; logs and returns those that failed. */
@@ -207,7 +207,7 @@ public final class Plugins {
             var path = file.getKey();
             boolean changed = !file.getValue().equals(before.get(path));
             if (isJar(path)) {
-                var plugin = plugins.computeIfAbsent(path, added -> new PluginFile(added, trust));
+                var plugin = plugins.computeIfAbsent(path, added -> new PluginFile(added, trust, context.getBundle(0)));
                 var old = plugin.bundle();
                 // a rejection may end with the removal of another jar
                 if ((changed || (plugin.isRefused() && old.isEmpty())) && plugin.load(context, changed)) {

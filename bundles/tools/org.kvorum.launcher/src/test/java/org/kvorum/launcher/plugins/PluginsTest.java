@@ -2,6 +2,7 @@
 package org.kvorum.launcher.plugins;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatCode;
 
 import java.io.IOException;
 import java.nio.file.Files;
@@ -201,6 +202,15 @@ class PluginsTest {
         plugins.poll(framework.getBundleContext());
         plugins.poll(framework.getBundleContext());
         return states();
+    }
+
+    @Test
+    void aPluginIsNotBlamedForAStopDuringItsStart() throws IOException {
+        jar("sound.jar", Map.of("Bundle-SymbolicName", "sound"));
+        var plugins = new Plugins(List.of(directory), new TrustedPaths(storage));
+        plugins.beforeStart(plugin -> assertThatCode(this::end).doesNotThrowAnyException());
+
+        assertThat(plugins.start(framework.getBundleContext())).isEmpty();
     }
 
     @Test
