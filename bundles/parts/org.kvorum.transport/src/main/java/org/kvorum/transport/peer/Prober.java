@@ -70,6 +70,7 @@ final class Prober {
         asked = true;
         asking = true;
         long begun = local.environment().ticker().nanos();
+        var sent = local.environment().clock().instant();
         var request = new DefaultFullHttpRequest(HttpVersion.HTTP_1_1, HttpMethod.GET, "/raft/probing");
         local.headers().stamp(request.headers());
         var url = urls.pick();
@@ -79,7 +80,7 @@ final class Prober {
                 .whenComplete(UnexpectedErrors.logged((reply, failure) -> {
                     asking = false;
                     if (failure == null && reply.status() == 200) {
-                        answered(reply, local.environment().ticker().nanos() - begun);
+                        answered(reply, sent, local.environment().ticker().nanos() - begun);
                     } else if (!closed) {
                         publish(Double.NaN);
                         // Streams and requests notice this, too, but operators look for this log message.
@@ -120,7 +121,18 @@ final class Prober {
         local.traffic().recentRoundTrip(peerId, Math.min(recent[0], Math.min(recent[1], recent[2])));
     }
 
-    private void answered(HttpReply reply, long nanos) {
+    /**
+     * Returns the least difference of the clocks that explains a response. The peer has read its clock at an unknown
+     * time during the round trip, because a pause of either process may delay only one direction.
+     */
+    static Duration drift(Instant sent, Instant theirs, Instant received) {
+        if (theirs.isBefore(sent)) {
+            return Duration.between(theirs, sent);
+        }
+        return theirs.isAfter(received) ? Duration.between(received, theirs) : Duration.ZERO;
+    }
+
+    private void answered(HttpReply reply, Instant sent, long nanos) {
         roundTrip = Duration.ofNanos(nanos);
         local.traffic().roundTrip(peerId, nanos);
         publish(nanos / 1e9);
@@ -130,9 +142,10 @@ final class Prober {
             return;
         }
         try {
-            var theirs = Instant.parse(now.group(1)).plusNanos(nanos / 2);
-            var ours = local.environment().clock().instant();
-            var difference = theirs.isBefore(ours) ? Duration.between(theirs, ours) : Duration.between(ours, theirs);
+            var difference = drift(
+                    sent,
+                    Instant.parse(now.group(1)),
+                    local.environment().clock().instant());
             if (difference.compareTo(CLOCK_DIFFERENCE_MAX) > 0) {
                 LOG.atWarn()
                         .addKeyValue("round-tripper-name", "ROUND_TRIPPER_RAFT_MESSAGE")
