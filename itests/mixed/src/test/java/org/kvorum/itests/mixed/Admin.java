@@ -126,7 +126,7 @@ final class Admin {
         return new Versions(text(reply, "etcdserver"), text(reply, "etcdcluster"));
     }
 
-    private JsonObject post(String path, JsonObject body) throws IOException, InterruptedException {
+    JsonObject post(String path, JsonObject body) throws IOException, InterruptedException {
         return respond(HttpRequest.newBuilder(URI.create(url + "/v3/" + path))
                 .timeout(TIMEOUT)
                 .POST(HttpRequest.BodyPublishers.ofString(body.toString()))
