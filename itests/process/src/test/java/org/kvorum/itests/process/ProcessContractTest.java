@@ -113,6 +113,34 @@ class ProcessContractTest {
                 .allMatch(line -> JsonParser.parseString(line).isJsonObject());
     }
 
+    /** etcd's TestGrpcProxyAutoSync waits for the address of a new member in the log. */
+    @Test
+    @Tag("full")
+    void grpcProxyLogsTheEndpointsThatItFinds() throws Exception {
+        var log = directory.resolve("proxy");
+        try (var member = KvorumProcess.start(directory)) {
+            var url = member.clientUrls().get(0);
+            var proxy = new ProcessBuilder(
+                            KvorumProcess.script().toString(),
+                            "grpc-proxy",
+                            "start",
+                            "--listen-addr=127.0.0.1:" + FreePorts.of(1)[0],
+                            "--endpoints=" + url,
+                            "--endpoints-auto-sync-interval=100ms")
+                    .redirectOutput(log.toFile())
+                    .redirectErrorStream(true)
+                    .start();
+            try {
+                while (!Files.readString(log).contains("have changed\",\"endpoints\":[\"" + url)) {
+                    assertThat(proxy.isAlive()).isTrue();
+                    KvorumProcess.pause(Duration.ofMillis(50));
+                }
+            } finally {
+                proxy.destroyForcibly();
+            }
+        }
+    }
+
     /** The exit status and the stream are those of etcd 3.7.5. So is the error, except for an invalid value. */
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """

@@ -6,6 +6,7 @@ import java.net.SocketAddress;
 import java.time.Duration;
 import java.util.Deque;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.telemetry.TelemetryFactory;
@@ -29,6 +30,9 @@ final class Proxy implements AutoCloseable {
     private final Deque<Runnable> parts = new ConcurrentLinkedDeque<>();
 
     private final ProxyServer server;
+
+    /** The client URLs of the members at the last synchronization. */
+    private volatile Set<String> synced = Set.of();
 
     /**
      * How the proxy reaches the cluster.
@@ -57,7 +61,8 @@ final class Proxy implements AutoCloseable {
             members.failFast();
             if (!cluster.syncInterval().isZero()) {
                 var rpc = new RpcClient(members, Credentials.NONE, scheduler);
-                members.sync(cluster.syncInterval(), () -> rpc.clientUrls(CallOptions.within(SYNC_TIMEOUT)));
+                members.sync(cluster.syncInterval(), () -> rpc.clientUrls(CallOptions.within(SYNC_TIMEOUT))
+                        .thenApply(this::logIfChanged));
             }
             var services = new ProxyServices(keys, members, scheduler, telemetry.metrics());
             parts.push(services::close);
@@ -69,6 +74,15 @@ final class Proxy implements AutoCloseable {
             close();
             throw e;
         }
+    }
+
+    private List<String> logIfChanged(List<String> endpoints) {
+        var before = synced;
+        synced = Set.copyOf(endpoints);
+        if (!synced.equals(before)) {
+            LOG.atInfo().addKeyValue("endpoints", endpoints).log("the endpoints of the cluster have changed");
+        }
+        return endpoints;
     }
 
     /** Returns the addresses for clients. */
