@@ -44,9 +44,9 @@ final class CertificateReading extends Provider {
         });
     }
 
-    /** Adds the provider, or replaces that of an earlier version of this bundle. */
+    /** Adds the provider, or replaces that of an earlier version of this bundle. Not in the JVM of an application. */
     static synchronized void install() throws CertificateException {
-        if (!(Security.getProvider(NAME) instanceof CertificateReading)) {
+        if (Boolean.getBoolean("kvorum.standalone") && !(Security.getProvider(NAME) instanceof CertificateReading)) {
             Security.removeProvider(NAME);
             Security.insertProviderAt(
                     new CertificateReading(CertificateFactory.getInstance(X509).getProvider()), 1);

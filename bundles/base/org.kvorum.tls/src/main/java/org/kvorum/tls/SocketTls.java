@@ -33,8 +33,9 @@ public final class SocketTls {
     }
 
     /**
-     * Reads the files, for a program of Kvorum. As in Go, the default CAs are those of the operating system. Adds a
-     * security provider to the JVM, so that handshakes accept all certificates that Go can parse.
+     * Reads the files, for a program of Kvorum. As in Go, the default CAs are those of the operating system. With the
+     * system property {@code kvorum.standalone}, adds a security provider to the JVM, so that handshakes accept all
+     * certificates that Go can parse.
      *
      * @throws IOException if a file is missing or not valid
      */

@@ -34,6 +34,7 @@ final class Probe {
     private final SSLContext context;
 
     Probe(List<Draft> sent) throws GeneralSecurityException {
+        System.setProperty("kvorum.standalone", "true");
         CertificateReading.install();
         context = SSLContext.getInstance("TLS");
         KeyManager[] keys = {};

@@ -75,7 +75,10 @@ public final class LineLogProvider implements SLF4JServiceProvider {
 
     @Override
     public void initialize() {
-        new JulHandler(log).install();
+        // In the JVM of an application, java.util.logging belongs to the application.
+        if (Boolean.getBoolean("kvorum.standalone")) {
+            new JulHandler(log).install();
+        }
     }
 
     @Override

@@ -25,6 +25,8 @@ public final class CtlMain {
     public static void main(String[] words) throws IOException {
         // The client logs with SLF4J, which has no provider here and would say so on standard error.
         System.setProperty("slf4j.internal.verbosity", "ERROR");
+        // allows the bundles to change the global state of the JVM
+        System.setProperty("kvorum.standalone", "true");
         if (Boolean.getBoolean("kvorumctl.training")) {
             CtlTrainingRun.run(words[0], words[1], words[2], words[3]);
             return;

@@ -50,6 +50,8 @@ public final class Main {
 
     /** Runs until the process exits. */
     public static void main(String[] args) throws InterruptedException, IOException, ReflectiveOperationException {
+        // allows the bundles to change the global state of the JVM
+        System.setProperty("kvorum.standalone", "true");
         if (Boolean.getBoolean("kvorum.utl")) {
             runMain("org.kvorum.utl.UtlMain", withJarsOf("lib/utl", "lib/ctl", "backup"), args);
             return;
