@@ -84,7 +84,7 @@ class LineLoggerTest {
     @Test
     void stackTracesAreOnlyForErrorsAndDebugging() {
         logger(LogLevel.INFO).atWarn().setCause(new IOException("gone")).log("retrying");
-        assertThat(written()).endsWith("\"msg\":\"retrying\",\"error\":\"java.io.IOException: gone\"}\n");
+        assertThat(written()).endsWith("\"msg\":\"retrying\",\"error\":\"gone\"}\n");
         bytes.reset();
 
         logger(LogLevel.INFO)
@@ -177,6 +177,33 @@ class LineLoggerTest {
                 .warn("x");
 
         assertThat(written()).contains("\"caller\":\"b/C.java\"");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            java.util.concurrent.CompletionException: java.net.SocketException: Connection reset | Connection reset
+            io.netty.channel.AbstractChannel$AnnotatedConnectException: Connection refused | Connection refused
+            io.netty.channel.StacklessClosedChannelException          | the connection or file is closed
+            failed to read: io.netty.handler.timeout.ReadTimeoutException | failed to read: read timeout
+            java.util.concurrent.TimeoutException                     | timeout
+            java.nio.file.AccessDeniedException: /data                | permission denied: /data
+            java.net.UnknownHostException: m1                         | unknown host: m1
+            java.lang.NullPointerException                            | java.lang.NullPointerException
+            """)
+    void errorsNameOnlyTheExceptionsOfBugs(String error, String logged) {
+        logger(LogLevel.INFO).atWarn().addKeyValue("error", error).log("failed");
+
+        assertThat(written()).endsWith("\"error\":\"" + logged + "\"}\n");
+    }
+
+    @Test
+    void theProviderKeepsTheHandlersOfAnApplication() {
+        var root = java.util.logging.Logger.getLogger("");
+        var handlers = root.getHandlers();
+
+        new LineLogProvider().initialize();
+
+        assertThat(root.getHandlers()).containsExactly(handlers).noneMatch(JulHandler.class::isInstance);
     }
 
     @Test
