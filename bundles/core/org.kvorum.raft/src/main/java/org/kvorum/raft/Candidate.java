@@ -5,7 +5,7 @@ import java.util.List;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.raft.quorum.VoteResult;
 
-/** A member that requests votes, or asks in a pre-vote whether it would get them. */
+/** A member that requests votes, or asks in a pre-vote whether it would get them (thesis, section 9.6). */
 final class Candidate extends RoleBehavior {
     private final boolean preVote;
 
@@ -55,9 +55,9 @@ final class Candidate extends RoleBehavior {
     }
 
     /**
-     * A candidate must not lead before its own vote is durable, even if the other votes are enough. Otherwise it could
-     * forget the term in a crash, win it again from the same voters, and write other entries with the same index and
-     * term.
+     * Own rule: a candidate must not lead before its own vote is durable, even if the other votes are enough. Otherwise
+     * it could forget the term in a crash, win it again from the same voters, and write other entries with the same
+     * index and term.
      */
     private boolean isOwnVoteDurable() {
         return consensus.tracker().hasVoteOf(consensus.id());

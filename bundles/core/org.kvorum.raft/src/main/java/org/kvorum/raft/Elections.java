@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.raft;
 
-/** The rules for requesting votes and for granting them. */
+/** The rules for requesting votes and for granting them (paper, sections 5.2 and 5.4.1). */
 final class Elections {
-    /** A member that declines the leadership campaigns only after this many election timeouts. */
+    /** Own rule: a member that declines the leadership campaigns only after this many election timeouts. */
     private static final int DECLINING_TIMEOUTS = 4;
 
     private final Consensus consensus;
@@ -24,7 +24,10 @@ final class Elections {
         PRE_ELECTION,
         /** To become the leader. */
         ELECTION,
-        /** To become the leader at the request of the current one: voters need not wait for that one's timeout. */
+        /**
+         * To become the leader at the request of the current one: voters need not wait for that one's timeout (thesis,
+         * section 4.2.3).
+         */
         TRANSFER
     }
 

@@ -115,7 +115,7 @@ final class Follower extends RoleBehavior {
 
     /**
      * Rejects an append, with a hint where the logs may agree. The hint skips all entries of terms that the leader does
-     * not have there.
+     * not have there (paper, end of section 5.3).
      */
     private void reject(Message.Append message) {
         var log = consensus.log();

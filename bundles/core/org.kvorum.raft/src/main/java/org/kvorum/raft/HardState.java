@@ -5,7 +5,8 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state that must be on disk before a member sends a response that depends on it ({@code raftpb.HardState}).
+ * The state that must be on disk before a member sends a response that depends on it ({@code raftpb.HardState}; thesis,
+ * section 3.8).
  *
  * @param term the current term
  * @param vote the member voted for in that term, 0 for none

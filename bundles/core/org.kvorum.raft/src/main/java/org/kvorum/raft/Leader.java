@@ -23,7 +23,7 @@ final class Leader extends RoleBehavior {
 
     /**
      * Reads that arrived before the first entry of this term was committed. Until then the leader does not know the
-     * commit index.
+     * commit index (thesis, section 6.4).
      */
     private final List<Message.ReadIndex> earlyReads = new ArrayList<>();
 
@@ -41,7 +41,7 @@ final class Leader extends RoleBehavior {
     /** The election timeouts that have passed since the last of them was asked. */
     private int rests;
 
-    /** No new membership change is accepted before this index is applied. */
+    /** No new membership change is accepted before this index is applied: one at a time (thesis, section 4.1). */
     private long pendingConfIndex;
 
     private long uncommittedBytes;
@@ -57,7 +57,9 @@ final class Leader extends RoleBehavior {
         this.reads = new ReadQueue(consensus.id());
     }
 
-    /** Starts the term with an empty entry. When it commits, all earlier entries are committed too. */
+    /**
+     * Starts the term with an empty entry. When it commits, all earlier entries are committed too (paper, section 8).
+     */
     void start() {
         var self = self();
         self.accepted(consensus.log().stableIndex());
@@ -132,7 +134,7 @@ final class Leader extends RoleBehavior {
         preferred = successors;
     }
 
-    /** Starts a leadership transfer, if this member declines the leadership and no transfer is running. */
+    /** Own rule: starts a leadership transfer, if this member declines the leadership and no transfer is running. */
     void resignIfDeclining() {
         long successor = consensus.declinesLeadership() && transferee == 0 ? successor() : 0;
         if (successor != 0) {
@@ -141,9 +143,10 @@ final class Leader extends RoleBehavior {
     }
 
     /**
-     * Returns whether this leader was removed or demoted and has to stop. It accepts no proposals, but leads until
-     * another member can take over at the next heartbeat, for at most an election timeout. If it stopped immediately,
-     * the others would wait for that timeout, without knowing that the change is committed.
+     * Returns whether this leader was removed or demoted and has to stop (thesis, section 4.2.2). Own rule: it accepts
+     * no proposals, but leads until another member can take over at the next heartbeat, for at most an election
+     * timeout. If it stopped immediately, the others would wait for that timeout, without knowing that the change is
+     * committed.
      */
     private boolean isLeaving() {
         return consensus.config().elections().stepDownOnRemoval()
@@ -151,9 +154,9 @@ final class Leader extends RoleBehavior {
     }
 
     /**
-     * Returns whether nothing became durable on this member for an election timeout, although a quorum of the others
-     * has committed more. Its disk does not respond, so it cannot apply entries, and must not keep the others from
-     * working.
+     * Own rule: returns whether nothing became durable on this member for an election timeout, although a quorum of the
+     * others has committed more. Its disk does not respond, so it cannot apply entries, and must not keep the others
+     * from working.
      */
     private boolean isLogStuck() {
         var log = consensus.log();
@@ -364,7 +367,7 @@ final class Leader extends RoleBehavior {
 
     /**
      * Advances the commit index to the highest entry on a quorum, if that entry is of this term: only then can no later
-     * leader lack it.
+     * leader lack it (paper, section 5.4.2).
      */
     private boolean commit() {
         var log = consensus.log();
@@ -494,7 +497,7 @@ final class Leader extends RoleBehavior {
     }
 
     private void transferTo(long voter) {
-        // The transfer must complete within an election timeout.
+        // The transfer must complete within an election timeout (thesis, section 3.10).
         consensus.timers().restartElection();
         transferee = voter;
         transferTicks = 0;
@@ -528,9 +531,9 @@ final class Leader extends RoleBehavior {
     }
 
     /**
-     * Returns whether the sender of a read and this member are a quorum. Then no round of heartbeats is needed: the
-     * sender still followed this leader after the read had begun. For reads of others, this is not enough: they may
-     * have begun after the request was sent. See docs/internals/decisions/0009.
+     * Own rule: returns whether the sender of a read and this member are a quorum. Then no round of heartbeats is
+     * needed: the sender still followed this leader after the read had begun. For reads of others, this is not enough:
+     * they may have begun after the request was sent. See docs/internals/decisions/0009.
      */
     private boolean confirmsLeadership(long from) {
         return consensus.tracker().quorum().isReachedBy(id -> id == consensus.id() || id == from);

@@ -108,16 +108,16 @@ public final class Raft {
     }
 
     /**
-     * Sets whether this member declines the leadership, because it stops or cannot work. As a leader, it then asks the
-     * other voters in turn to take over. As a follower, it ignores such requests, and campaigns only when no other
-     * member has won for several election timeouts: its log may be the only complete one.
+     * Own rule: sets whether this member declines the leadership, because it stops or cannot work. As a leader, it then
+     * asks the other voters in turn to take over. As a follower, it ignores such requests, and campaigns only when no
+     * other member has won for several election timeouts: its log may be the only complete one.
      */
     public void declineLeadership(boolean declines) {
         consensus.declineLeadership(declines);
     }
 
     /**
-     * Sets the voters that this leader asks first when it cannot continue. Valid until the end of its term.
+     * Own rule: sets the voters that this leader asks first when it cannot continue. Valid until the end of its term.
      *
      * @param cutOff whether its links to a quorum are faulty. Then a transfer to one of these voters waits only half an
      *     election timeout for it to catch up, and uncommitted entries may be lost

@@ -105,7 +105,7 @@ final class RaftLog {
 
     /**
      * Returns whether another log has all entries committed here, by Raft's rule: a later last term, or the same last
-     * term and at least the same length.
+     * term and at least the same length (paper, section 5.4.1).
      */
     boolean isUpToDate(long otherLastIndex, long otherLastTerm) {
         long ownTerm = lastTerm();
@@ -174,7 +174,8 @@ final class RaftLog {
     }
 
     /**
-     * Like {@link #requireNoConflict(long, long)}, but compares the data too: two histories may have the same terms.
+     * Own rule: like {@link #requireNoConflict(long, long)}, but compares the data too: two histories may have the same
+     * terms.
      */
     void requireNoConflict(Entry entry) {
         requireNoConflict(entry.index(), entry.term());
@@ -195,7 +196,10 @@ final class RaftLog {
         return checksum != 0 && checksum != entry.checksum();
     }
 
-    /** Adds new entries from the leader after {@code previousIndex}; returns whether the log contains that entry. */
+    /**
+     * Adds new entries from the leader after {@code previousIndex}; returns whether the log contains that entry (paper,
+     * section 5.3).
+     */
     boolean follow(long previousIndex, long previousTerm, List<Entry> entries, long leaderCommit) {
         if (!matches(previousIndex, previousTerm)) {
             return false;

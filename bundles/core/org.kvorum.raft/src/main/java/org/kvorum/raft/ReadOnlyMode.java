@@ -7,7 +7,7 @@ public enum ReadOnlyMode {
     SAFE,
     /**
      * It relies on responses from a quorum within the last election timeout. Clocks that run at different speeds can
-     * cause stale reads. Needs {@code checkQuorum}.
+     * cause stale reads (thesis, section 6.4.1). Needs {@code checkQuorum}.
      */
     LEASE_BASED
 }

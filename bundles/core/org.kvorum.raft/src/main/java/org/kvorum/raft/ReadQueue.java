@@ -11,7 +11,7 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.raft.quorum.JointQuorum;
 
 /**
- * Linearizable reads that wait until a quorum has confirmed the leadership.
+ * Linearizable reads that wait until a quorum has confirmed the leadership (thesis, section 6.4).
  *
  * <p>Each read has a position. A heartbeat carries the position of the latest read, and its response confirms this read
  * and all earlier ones. So one round of heartbeats serves any number of reads.

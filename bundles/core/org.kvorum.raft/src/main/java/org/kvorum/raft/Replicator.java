@@ -7,7 +7,9 @@ import org.kvorum.raft.tracker.Progress;
 import org.kvorum.raft.tracker.ProgressState;
 import org.kvorum.raft.tracker.Tracker;
 
-/** Sends entries to the other members, as fast as their progress allows. */
+/**
+ * Sends entries to the other members, as fast as their progress allows (paper, section 5.3; thesis, section 10.2.2).
+ */
 final class Replicator {
     private final Consensus consensus;
     private final RaftLog log;

@@ -4,7 +4,8 @@ package org.kvorum.raft;
 import org.kvorum.bytes.Bytes;
 
 /**
- * A snapshot that replaces all log entries up to its index ({@code raftpb.Snapshot} with its metadata).
+ * A snapshot that replaces all log entries up to its index ({@code raftpb.Snapshot} with its metadata; paper, section
+ * 7).
  *
  * @param index the last index that it includes; 0 for the empty snapshot
  * @param term the term of that entry

@@ -2,7 +2,8 @@
 package org.kvorum.raft;
 
 /**
- * Counts ticks. Every term gets a new random election timeout, so that two candidates do not collide again and again.
+ * Counts ticks. Every term gets a new random election timeout, so that two candidates do not collide again and again
+ * (paper, section 5.2).
  */
 final class Timers {
     private final RaftConfig config;
@@ -54,7 +55,7 @@ final class Timers {
         return true;
     }
 
-    /** Returns whether the leader was heard within the last election timeout. */
+    /** Returns whether the leader was heard within the last election timeout (thesis, section 4.2.3). */
     boolean isWithinElectionTimeout() {
         return electionElapsed < config.elections().electionTicks();
     }

@@ -3,6 +3,11 @@
  * Raft consensus as a deterministic state machine: its input is step, tick and propose, its output is one immutable
  * Ready. Called by the member's loop and by the simulator, on one thread. It has no threads, clocks, files, sockets or
  * randomness of its own. Messages and entries correspond to etcd's {@code raftpb}.
+ *
+ * <p>Comments cite the "paper", <i>In Search of an Understandable Consensus Algorithm (Extended Version)</i> by Ongaro
+ * and Ousterhout, and the "thesis", <i>Consensus: Bridging Theory and Practice</i> by Ongaro. "Own rule" marks what
+ * Kvorum adds to these and to etcd. As in etcd, a membership change takes effect when it is applied; in the thesis
+ * (section 4.1), it does when it is appended.
  */
 @Export
 @Version("1.0.0")

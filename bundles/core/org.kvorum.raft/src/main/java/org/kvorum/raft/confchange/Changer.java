@@ -8,8 +8,9 @@ import java.util.TreeSet;
  * Computes the next configuration, in one of three ways. Each method throws {@link IllegalArgumentException} if the
  * change is not allowed, and has no side effects.
  *
- * <p>A single voter can be added or removed directly, because every old majority shares a member with every new one.
- * All other changes need a joint configuration, in which both majorities must agree.
+ * <p>A single voter can be added or removed directly, because every old majority shares a member with every new one
+ * (thesis, section 4.1). All other changes need a joint configuration, in which both majorities must agree (section
+ * 4.3).
  */
 public final class Changer {
     private final TreeSet<Long> voters;

@@ -6,7 +6,7 @@ import java.util.function.LongPredicate;
 import java.util.function.LongUnaryOperator;
 
 /**
- * Two sets of voters that must both agree, while the membership changes from one to the other.
+ * Two sets of voters that must both agree, while the membership changes from one to the other (paper, section 6).
  *
  * @param incoming the voters of the new configuration, or of the only one
  * @param outgoing the voters of the old configuration; empty unless joint
