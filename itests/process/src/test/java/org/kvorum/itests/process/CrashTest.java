@@ -30,6 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
@@ -123,17 +124,20 @@ class CrashTest {
                 "--max-wals=2");
     }
 
-    @Test
-    void nothingAcknowledgedIsLostWhenItEndsAtAFailPoint(@TempDir Path directory) throws Exception {
+    @ParameterizedTest
+    @CsvSource({"bbolt, 1", "xodus, 2"})
+    void nothingAcknowledgedIsLostWhenItEndsAtAFailPoint(String engine, int divisor, @TempDir Path directory)
+            throws Exception {
         var points = new ArrayList<>(FAIL_POINTS);
         Collections.shuffle(points, random);
         try (var member = KvorumProcess.start(
                 directory,
                 MemberProcess.failPointsFlag(directory),
+                "--storage-engine=" + engine,
                 "--snapshot-count=200",
                 "--compaction-batch-limit=50",
                 "--compaction-sleep-interval=1ms")) {
-            for (var point : points.subList(0, FAIL_POINT_ROUNDS)) {
+            for (var point : points.subList(0, Math.max(1, FAIL_POINT_ROUNDS / divisor))) {
                 write(member, client -> endAt(member, point, client));
                 member.restart();
                 check(member, point + ", -Dkvorum.seed=" + seed);

@@ -79,8 +79,11 @@ final class Chaos {
         long end = clock.now() + duration.toNanos();
         progress.accept("seed " + seed + ", members' logs and data in " + directory);
         var network = new Network();
-        var all = Stream.concat(flags.stream(), Stream.of(MemberProcess.failPointsFlag(directory)));
-        try (var cluster = KvorumCluster.startOver(network, directory, MEMBERS, all.toArray(String[]::new))) {
+        var all = Stream.concat(flags.stream(), Stream.of(MemberProcess.failPointsFlag(directory)))
+                .toArray(String[]::new);
+        try (var cluster = MemberProcess.isEtcd()
+                ? KvorumCluster.startOver(network, directory, MEMBERS, all)
+                : KvorumCluster.startWithEngine("xodus", network, directory, MEMBERS, all)) {
             var endpoints = new Endpoints(
                     cluster.members().stream().map(ClusterMember::clientUrl).toList());
             var faults = new Faults(cluster, network, endpoints, random, this::log);

@@ -82,6 +82,10 @@ final class DiskFaults {
     }
 
     private void corruptionStoreNow(ClusterMember member) throws InterruptedException {
+        if (member.unit().more().contains("--storage-engine=xodus")) {
+            // The test knows only bbolt's file.
+            return;
+        }
         long found = findings(member);
         member.process().freeze();
         member.corruptionStore(LoadClient.PREFIX.toStringUtf8());

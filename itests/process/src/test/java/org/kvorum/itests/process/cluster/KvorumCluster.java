@@ -71,6 +71,15 @@ public final class KvorumCluster implements AutoCloseable {
         return started(prepare(directory, network, size, flags));
     }
 
+    /** Like {@link #startOver}, with another storage engine for the last member. */
+    public static KvorumCluster startWithEngine(
+            String engine, Network network, Path directory, int size, String... flags) {
+        var cluster = prepare(directory, network, size, flags);
+        var last = cluster.member(size - 1);
+        last.setUnit(last.unit().plus("--storage-engine=" + engine));
+        return started(cluster);
+    }
+
     private static KvorumCluster prepare(Path directory, @Nullable Network network, int size, String... flags) {
         var cluster = new KvorumCluster(directory, network, flags);
         var urls = new ArrayList<String>();
