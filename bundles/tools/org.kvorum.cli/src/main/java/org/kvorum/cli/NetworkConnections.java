@@ -10,8 +10,10 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 import org.kvorum.admin.GoStatus;
 import org.kvorum.client.net.Balancer;
 import org.kvorum.client.net.ConnectionOptions;
@@ -29,6 +31,7 @@ public final class NetworkConnections implements Connections {
     private final Dialer dialer;
     private final Credentials credentials;
     private final Duration timeout;
+    private final Consumer<Future<?>> beforeTimeout;
     private final Map<List<String>, RpcClient> clients = new HashMap<>();
     private final List<Balancer> balancers = new ArrayList<>();
     private final Set<RpcClient> known = ConcurrentHashMap.newKeySet();
@@ -42,6 +45,22 @@ public final class NetworkConnections implements Connections {
     public NetworkConnections(
             List<String> endpoints, ConnectionOptions options, Credentials credentials, Duration timeout)
             throws IOException {
+        this(endpoints, options, credentials, timeout, connect -> {});
+    }
+
+    /**
+     * Creates the connections of a process that is still starting.
+     *
+     * @param beforeTimeout gets a connection attempt, and may wait for it before the timeout of a call or login begins
+     */
+    public NetworkConnections(
+            List<String> endpoints,
+            ConnectionOptions options,
+            Credentials credentials,
+            Duration timeout,
+            Consumer<Future<?>> beforeTimeout)
+            throws IOException {
+        this.beforeTimeout = beforeTimeout;
         this.endpoints = List.copyOf(endpoints);
         this.dialer = new Dialer(options, scheduler);
         this.credentials = credentials;
@@ -73,11 +92,15 @@ public final class NetworkConnections implements Connections {
 
     /** Waits for the first login, because its failure has an exit code of its own. */
     private RpcClient loggedIn(RpcClient client) {
-        if (credentials.user().isEmpty() || known.contains(client)) {
+        if (known.contains(client)) {
             return client;
         }
         try {
-            client.connect().get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+            var connected = client.connect();
+            beforeTimeout.accept(connected);
+            if (!credentials.user().isEmpty()) {
+                connected.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
+            }
             known.add(client);
             return client;
         } catch (ExecutionException refused) {

@@ -4,6 +4,7 @@ package org.kvorum.ctl;
 import java.io.File;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import org.kvorum.cli.CommandFailure;
@@ -25,7 +26,12 @@ record FlagConnector(CommandHost host, StandardStreams streams) implements Conne
         Credentials credentials = credentials(flags);
         ConnectionOptions options = options(flags);
         try {
-            return new NetworkConnections(endpoints(flags), options, credentials, flags.duration("command-timeout"));
+            return new NetworkConnections(
+                    endpoints(flags),
+                    options,
+                    credentials,
+                    flags.duration("command-timeout"),
+                    new StartupWait(Path.of("/proc/self")));
         } catch (IOException | IllegalArgumentException wrong) {
             throw CommandFailure.badArguments("invalid certificate or key: " + wrong.getMessage());
         }
