@@ -110,7 +110,7 @@
     <junit.version>5.13.4</junit.version>
     <!-- Most test runs last for seconds, in which the second compiler costs more than it saves. -->
     <test.compiler>-XX:TieredStopAtLevel=1</test.compiler>
-    <!-- The options of distro/bin/kvorum for the compilers and the collector; ScriptTest compares them. -->
+    <!-- The options in distro/lib/jvm for the compilers and the collector; ScriptTest compares them. -->
     <test.launcher>-XX:+UseG1GC -XX:InitialHeapSize=32m -XX:G1HeapRegionSize=1m -XX:GCTimeRatio=1
       -XX:MinHeapFreeRatio=25 -XX:MaxHeapFreeRatio=40 -XX:G1PeriodicGCInterval=10000 -XX:-G1UseAdaptiveIHOP
       -XX:InitiatingHeapOccupancyPercent=70 -XX:SurvivorRatio=1 -XX:MaxTenuringThreshold=3 -XX:MaxInlineLevel=9

@@ -459,8 +459,8 @@
                 </delete>
                 <echo file="${kvorum.home}/lib/build" message="${kvorum.build}${line.separator}"/>
                 <!--
-                  the archive for fast starts from this directory; it is not published, because it is only valid for one
-                  JDK and one path
+                  the JVM caches for fast starts from this directory; they are not published, because they are only
+                  valid for one JDK and one path
                 -->
                 <exec executable="${kvorum.home}/bin/kvorum" osfamily="unix">
                   <env key="KVORUM_ARCHIVE" value="only"/>

@@ -33,6 +33,10 @@
         <include>LICENSE</include>
         <include>NOTICE</include>
       </includes>
+      <excludes>
+        <!-- the JVM caches are valid for only one JDK; postinst creates them -->
+        <exclude>lib/cache/**</exclude>
+      </excludes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>

@@ -14,6 +14,8 @@
       <excludes>
         <!-- files that were created by starting the program in the build directory -->
         <exclude>cache/**</exclude>
+        <!-- the JVM caches are valid for only one JDK -->
+        <exclude>lib/cache/**</exclude>
         <exclude>bin/**</exclude>
         <exclude>plugins/**</exclude>
       </excludes>

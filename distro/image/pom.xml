@@ -121,6 +121,7 @@
                 <into>/opt/kvorum</into>
                 <excludes>
                   <exclude>cache/**</exclude>
+                  <exclude>lib/cache/**</exclude>
                 </excludes>
               </path>
               <path>

@@ -107,7 +107,7 @@ spec:
             - name: MEMBERS
               valueFrom:
                 configMapKeyRef: {name: {{ $name }}-members, key: members}
-            # No cache: it would be lost with the pod, and the image has its own.
+            # The root file system is read-only. The JVM caches are part of the container image.
             - name: KVORUM_CACHE_DIR
               value: /dev/null
             {{- with .Values.javaOptions }}

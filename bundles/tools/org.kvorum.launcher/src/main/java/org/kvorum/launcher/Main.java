@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.launcher;
 
+import java.io.FileOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.net.URL;
@@ -54,6 +55,7 @@ public final class Main {
             runMain("org.kvorum.utl.UtlMain", withJarsOf("lib/utl", "lib/ctl", "backup"), args);
             return;
         }
+        setProcessName();
         StopSignal.raiseAfterShutdown();
         limitProcessors();
         if (Boolean.getBoolean("kvorum.proxy")) {
@@ -71,6 +73,18 @@ public final class Main {
             start(reader, reader.read(trainingRun.arguments(), Map.of()), trainingRun);
         } else {
             start(reader, reader.read(List.of(args), System.getenv()), new NormalRun());
+        }
+    }
+
+    /** Gives the process the name of the command that started it, for {@code ps -C} and {@code start-stop-daemon}. */
+    private static void setProcessName() {
+        var name = System.getProperty("kvorum.process.name");
+        if (name != null) {
+            try (var comm = new FileOutputStream("/proc/self/comm")) {
+                comm.write(name.getBytes(StandardCharsets.UTF_8));
+            } catch (IOException e) {
+                // only Linux has this file; the name remains "java"
+            }
         }
     }
 

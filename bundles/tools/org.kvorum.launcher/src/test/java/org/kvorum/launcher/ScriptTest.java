@@ -2,6 +2,7 @@
 package org.kvorum.launcher;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -10,6 +11,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -19,12 +21,14 @@ import java.util.jar.JarOutputStream;
 import java.util.jar.Manifest;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.api.member.KvorumBuild;
 import org.kvorum.itests.support.Needs;
@@ -53,8 +57,10 @@ class ScriptTest {
             Files.copy(
                     SCRIPT.resolveSibling(name), bin.resolve(name), java.nio.file.StandardCopyOption.COPY_ATTRIBUTES);
         }
-        for (var part : List.of("archive.sh", "jdk.sh", "memory.sh", "virtual-machine.sh")) {
-            Files.copy(PARTS.resolve(part), home.resolve("lib").resolve(part));
+        try (var parts = Files.walk(PARTS)) {
+            for (var part : parts.skip(1).toList()) {
+                Files.copy(part, home.resolve("lib").resolve(PARTS.relativize(part)));
+            }
         }
         var script = bin.resolve("kvorum");
         Files.writeString(script, Files.readString(script).replace("@BUILD@", KvorumBuild.CURRENT.text()));
@@ -70,21 +76,33 @@ class ScriptTest {
         new JarOutputStream(Files.newOutputStream(home.resolve("lib/kvorum.jar")), manifest).close();
     }
 
+    @AfterEach
+    void deleteJvmCaches() throws Exception {
+        assertThat(new ProcessBuilder("rm", "-rf", home + "/lib/cache").start().waitFor())
+                .isZero();
+    }
+
     private static Ended run(Map<String, String> environment, String... args) throws Exception {
-        var command = new ArrayList<>(List.of(home.resolve("etcd").toString()));
+        return finish(start(home.resolve("etcd"), environment, args));
+    }
+
+    private static Process start(Path program, Map<String, String> environment, String... args) throws IOException {
+        var command = new ArrayList<>(List.of(program.toString()));
         command.addAll(List.of(args));
         var builder = new ProcessBuilder(command).directory(home.toFile());
         var path = System.getenv().getOrDefault("PATH", "/usr/bin:/bin");
         builder.environment().clear();
         builder.environment().put("PATH", path);
-        builder.environment().put("KVORUM_ARCHIVE", "no");
         builder.environment().putAll(environment);
-        var out = home.resolve("out");
-        var err = home.resolve("err");
-        builder.redirectOutput(out.toFile()).redirectError(err.toFile());
-        var process = builder.start();
+        return builder.redirectOutput(home.resolve("out").toFile())
+                .redirectError(home.resolve("err").toFile())
+                .start();
+    }
+
+    private static Ended finish(Process process) throws Exception {
         assertThat(process.waitFor(5, TimeUnit.MINUTES)).isTrue();
-        return new Ended(process.exitValue(), Files.readString(out), Files.readString(err));
+        return new Ended(
+                process.exitValue(), Files.readString(home.resolve("out")), Files.readString(home.resolve("err")));
     }
 
     @Test
@@ -93,8 +111,10 @@ class ScriptTest {
         var option = Pattern.compile("-XX:[\\w+=-]+");
         var inPom =
                 Files.readString(top.resolve("pom.xml")).replaceAll("(?s)^.*<test.launcher>|</test.launcher>.*", "");
-        var inScript = Files.readString(top.resolve("distro/bin/kvorum"))
-                .replaceAll("(?s)^.*ScriptTest compares|\nfi\n.*", "");
+        var inScript =
+                Files.readString(PARTS.resolve("jvm/kvorum.options")).replaceAll("(?s)^.*ScriptTest compares", "")
+                        + Files.readString(PARTS.resolve("jvm/all.options")).replace("-XX:-UsePerfData", "")
+                        + Files.readString(PARTS.resolve("jvm/until-jdk25.options"));
 
         assertThat(option.matcher(inPom).results().map(MatchResult::group))
                 .isNotEmpty()
@@ -152,126 +172,190 @@ class ScriptTest {
         assertThat(ended.err()).contains("\"--name=µ\"").contains("\\\"x\\\" is not a valid flag");
     }
 
-    @Test
-    void aTrainingRunThatFailsIsTriedTwice(@TempDir Path jdk) throws Exception {
-        fakeJdk(jdk, 21, "echo tried >>'" + jdk + "/tries'; exit 1");
+    /** Prints its arguments, and writes the files of a training run. */
+    private static final String TRAINING_JDK = """
+            eval "set -- $JDK_JAVA_OPTIONS \\"\\$@\\""
+            call() { for n in $(seq "$1"); do echo "0.1: [call level=2 [$2] @-1 queues=0,0]"; done; }
+            while [ $# -gt 0 ]; do
+                case $1 in
+                env) exec "$@" ;;
+                -XX:AOTMode=create) creates=yes ;;
+                -XX:AOTMode=on | -Xshare:on) [ ! -e "$0.rejects" ] || exit 1 ;;
+                -XX:AOTCache=*) [ -z "$creates" ] || echo made >"${1#*=}" ;;
+                -XX:ArchiveClassesAtExit=*) echo made >"${1#*=}" ;;
+                -Dkvorum.training=*) echo made >"${1#*=}/early-classes" ;;
+                @*/training-hot-methods.options)
+                    call 32 'a.Start.often()V'; call 31 'a.Start.rarely()V'
+                    echo '{"msg":"common requests begin"}'
+                    call 2 'a.Put.often(La/Key;)[B'; call 1 'a.Put.rarely()V'; call 2 'a.Put.log()V'
+                    echo '{"msg":"common requests end"}'
+                    call 99 'a.Stop.often()V' ;;
+                esac
+                printf '%s\\n' "$1"
+                shift
+            done""";
 
-        for (int start = 0; start < 4; start++) {
-            var ended = run(Map.of("KVORUM_JAVA_HOME", jdk.toString(), "KVORUM_ARCHIVE", "only"));
-            assertThat(ended.status()).isZero();
-            assertThat(ended.out()).isEmpty();
-            assertThat(ended.err().contains("classes.log in the cache directory has the reason"))
-                    .isEqualTo(start < 2);
-        }
-
-        assertThat(jdk.resolve("tries")).hasContent("tried\ntried\n");
+    private static Map<String, String> creatingCachesWith(Path jdk) {
+        return Map.of("KVORUM_JAVA_HOME", jdk.toString(), "KVORUM_ARCHIVE", "only");
     }
 
-    @Test
-    void aTrainingThatFailsIsAlwaysTriedAgain(@TempDir Path jdk) throws Exception {
-        fakeJdk(jdk, 25, "exit 1");
+    private static String argumentsOf(String program, Map<String, String> variables) throws Exception {
+        var ended = finish(start(home.resolve("bin").resolve(program), variables));
+        assertThat(ended.err()).isEmpty();
+        return ended.out();
+    }
 
-        for (int start = 0; start < 3; start++) {
-            var ended = run(Map.of("KVORUM_JAVA_HOME", jdk.toString(), "KVORUM_ARCHIVE", "only"));
-            assertThat(ended.err()).contains("trained.log in the cache directory has the reason");
-        }
+    private static Path jvmCaches(String release) throws IOException {
+        return home.toRealPath().resolve("lib/cache/test-" + release);
     }
 
     @ParameterizedTest
-    @ValueSource(ints = {0, 1})
-    void aLaterJdkUsesATrainedCacheOnlyAfterATrialStart(int statusOfTrial, @TempDir Path jdk) throws Exception {
-        fakeJdk(jdk, 99, """
-                for argument; do
-                    case $argument in
-                    -Dkvorum.training=*) echo made | tee "${argument#*=}/archive" >"${argument#*=}/early-classes" ;;
-                    -XX:+PrintTieredEvents) yes '0.1: [call level=2 [a.Put.often()V] @-1]' | head -n 32 ;;
-                    -XX:AOTMode=on) status=STATUS ;;
-                    esac
-                    echo "$argument"
-                done
-                exit ${status:-0}""".replace("STATUS", String.valueOf(statusOfTrial)));
-        var variables = new HashMap<>(Map.of(
-                "KVORUM_JAVA_HOME",
-                jdk.toString(),
-                "KVORUM_CACHE_DIR",
-                jdk.resolve("cache").toString()));
-        variables.put("KVORUM_ARCHIVE", "only");
-        assertThat(run(variables).status()).isZero();
+    @ValueSource(strings = {"kvorum", "kvorumctl", "kvorumutl"})
+    void aStartCreatesNoJvmCache(String program, @TempDir Path jdk) throws Exception {
+        fakeJdk(jdk, 25, "echo started >>\"$0.starts\"; echo \"$@\"");
 
-        variables.put("KVORUM_ARCHIVE", "");
-        assertThat(run(variables).out()).contains(statusOfTrial == 0 ? "-XX:AOTCache=" : "-XX:SharedArchiveFile=");
+        assertThat(argumentsOf(program, Map.of("KVORUM_JAVA_HOME", jdk.toString(), "KVORUM_CACHE_DIR", "/dev/null")))
+                .contains("-jar")
+                .doesNotContain("AOT", "Archive");
+        assertThat(jdk.resolve("bin/java.starts")).hasContent("started");
+        assertThat(home.resolve("lib/cache")).doesNotExist();
+    }
+
+    /** The start has no writable directory, as in a container with a read-only file system. */
+    @ParameterizedTest
+    @CsvSource({"17, SharedArchiveFile, jsa", "25, AOTCache, aot", "99, AOTCache, aot"})
+    void oneCommandCreatesTheCachesOfAllPrograms(int version, String option, String type, @TempDir Path jdk)
+            throws Exception {
+        fakeJdk(jdk, version, TRAINING_JDK);
+        var ended = run(creatingCachesWith(jdk));
+        assertThat(ended.status()).as(ended.err()).isZero();
+        assertThat(ended.out()).isEmpty();
+
+        var variables = new HashMap<>(Map.of("KVORUM_JAVA_HOME", jdk.toString(), "KVORUM_CACHE_DIR", "/dev/null"));
+        var prefix = "-XX:" + option + "=" + jvmCaches("" + version);
+        assertThat(argumentsOf("kvorum", variables)).contains(prefix + "/kvorum." + type);
+        assertThat(argumentsOf("kvorumutl", variables)).contains(prefix + "/kvorum." + type);
+        assertThat(argumentsOf("kvorumctl", variables)).contains(prefix + "/kvorumctl." + type);
+        variables.put("KVORUM_ARCHIVE", "no");
+        assertThat(argumentsOf("kvorum", variables)).doesNotContain(prefix);
     }
 
     @Test
-    void aStartNeverTrainsButUsesATrainedCacheIfTheOptionsAllowIt(@TempDir Path directory) throws Exception {
-        var jdk = directory.resolve("jdk");
-        fakeJdk(jdk, 25, """
-                for argument; do
-                    case $argument in
-                    -Dkvorum.training=*) echo made | tee "${argument#*=}/archive" >"${argument#*=}/early-classes" ;;
-                    -XX:+PrintTieredEvents)
-                        call() { for n in $(seq "$1"); do echo "0.1: [call level=2 [$2] @-1 queues=0,0]"; done; }
-                        call 32 'a.Start.often()V'; call 31 'a.Start.rarely()V'
-                        echo '{"msg":"common requests begin"}'
-                        call 2 'a.Put.often(La/Key;)[B'; call 1 'a.Put.rarely()V'; call 2 'a.Put.log()V'
-                        echo '{"msg":"common requests end"}'
-                        call 99 'a.Stop.often()V' ;;
-                    esac
-                    echo "$argument"
-                done""");
-        var cache = directory.resolve("with space");
-        var variables = new HashMap<>(
-                Map.of("KVORUM_JAVA_HOME", jdk.toString(), "KVORUM_CACHE_DIR", cache.toString(), "KVORUM_ARCHIVE", ""));
-        assertThat(run(variables).out())
-                .contains("-XX:SharedArchiveFile=" + cache)
-                .doesNotContain("AOT");
+    void theAotCacheIsUsedOnlyWithItsJdkAndWithOptionsThatAllowIt(@TempDir Path jdk) throws Exception {
+        fakeJdk(jdk, 25, TRAINING_JDK);
+        assertThat(run(creatingCachesWith(jdk)).status()).isZero();
+        var caches = jvmCaches("25");
+        assertThat(caches.resolve("hot-methods")).hasContent("a/Put.often(La/Key;)[B\na/Start.often()V");
 
-        variables.put("KVORUM_ARCHIVE", "only");
-        assertThat(run(variables).out()).isEmpty();
-        assertThat(cache.resolve("test-25/hot-methods")).hasContent("a/Put.often(La/Key;)[B\na/Start.often()V");
-        variables.put("KVORUM_ARCHIVE", "");
-        assertThat(run(variables).out()).contains("-XX:AOTCache=" + cache).doesNotContain("SharedArchiveFile");
+        var variables = new HashMap<>(Map.of("KVORUM_JAVA_HOME", jdk.toString(), "KVORUM_CACHE_DIR", "/dev/null"));
+        assertThat(run(variables).out())
+                .contains("-XX:AOTCache=" + caches, "-Dkvorum.trained=" + caches)
+                .doesNotContain("SharedArchiveFile");
 
         variables.put("KVORUM_JAVA_OPTS", "-javaagent:agent.jar");
         assertThat(run(variables).out())
-                .contains("-XX:SharedArchiveFile=" + cache)
+                .contains("-XX:SharedArchiveFile=" + caches)
+                .doesNotContain("AOT", "aot.options", "kvorum.trained");
+
+        Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"25.0.1\"\n");
+        assertThat(run(variables).out()).contains("-jar").doesNotContain("lib/cache");
+    }
+
+    @Test
+    void theCommandKeepsValidCachesAndReplacesTheOthers(@TempDir Path jdk) throws Exception {
+        fakeJdk(jdk, 21, TRAINING_JDK);
+        var otherBuild = Files.createDirectories(home.resolve("lib/cache/old-21"));
+        var otherUpdate = Files.createDirectories(jvmCaches("21.0.1"));
+        var otherJdk = Files.createDirectories(jvmCaches("25"));
+        assertThat(run(creatingCachesWith(jdk)).err()).hasLineCount(2);
+        assertThat(List.of(otherBuild, otherUpdate)).noneMatch(Files::exists);
+        assertThat(otherJdk).exists();
+        var cache = Files.writeString(jvmCaches("21").resolve("kvorum.jsa"), "earlier");
+
+        assertThat(run(creatingCachesWith(jdk))).isEqualTo(new Ended(0, "", ""));
+        assertThat(cache).hasContent("earlier");
+
+        Files.createFile(jdk.resolve("bin/java.rejects"));
+        assertThat(run(creatingCachesWith(jdk)).status()).isZero();
+        assertThat(cache).hasContent("made");
+    }
+
+    @Test
+    void aTrainingRunThatFailsNamesItsLogAndIsTriedAgain(@TempDir Path jdk) throws Exception {
+        fakeJdk(jdk, 25, "echo reason; exit 1");
+
+        for (int attempt = 0; attempt < 3; attempt++) {
+            var ended = run(creatingCachesWith(jdk));
+            assertThat(ended.status()).isOne();
+            assertThat(ended.err()).contains("the training run failed", "/kvorum.aot.log");
+            assertThat(ended.err().lines()).allMatch(line -> line.startsWith("{\"level\":"));
+        }
+        assertThat(jvmCaches("25").resolve("kvorum.aot.log")).hasContent("reason");
+        assertThat(jvmCaches("25"))
+                .isDirectoryNotContaining(file -> !file.toString().endsWith(".log"));
+    }
+
+    @Test
+    void aLaterJdkGetsNoAotCacheIfTheTrialStartFails(@TempDir Path jdk) throws Exception {
+        fakeJdk(jdk, 99, TRAINING_JDK);
+        Files.createFile(jdk.resolve("bin/java.rejects"));
+        assertThat(run(creatingCachesWith(jdk)).status()).isOne();
+
+        assertThat(run(Map.of("KVORUM_JAVA_HOME", jdk.toString())).out())
+                .contains("-XX:SharedArchiveFile=")
                 .doesNotContain("AOT");
     }
 
-    /** As in a container with a read-only file system. */
     @Test
-    void theCacheOfTheImageNeedsNoCacheDirectory(@TempDir Path jdk) throws Exception {
-        fakeJdk(jdk, 25, "echo \"$@\"");
-        var shipped =
-                Files.createDirectories(home.resolve("lib/trained/test-25.0.1")).toRealPath();
-        Files.writeString(shipped.resolve("trained.archive"), "made");
-        var variables =
-                Map.of("KVORUM_JAVA_HOME", jdk.toString(), "KVORUM_CACHE_DIR", "/dev/null", "KVORUM_ARCHIVE", "");
-        assertThat(run(variables).out()).as("another JDK").contains("-jar").doesNotContain("AOT");
+    void aSignalEndsTheCommandAndItsTrainingRun(@TempDir Path jdk) throws Exception {
+        fakeJdk(jdk, 21, "echo $$ >\"$0.new\"; mv \"$0.new\" \"$0.pid\"; exec sleep 600");
+        var process = start(home.resolve("etcd"), creatingCachesWith(jdk));
+        var pid = jdk.resolve("bin/java.pid");
+        while (!Files.exists(pid)) {
+            assertThat(process.waitFor(10, TimeUnit.MILLISECONDS)).isFalse();
+        }
 
-        Files.writeString(jdk.resolve("release"), "JAVA_VERSION=\"25.0.1\"\n");
-        var ended = run(variables);
+        process.destroy();
 
-        assertThat(ended.out()).contains("-XX:AOTCache=" + shipped, "-Dkvorum.trained=" + shipped);
-        assertThat(ended.err()).isEmpty();
+        assertThat(finish(process).status()).isEqualTo(143);
+        assertThat(ProcessHandle.of(Long.parseLong(Files.readString(pid).strip())))
+                .isEmpty();
+        assertThat(jvmCaches("21")).isDirectoryNotContaining(Files::isDirectory);
+    }
+
+    /** Uses the JDK's own class-data cache, which is valid for any class path. */
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aCorruptCacheOnlyCostsTime(boolean truncated) throws Exception {
+        var jdk = Path.of(System.getProperty("java.home"));
+        var original = jdk.resolve("lib/server/classes.jsa");
+        assumeTrue(Files.exists(original), "this JDK has no class-data cache");
+        var bytes = Files.readAllBytes(original);
+        Arrays.fill(bytes, bytes.length / 8, bytes.length / 2, (byte) 0x55);
+        var caches = Files.createDirectories(jvmCaches(System.getProperty("java.version")));
+        Files.write(caches.resolve("kvorum.jsa"), truncated ? Arrays.copyOf(bytes, bytes.length / 8) : bytes);
+
+        var ended = run(Map.of("KVORUM_JAVA_HOME", jdk.toString()), "--help");
+
+        assertThat(ended.status()).isZero();
+        assertThat(ended.err()).startsWith("Usage:\n");
     }
 
     /**
-     * Runs shell commands in a new directory, and then both programs with its {@code a/cache}, and with a JDK that
-     * prints its arguments.
+     * Runs shell commands in a new directory, and then a member with its {@code a/cache}, and with a JDK that prints
+     * its arguments.
      *
-     * @param commands {@code other} runs a command as another user, and {@code $as} is put before the programs
+     * @param commands {@code other} runs a command as another user, and {@code $as} is put before the program
      */
     private static String withCacheAfter(Path directory, String commands) throws Exception {
         fakeJdk(directory.resolve("jdk"), 21, "echo \"$@\"");
         var script = """
                 other() { setpriv --reuid=4711 --regid=4711 --clear-groups "$@"; }
                 umask 022; chmod -R go+rX . "$0"; mkdir -p a/cache elsewhere; echo precious >victim; own=a/cache/test-21; as=
-                plant() { $1 mkdir -p $own; $1 ln -s "$PWD/victim" $own/beginning
-                    for f in classes.archive classes.state ctl.jsa ctl.archived; do $1 sh -c "echo '$0' >$own/$f"; done; }
+                plant() { $1 mkdir -p $own; $1 ln -s "$PWD/victim" $own/beginning; }
                 %s
                 export KVORUM_JAVA_HOME=$PWD/jdk KVORUM_CACHE_DIR=$PWD/a/cache
-                $as "$0/bin/kvorum"; $as "$0/bin/kvorumctl"
+                $as "$0/bin/kvorum"
                 """.formatted(commands);
         var process = new ProcessBuilder("sh", "-ec", script, home.toRealPath().toString())
                 .directory(directory.toFile())
@@ -284,23 +368,8 @@ class ScriptTest {
 
     private static void assertCacheIsRefused(Path directory, String commands) throws Exception {
         assertThat(withCacheAfter(directory, commands))
-                .contains("other users can write to it", "-Dkvorum.cache=/dev/null/", "kvorumctl.jar")
-                .doesNotContain("SharedArchiveFile");
+                .contains("other users can write to it", "-Dkvorum.cache=/dev/null/");
         assertThat(directory.resolve("victim")).hasContent("precious");
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aCorruptArchiveIsDeletedAfterACrash(boolean corrupt, @TempDir Path directory) throws Exception {
-        var output = withCacheAfter(directory, """
-                plant; chmod 700 $own; cksum <$own/classes.archive >$own/classes.archive.cksum
-                rm $own/beginning; sh -c 'echo $$' >$own/beginning; %s >>$own/classes.archive\
-                """.formatted(corrupt ? "echo" : ":"));
-
-        assertThat(output.contains("deleting the corrupt class-data cache")).isEqualTo(corrupt);
-        assertThat(output.contains("classes.archive")).isNotEqualTo(corrupt);
-        assertThat(Files.exists(directory.resolve("a/cache/test-21/classes.archive")))
-                .isNotEqualTo(corrupt);
     }
 
     @ParameterizedTest
@@ -308,7 +377,7 @@ class ScriptTest {
             strings = {":", "chmod 1777 a", "chmod 1777 a/cache", "mv a/cache elsewhere; ln -s ../elsewhere/cache a"})
     void aPrivateCacheIsUsed(String change, @TempDir Path directory) throws Exception {
         assertThat(withCacheAfter(directory, "plant; chmod 700 $own; " + change))
-                .contains("classes.archive", "ctl.jsa")
+                .containsPattern("-Dkvorum.cache=\\S+/(a|elsewhere)/cache/test-21 ")
                 .doesNotContain("warn");
     }
 
@@ -380,19 +449,20 @@ class ScriptTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"kvorum", "kvorumctl", "kvorumutl"})
-    void theCacheMayHaveASpaceInItsPath(String program, @TempDir Path jdk) throws Exception {
-        fakeJdk(jdk, 21, "printf '%s\\n' \"$@\"");
+    void pathsMayContainSpaces(String program, @TempDir Path directory) throws Exception {
+        fakeJdk(directory.resolve("with space/jdk"), 25, TRAINING_JDK);
         var script = """
-                export KVORUM_JAVA_HOME="$PWD" KVORUM_CACHE_DIR="$PWD/with space" KVORUM_ARCHIVE=
-                umask 077; mkdir -p 'with space/test-21'; cd 'with space/test-21'
-                for file in classes.archive classes.state ctl.jsa ctl.archived; do echo "$0" >$file; done
-                sh "$0/bin/$1"
+                cd 'with space'; mkdir kvorum; cp -R "$0/bin" "$0/lib" kvorum
+                export HOME="$PWD" KVORUM_JAVA_HOME="$PWD/jdk" KVORUM_CACHE_DIR="$PWD/cache"
+                KVORUM_ARCHIVE=only kvorum/bin/kvorum
+                KVORUM_ARCHIVE= "kvorum/bin/$1"
                 """;
         var builder = new ProcessBuilder("sh", "-ec", script, home.toRealPath().toString(), program);
-        var process = builder.directory(jdk.toFile()).redirectErrorStream(true).start();
+        var process =
+                builder.directory(directory.toFile()).redirectErrorStream(true).start();
 
         assertThat(process.inputReader().lines())
-                .anyMatch(line -> line.matches("-XX:SharedArchiveFile=.*/with space/test-21/.*"))
+                .anyMatch(line -> line.matches("-XX:AOTCache=.*/with space/kvorum/lib/cache/test-25/.*"))
                 .noneMatch(line -> line.startsWith("space/"));
     }
 
@@ -441,7 +511,7 @@ class ScriptTest {
         var script = """
                 exec <&- >&- 2>&-
                 home=.
-                . lib/jdk.sh
+                . lib/java.sh
                 streams="$(readlink /proc/$$/fd/0) $(readlink /proc/$$/fd/1) $(readlink /proc/$$/fd/2)"
                 echo "$streams" >streams
                 """;

@@ -81,18 +81,6 @@ class ExitTest {
         assertThat(log()).doesNotContain("\"level\":\"fatal\"");
     }
 
-    @Test
-    void scriptIsTerminatedByTheSignalDuringTheTrainingRun() throws Exception {
-        variables.put("KVORUM_CACHE_DIR", directory.resolve("cache").toString());
-        start(List.of(), member(), "preparing the first start");
-        while (child().children()
-                .noneMatch(each -> each.info().command().orElse("").endsWith("/java"))) {
-            MemberProcess.pause(Duration.ofMillis(10));
-        }
-
-        assertThat(stop(child(), "TERM")).isEqualTo("signal 15");
-    }
-
     @ParameterizedTest
     @ValueSource(strings = {"gateway", "grpc-proxy"})
     void proxyIsTerminatedByTheSignal(String proxy) throws Exception {

@@ -138,6 +138,15 @@ class HostileEnvironmentTest {
         return client.send(request, HttpResponse.BodyHandlers.discarding()).statusCode();
     }
 
+    /** For {@code ps -C etcd} and {@code start-stop-daemon --name etcd}. */
+    @Test
+    void theProcessHasTheNameOfItsCommand() throws Exception {
+        member.setProgram(Files.createSymbolicLink(directory.resolve("etcd"), MemberProcess.program()));
+        member.start();
+
+        assertThat(Files.readString(Path.of("/proc/" + member.pid() + "/comm"))).isEqualTo("etcd\n");
+    }
+
     @Test
     void unusedSignalsAreIgnored() throws Exception {
         startAfter(":");

@@ -127,10 +127,17 @@ final class ArchivesTest {
                             "KVORUM_CACHE_DIR=/var/cache/",
                             "ETCD_AUTO_REPAIR=true\n",
                             "ETCD_SHELL_SOCKET=true\n")
-                    .doesNotContain("DynamicUser", "/opt/", "/etc/default");
+                    .doesNotContain("DynamicUser", "/opt/", "/etc/default", "KVORUM_ARCHIVE");
         }
         assertThat(text("conffiles")).isEqualTo("/etc/kvorum/kvorum.env\n");
         assertThat(names(laidDown)).contains("./etc/kvorum/kvorum.env");
+    }
+
+    @Test
+    void packageCreatesTheJvmCachesAtInstallationAndForANewJdk() {
+        assertThat(laidDown).noneMatch(entry -> entry.name().contains("/lib/cache"));
+        assertThat(text("postinst")).contains("KVORUM_ARCHIVE=only", "triggered");
+        assertThat(text("triggers")).contains("interest-noawait /usr/lib/jvm");
     }
 
     @Test

@@ -42,8 +42,6 @@ final class RunningMember implements AutoCloseable {
                 "--initial-advertise-peer-urls=" + peer,
                 "--initial-cluster=default=" + peer);
         builder.environment().keySet().removeIf(name -> name.startsWith("ETCD"));
-        // do not create the class-data archive, which only speeds up later starts
-        builder.environment().put("KVORUM_ARCHIVE", "no");
         builder.environment().put("KVORUM_CACHE_DIR", directory.resolve("cache").toString());
         var log = directory.resolve("log");
         var process =

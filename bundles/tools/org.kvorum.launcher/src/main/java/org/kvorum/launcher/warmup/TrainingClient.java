@@ -110,7 +110,7 @@ record TrainingClient(URI url, int times) {
         void send(int round) throws IOException;
     }
 
-    /** {@code lib/archive.sh} counts the calls of methods between these two log lines. */
+    /** {@code lib/create-caches.sh} counts the calls of methods between these two log lines. */
     private void repeat(Requests requests) throws IOException {
         LOG.info("common requests begin");
         for (int round = 0; round < times; round++) {

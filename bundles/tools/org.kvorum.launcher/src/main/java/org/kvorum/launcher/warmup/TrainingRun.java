@@ -24,23 +24,17 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A training run, from which the JDK learns what a member needs: members in an empty directory serve requests of each
- * common kind, and the process exits. {@code lib/archive.sh} starts it, and takes the cache that the JDK writes.
+ * common kind, and the process exits. {@code lib/create-caches.sh} starts it, and takes the cache that the JDK writes.
  *
- * <p>The first start waits for a short training run with a single member. The full training run also has clusters and a
- * snapshot transfer, and repeats the common requests, because the script finds the hot methods by their calls. It
+ * <p>The class-data cache needs a short training run with a single member. The full training run also has clusters and
+ * a snapshot transfer, and repeats the common requests, because the script finds the hot methods by their calls. It
  * writes the {@link EarlyClasses}.
  *
  * <p>For {@code bin/kvorumctl}, the member only serves the training run of that command, in a child process.
  */
 public final class TrainingRun implements LifecycleListener {
-    /**
-     * Half of systemd's start timeout, because the first start waits for the training run. A busy machine needs most of
-     * it.
-     */
-    private static final int TIMEOUT_SECONDS = 45;
-
-    /** No start waits for a full training run, and it may have a low priority. */
-    private static final int TRAINING_TIMEOUT_SECONDS = 600;
+    /** No start waits for a training run, and it may have a low priority. */
+    private static final int TIMEOUT_SECONDS = 600;
 
     private static final String SINGLE = "single";
 
@@ -108,15 +102,14 @@ public final class TrainingRun implements LifecycleListener {
 
     /** Stops the process if the training run does not end in time. */
     public void watch() {
-        int seconds = training ? TRAINING_TIMEOUT_SECONDS : TIMEOUT_SECONDS;
         var watchdog = new Thread(
                 () -> {
                     try {
-                        new CountDownLatch(1).await(seconds, TimeUnit.SECONDS);
+                        new CountDownLatch(1).await(TIMEOUT_SECONDS, TimeUnit.SECONDS);
                     } catch (InterruptedException e) {
                         Thread.currentThread().interrupt();
                     }
-                    fail(new IOException("not finished after " + seconds + " seconds"));
+                    fail(new IOException("not finished after " + TIMEOUT_SECONDS + " seconds"));
                 },
                 "kvorum-training");
         watchdog.setDaemon(true);
