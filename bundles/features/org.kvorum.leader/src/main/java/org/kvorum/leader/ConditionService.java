@@ -102,11 +102,17 @@ final class ConditionService {
     /**
      * Removes the properties on the returned thread, so that no filter matches any more.
      *
-     * @param deferred the listeners that are notified only by {@link #unregister}
+     * @param deferred the listeners that are notified only by a later call, or by {@link #unregister}
      */
     Thread hide(Predicate<ListenerHook.ListenerInfo> deferred) {
+        boolean hidden = withdrawn;
         withdrawn = true;
-        return change(own -> setProperties(own, Map.of(), deferred));
+        return change(own -> {
+            if (hidden) {
+                setProperties(own, properties, listener -> true);
+            }
+            setProperties(own, Map.of(), deferred);
+        });
     }
 
     private void setProperties(

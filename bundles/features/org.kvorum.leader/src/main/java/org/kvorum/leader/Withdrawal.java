@@ -56,6 +56,12 @@ final class Withdrawal {
     /** Whether SCR has not been notified yet. */
     private boolean deferring;
 
+    /** The components at the start. */
+    private List<Dependent> initial = List.of();
+
+    /** Whether SCR was notified only for the bundles in which no constructor runs. */
+    private boolean sparing;
+
     /** When a step last found no restart pending. */
     private long idleAt;
 
@@ -125,7 +131,9 @@ final class Withdrawal {
                         .log("failed to check that the components have stopped; if this lasts, restart this framework");
                 warned |= slow;
             }
-            if (deferring && (finished || mustNotifyAll())) {
+            if (deferring && !finished && !sparing && mustNotify()) {
+                event = notifyEarly();
+            } else if (deferring && finished) {
                 deferring = false;
                 event = condition.unregister();
             } else if (finished) {
@@ -144,13 +152,17 @@ final class Withdrawal {
         } catch (RuntimeException e) {
             LOG.atDebug().setCause(e).log("failed to read the state of the components");
         }
-        var all = components;
-        deferring = announcing || all.stream().anyMatch(each -> each.state() == State.ACTIVATING);
+        initial = components;
+        deferring = announcing || initial.stream().anyMatch(each -> each.state() == State.ACTIVATING);
         if (!deferring) {
             return condition.unregister();
         }
-        all.forEach(each -> suspects.add(each.type()));
-        return condition.hide(listener -> all.stream()
+        initial.forEach(each -> suspects.add(each.type()));
+        return hideFrom(initial);
+    }
+
+    private Thread hideFrom(List<Dependent> deferred) {
+        return condition.hide(listener -> deferred.stream()
                 .anyMatch(each -> each.filters()
                                 .contains(String.valueOf(listener.getFilter()).replace(" ", ""))
                         && each.type().bundle()
@@ -158,28 +170,41 @@ final class Withdrawal {
     }
 
     /** Restarts cannot stop the others if the thread of SCR is blocked, or an activation shares their description. */
-    private boolean mustNotifyAll() {
+    private boolean mustNotify() {
         boolean blocked = activations.values().stream().flatMap(List::stream).anyMatch(each -> each.getName()
                         .equals("SCR Component Actor"))
                 || components.stream().anyMatch(each -> each.shared() && activations.containsKey(each.type()));
-        var endangered = activations.keySet().stream()
-                .filter(Spec::injected)
-                .map(Spec::name)
-                .toList();
+        var endangered = endangered();
         long now = ticker.nanos();
         // A restart may only be slow, so a constructor gets its time: a dropped instance would run forever.
         boolean stalled = !exclusive.getAsBoolean()
                 && now - idleAt > SLOW.toNanos()
                 && (endangered.isEmpty() || now - activationDeadline >= 0);
-        if (!(blocked || stalled) || (!endangered.isEmpty() && exclusive.getAsBoolean())) {
-            return false;
+        return (blocked || stalled) && (endangered.isEmpty() || !exclusive.getAsBoolean());
+    }
+
+    private List<Spec> endangered() {
+        return activations.keySet().stream().filter(Spec::injected).toList();
+    }
+
+    /** The components of a bundle share a listener, so a constructor is spared only if it is alone there. */
+    private Thread notifyEarly() {
+        var endangered = endangered();
+        var neighbours = initial.stream()
+                .filter(each -> endangered.stream().anyMatch(type -> type.bundle() == each.type().bundle()))
+                .toList();
+        sparing = !neighbours.isEmpty()
+                && neighbours.stream().allMatch(each -> !each.shared() && endangered.contains(each.type()));
+        if (sparing) {
+            return hideFrom(neighbours);
         }
         if (!endangered.isEmpty()) {
             LOG.atError()
-                    .addKeyValue("components", endangered)
+                    .addKeyValue("components", endangered.stream().map(Spec::name).toList())
                     .log("a component whose constructor blocks may never be deactivated; restart this framework");
         }
-        return true;
+        deferring = false;
+        return condition.unregister();
     }
 
     /** Returns whether all components have stopped, and all application code has returned. */

@@ -263,7 +263,9 @@ final class LifeCycleScenario {
             }
         }
 
-        void inject(String component, Fault fault) {
+        void inject(String component, Fault chosen) {
+            // If its own reference disappears during a constructor, SCR loses the instance, also without Kvorum.
+            var fault = chosen == Fault.NO_REFERENCE && component.equals(REPORT) ? Fault.THROW : chosen;
             if (fault == Fault.NO_REFERENCE || component(component).fault == Fault.NO_REFERENCE) {
                 begin("change the reference of " + component);
                 component(component).fault = fault == Fault.HANG ? Fault.NONE : fault;

@@ -100,6 +100,7 @@ final class SingletonTest {
         cases.put("indirect-hang", SingletonTest::aUserDoesNotKeepAHungProviderInTheLead);
         cases.put("indirect-fallback", SingletonTest::aUserWithAnotherProviderDoesNotCount);
         cases.put("optional", SingletonTest::anOptionalReferenceCountsWhileItsComponentIsActive);
+        cases.put("actor-constructor", (a, b) -> aLossSparesAConstructorOnTheThreadOfScr(a));
         cases.put("forgotten", SingletonTest::aComponentThatScrHasGivenUpOnIsStopped);
         cases.put("unconfigured", (a, b) -> aMissingElectionIsReported(a));
         run(cases);
@@ -528,6 +529,20 @@ final class SingletonTest {
         b.deploy(singleton("x"), singleton("y")).campaign("1h").awaitActive("x", "y");
     }
 
+    private static void aLossSparesAConstructorOnTheThreadOfScr(Node a) throws Exception {
+        a.hanging.add("activate y");
+        a.deployAs("other", singleton("x").replace("Scripted", "Unrelated"))
+                .deploy(component("y", "init='2' enabled='false'", SINGLETON).replace("Scripted", "Constructed"))
+                .campaign("10s")
+                .awaitActive("x");
+        a.enable("y");
+        a.await(() -> a.events.contains("activate y"));
+        a.relay.cut();
+        a.awaitActive();
+        a.hanging.clear();
+        a.await(() -> a.events.contains("deactivate y"));
+    }
+
     private static void aMissingElectionIsReported(Node a) throws Exception {
         a.deploy(singleton("x"))
                 .awaitProblem("x requires the election jobs, in which this framework does not campaign");
@@ -629,11 +644,15 @@ final class SingletonTest {
         }
 
         Node deploy(String... components) throws Exception {
+            return deployAs("app", components);
+        }
+
+        Node deployAs(String bundle, String... components) throws Exception {
             var file = Files.writeString(home.resolve("all.xml"), "<all>" + String.join("", components) + "</all>");
             framework
                     .install(TestBundles.make(
                             home,
-                            "app",
+                            bundle,
                             Map.of(
                                     "Private-Package",
                                     Scripted.class.getPackageName(),

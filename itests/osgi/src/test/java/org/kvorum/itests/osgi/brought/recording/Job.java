@@ -13,6 +13,7 @@ import org.osgi.service.condition.Condition;
 @Component(name = "app.job")
 public final class Job {
     private final BiConsumer<String, String> records;
+    private final String token;
 
     @Activate
     public Job(
@@ -20,7 +21,12 @@ public final class Job {
             @Reference(service = Condition.class, target = "(osgi.condition.id=kvorum.leader.jobs)")
                     Map<String, Object> leadership) {
         this.records = records;
-        records.accept("activate", String.valueOf(leadership.get("kvorum.leader.token")));
+        this.token = String.valueOf(leadership.get("kvorum.leader.token"));
+    }
+
+    @Activate
+    void start() {
+        records.accept("activate", token);
     }
 
     @Deactivate

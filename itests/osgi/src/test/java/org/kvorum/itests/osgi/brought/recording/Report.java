@@ -8,7 +8,7 @@ import org.osgi.service.component.annotations.Deactivate;
 import org.osgi.service.component.annotations.Reference;
 import org.osgi.service.component.propertytypes.SatisfyingConditionTarget;
 
-/** A singleton by its satisfying condition, in the same election as {@link Job}. */
+/** A singleton by its satisfying condition, in the same election as {@link Job}. It starts in its constructor. */
 @Component(name = "app.report")
 @SatisfyingConditionTarget("(osgi.condition.id=kvorum.leader.jobs)")
 public final class Report {
