@@ -29,7 +29,7 @@
     <!-- The dependencies of the examples. -->
     <dependency>
       <groupId>org.kvorum</groupId>
-      <artifactId>org.kvorum.api</artifactId>
+      <artifactId>org.kvorum.spi</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

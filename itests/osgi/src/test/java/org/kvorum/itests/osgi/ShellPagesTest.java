@@ -76,9 +76,7 @@ class ShellPagesTest {
                 .isZero();
         try (var builder = new Builder()) {
             builder.addClasspath(classes.toFile());
-            for (var api : List.of("api", "api.client", "concurrent", "settings")) {
-                builder.addClasspath(Distribution.bundle("org.kvorum." + api).toFile());
-            }
+            builder.addClasspath(Distribution.bundle("org.kvorum.spi").toFile());
             builder.addClasspath(Distribution.bundle("org.kvorum.bytes").toFile());
             builder.setProperty("Bundle-SymbolicName", "example.journal");
             builder.setProperty("Bundle-Version", "1.0.0");

@@ -45,7 +45,7 @@ final class TestBundles {
     static Path make(Path directory, String symbolicName, Map<String, String> instructions) throws Exception {
         try (var builder = new Builder()) {
             builder.addClasspath(new File("target/test-classes"));
-            for (var api : List.of("api", "api.client", "concurrent", "settings")) {
+            for (var api : List.of("api", "api.client", "concurrent", "settings", "spi")) {
                 builder.addClasspath(Distribution.bundle("org.kvorum." + api).toFile());
             }
             builder.addClasspath(Distribution.bundle("org.kvorum.bytes").toFile());

@@ -11,7 +11,6 @@ import org.kvorum.bytes.Bytes;
 import org.kvorum.spi.storage.Bucket;
 import org.kvorum.spi.storage.Hints;
 import org.kvorum.spi.storage.SnapshotContent;
-import org.kvorum.spi.storage.StorageEngine;
 import org.kvorum.spi.storage.Store;
 import org.kvorum.spi.storage.StoreView;
 import org.osgi.annotation.versioning.ProviderType;
@@ -44,7 +43,7 @@ public interface SnapshotFormat {
      * @param sizeBytes the size of the snapshot in it, without data after that
      * @param buckets all its buckets, also the empty ones, in byte order of their names
      * @param meta the records of {@link Bucket#META}
-     * @param findings for {@link StorageEngine#adopt}, which then need not read the file again
+     * @param findings for {@link DatabaseEngine#adopt}, which then need not read the file again
      */
     record Outline(long sizeBytes, List<Bucket> buckets, Map<Bytes, Bytes> meta, DatabaseEngine.Findings findings) {
         public Outline {

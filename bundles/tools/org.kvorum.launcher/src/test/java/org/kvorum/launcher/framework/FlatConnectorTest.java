@@ -38,6 +38,8 @@ class FlatConnectorTest {
             "org.kvorum.concurrent",
             "org.kvorum.api.client",
             "org.kvorum.settings",
+            "org.kvorum.text",
+            "org.kvorum.spi",
             UPDATED);
 
     private static final String TYPE = "org.kvorum.api.member.StartException";
