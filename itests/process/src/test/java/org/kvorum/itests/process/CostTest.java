@@ -50,8 +50,10 @@ class CostTest {
                         "--backend-batch-limit=1000000");
                 var client =
                         Client.builder().endpoints(member.clientUrls().get(0)).build()) {
-            put(client, WARM_UP);
+            // Before the warm-up: on a busy machine, the platform bundles start during it.
+            put(client, 1);
             double classes = metric(member, "jvm_classes_currently_loaded");
+            put(client, WARM_UP);
             double bytes = Double.MAX_VALUE;
             for (int round = 0; round < ROUNDS_MAX && TOLERANCE * BYTES_PER_PUT < bytes; round++) {
                 double before = metric(member, "jvm_threads_allocated_bytes_total");
