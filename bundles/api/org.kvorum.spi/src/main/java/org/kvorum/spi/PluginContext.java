@@ -5,7 +5,9 @@ import java.time.InstantSource;
 import java.util.random.RandomGenerator;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** What a member offers to a plugin. Thread-safe. If you delegate to a plugin of Kvorum, pass this object on unchanged. */
+/**
+ * What a member offers to a plugin. Thread-safe. If you delegate to a plugin of Kvorum, pass this object on unchanged.
+ */
 @ProviderType
 public interface PluginContext {
     /** Returns the wall clock; it may jump. */

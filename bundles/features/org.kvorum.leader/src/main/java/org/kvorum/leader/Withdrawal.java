@@ -191,7 +191,8 @@ final class Withdrawal {
     private Thread notifyEarly() {
         var endangered = endangered();
         var neighbours = initial.stream()
-                .filter(each -> endangered.stream().anyMatch(type -> type.bundle() == each.type().bundle()))
+                .filter(each -> endangered.stream()
+                        .anyMatch(type -> type.bundle() == each.type().bundle()))
                 .toList();
         sparing = !neighbours.isEmpty()
                 && neighbours.stream().allMatch(each -> !each.shared() && endangered.contains(each.type()));
@@ -200,7 +201,8 @@ final class Withdrawal {
         }
         if (!endangered.isEmpty()) {
             LOG.atError()
-                    .addKeyValue("components", endangered.stream().map(Spec::name).toList())
+                    .addKeyValue(
+                            "components", endangered.stream().map(Spec::name).toList())
                     .log("a component whose constructor blocks may never be deactivated; restart this framework");
         }
         deferring = false;

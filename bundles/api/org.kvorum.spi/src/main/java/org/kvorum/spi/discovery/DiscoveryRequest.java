@@ -5,7 +5,10 @@ import java.time.Duration;
 import java.util.List;
 import org.osgi.annotation.versioning.ProviderType;
 
-/** The member that discovers the initial members. Thread-safe, and valid until the search is over. If you delegate to a mode of Kvorum, pass this object on unchanged. */
+/**
+ * The member that discovers the initial members. Thread-safe, and valid until the search is over. If you delegate to a
+ * mode of Kvorum, pass this object on unchanged.
+ */
 @ProviderType
 public interface DiscoveryRequest {
     /** Returns the member's own name. */
@@ -21,7 +24,8 @@ public interface DiscoveryRequest {
     long memberId(String token);
 
     /**
-     * Returns the value of one of the member's flags, or its default. A list is joined by commas, and a duration is a number of nanoseconds. Passwords are not hidden.
+     * Returns the value of one of the member's flags, or its default. A list is joined by commas, and a duration is a
+     * number of nanoseconds. Passwords are not hidden.
      *
      * @param name without dashes in front, such as {@code initial-cluster-token}
      * @throws IllegalArgumentException if there is no such flag
