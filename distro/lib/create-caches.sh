@@ -4,8 +4,9 @@
 # shellcheck shell=sh disable=SC2154 # lib/java.sh sets the variables
 umask 022
 { echo 1000 >/proc/$$/oom_score_adj; } 2>/dev/null # if memory runs out, the kernel kills this, and not a member
-scratch=$({ mkdir -p "$caches" && rm -rf "$caches"/training.* && mktemp -d "$caches/training.XXXXXX"; } 2>&1) ||
+scratch=$({ mkdir -p "$caches" && mktemp -d "$caches/training.$$.XXXXXX"; } 2>&1) ||
     log fatal 'cannot create the JVM caches: run this command as the owner of the installation' "$(field error "$scratch")"
+for old in "$caches"/training.*; do pid=${old%.*}; kill -0 "${pid##*.}" 2>/dev/null || rm -rf "$old"; done
 for old in "$home"/lib/cache/*; do # delete the caches of other builds, and of other updates of this JDK
     case ${old##*/} in "$cache_key") ;; "$build-$java_version"*) rm -rf "$old" ;; "$build"-*) ;; *) rm -rf "$old" ;; esac
 done
@@ -63,10 +64,11 @@ for name in $names; do
     program=${name%.*} jar=$home/lib/${name%.*}.jar new=$scratch/$name
     [ "$program" = kvorum ] || unset KVORUM_JAVA_OPTS # these are the options of members
     [ "${name#*.}" = aot ] && required=-XX:AOTMode=on || required=-Xshare:on
-    if [ ! -r "$caches/$name" ] || ! run "$program" "$caches/$name" "$required" -jar "$jar" --help; then
+    if [ ! -r "$caches/$name" ] || [ ! -r "$caches/$name.size" ] ||
+        ! run "$program" "$caches/$name" "$required" -jar "$jar" --help; then
         log info 'creating a JVM cache, which takes up to a minute' "$(field path "$caches/$name")"
-        rm -f "$caches/$name"
-        if ! { create && chmod 644 "$new" && mv -f "$new" "$caches"; } 2>/dev/null; then
+        rm -f "$caches/$name" "$caches/$name.size"
+        if ! { create && chmod 644 "$new" && sync "$new" && wc -c <"$new" >"$new.size" && mv -f "$new" "$new.size" "$caches"; } 2>/dev/null; then
             log warn 'the training run failed, so startup is slower' "$(field log "$caches/$name.log")"
             status=1 && continue
         fi

@@ -67,6 +67,8 @@ find_cache() { # sets cache to the best file for the jar $1, or to nothing
     cache=$caches/$1.aot
     { [ -r "$cache" ] && allows_aot; } || cache=$caches/$1.jsa
     { [ -r "$cache" ] && [ "$KVORUM_ARCHIVE" != no ]; } || cache=
+    # JDK 17 does not check the length of this kind of cache, and crashes if it is truncated.
+    [ "$java_version" -ge 21 ] || { [ "$(wc -c <"$cache")" = "$(cat "$cache.size")" ]; } 2>/dev/null || cache=
 }
 
 # Sets kib to the memory of the machine, or the lowest limit of this control group and its parents. At most 62 GiB,

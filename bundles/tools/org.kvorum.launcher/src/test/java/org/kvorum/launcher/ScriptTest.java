@@ -240,6 +240,18 @@ class ScriptTest {
         assertThat(argumentsOf("kvorum", variables)).doesNotContain(prefix);
     }
 
+    /** JDK 17 would crash. */
+    @Test
+    void aTruncatedCacheIsNotPassedToJdk17(@TempDir Path jdk) throws Exception {
+        fakeJdk(jdk, 17, TRAINING_JDK);
+        assertThat(run(creatingCachesWith(jdk)).status()).isZero();
+        var variables = Map.of("KVORUM_JAVA_HOME", jdk.toString(), "KVORUM_CACHE_DIR", "/dev/null");
+        assertThat(run(variables).out()).contains("SharedArchiveFile");
+
+        Files.writeString(jvmCaches("17").resolve("kvorum.jsa"), "m");
+        assertThat(run(variables).out()).contains("-jar").doesNotContain("SharedArchiveFile");
+    }
+
     @Test
     void theAotCacheIsUsedOnlyWithItsJdkAndWithOptionsThatAllowIt(@TempDir Path jdk) throws Exception {
         fakeJdk(jdk, 25, TRAINING_JDK);
@@ -334,6 +346,7 @@ class ScriptTest {
         Arrays.fill(bytes, bytes.length / 8, bytes.length / 2, (byte) 0x55);
         var caches = Files.createDirectories(jvmCaches(System.getProperty("java.version")));
         Files.write(caches.resolve("kvorum.jsa"), truncated ? Arrays.copyOf(bytes, bytes.length / 8) : bytes);
+        Files.writeString(caches.resolve("kvorum.jsa.size"), bytes.length + "\n");
 
         var ended = run(Map.of("KVORUM_JAVA_HOME", jdk.toString()), "--help");
 
