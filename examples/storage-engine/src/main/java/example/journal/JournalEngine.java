@@ -12,7 +12,7 @@ import org.osgi.service.component.annotations.Component;
  * and limits it to what fits into memory.
  *
  * <p>The annotation makes it a service as soon as the bundle is started; a member with {@code --storage-engine journal}
- * waits for one with this property.
+ * uses the one with this property.
  */
 @Component(property = StorageEngine.NAME + "=" + JournalEngine.ENGINE)
 public final class JournalEngine implements StorageEngine {

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.StringJoiner;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntConsumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +40,9 @@ import org.slf4j.MarkerFactory;
 /** The OSGi framework with the bundles of the distribution. */
 public final class OsgiContainer {
     private static final Logger LOG = LoggerFactory.getLogger(OsgiContainer.class);
+
+    /** Ten seconds together, and more if the machine is busy. */
+    private static final long ENGINE_POLLS = 200, ENGINE_POLL_NANOS = 50_000_000;
 
     /** If a start takes longer, check whether threads are missing. */
     private static final long POLL_MILLIS = 5_000;
@@ -218,15 +222,17 @@ public final class OsgiContainer {
         return !config.get(Setting.BACKUP_TO).isEmpty();
     }
 
-    /** With data, the member has recorded its engine, and ignores {@code --storage-engine}. */
+    /** With data, the member ignores {@code --storage-engine}, except at the first start after a restore. */
     private boolean hasData() {
-        return !Files.notExists(config.ownDirectory().resolve("engine"))
-                || !Files.notExists(config.ownDirectory().resolveSibling("snap"));
+        var own = config.ownDirectory();
+        return !Files.notExists(own.resolve("engine"))
+                || (!Files.notExists(own.resolveSibling("snap")) && !Files.isRegularFile(own.resolve("restored")));
     }
 
     /** Exits the process if the member would wait forever: a wrong name is more likely than a late plugin. */
     private void requireServices(BundleContext context) {
         if (!hasData()) {
+            awaitEngineOfPlugin(context);
             require(
                     Setting.STORAGE_ENGINE.flag(),
                     config.get(Setting.STORAGE_ENGINE),
@@ -239,6 +245,18 @@ public final class OsgiContainer {
                     Url.parse(config.get(Setting.BACKUP_TO)).scheme(),
                     provided(context, BackupTarget.class, BackupTarget.SCHEME),
                     "no bundle provides the target type of --backup-to; correct the URL, or add a plugin");
+        }
+    }
+
+    /** A plugin may register its engine from another thread, or when a reference is satisfied. */
+    private void awaitEngineOfPlugin(BundleContext context) {
+        boolean hasPlugins = Stream.of(context.getBundles()).anyMatch(Plugins::isPlugin);
+        for (int poll = 0; hasPlugins && poll < ENGINE_POLLS && !stopping.get(); poll++) {
+            if (provided(context, StorageEngine.class, StorageEngine.NAME)
+                    .contains(config.get(Setting.STORAGE_ENGINE))) {
+                return;
+            }
+            LockSupport.parkNanos(ENGINE_POLL_NANOS);
         }
     }
 
