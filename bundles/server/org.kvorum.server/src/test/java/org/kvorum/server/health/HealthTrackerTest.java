@@ -19,8 +19,13 @@ final class HealthTrackerTest {
         try (var cluster = new LocalCluster(directory).found("a", "b", "c")) {
             var diagnostics = cluster.member("a").diagnostics();
             long stopped = cluster.member("c").memberId();
+            await(() -> diagnostics.health().reports().containsKey(stopped));
             cluster.stop("c");
-            await(() -> !diagnostics.health().reports().containsKey(stopped));
+            // A member that is too busy has no reports at all.
+            await(() -> {
+                var reports = diagnostics.health().reports();
+                return !reports.isEmpty() && !reports.containsKey(stopped);
+            });
 
             var url = URI.create(cluster.url("c"));
             var proxy = HttpServer.create(new InetSocketAddress(url.getHost(), url.getPort()), 0);
