@@ -334,7 +334,7 @@ public final class SharedConfigurations implements Supplier<List<List<Object>>> 
                     ownKeys.put(pid, String.valueOf(properties.get(OwnConfigurations.KEY)));
                 }
             });
-            holdBack(desired, state.entries(), ownKeys.values());
+            holdBack(desired, state, ownKeys.values());
             var pids = new TreeSet<>(ownKeys.keySet());
             pids.addAll(desired.configurations().keySet());
             desired.blocked().stream().filter(keys::allows).forEach(pids::add);
@@ -475,19 +475,20 @@ public final class SharedConfigurations implements Supplier<List<List<Object>>> 
     }
 
     /**
-     * A deletion has no key that shows its revision. So if a key has disappeared while an invalid one has appeared,
-     * they count as one transaction.
+     * Only the watch shows the revision of a deletion. Without it, a key that has disappeared while an invalid one has
+     * appeared counts as part of that transaction.
      */
-    private void holdBack(ConfigurationKeys.Desired desired, List<KvEntry> now, Collection<String> ownKeys) {
+    private void holdBack(ConfigurationKeys.Desired desired, SubscribedKeys.State state, Collection<String> ownKeys) {
         var fresh = new HashSet<>(desired.invalidRevisions());
         invalid.values().forEach(fresh::removeAll);
         invalid = desired.invalid();
-        var present = now.stream().map(KvEntry::keyText).collect(Collectors.toSet());
+        var present = state.entries().stream().map(KvEntry::keyText).collect(Collectors.toSet());
         var before = knownKeys != null ? knownKeys : ownKeys;
         for (var key : before) {
             if (!present.contains(key)) {
+                var deletion = state.deleted().get(key);
                 held.computeIfAbsent(key.substring(key.lastIndexOf('/') + 1), pid -> new HashSet<>())
-                        .addAll(fresh);
+                        .addAll(deletion == null ? fresh : Set.of(deletion));
             }
         }
         knownKeys = present;

@@ -346,6 +346,9 @@ final class ClusterServicesTest {
 
         // One invalid key holds back its whole transaction, but no other.
         commit("app.db", "{\"port\": 1}", "app.queue~orders", "", "app.bad", "{");
+        // A read that combines it with later writes could not tell what belongs to this transaction.
+        awaitApplied(first);
+        awaitApplied(second);
         for (var invalid : List.of(
                 "[]",
                 "{\"n:Integer\": \"x\"}",
