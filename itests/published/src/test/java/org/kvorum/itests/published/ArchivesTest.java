@@ -122,12 +122,8 @@ final class ArchivesTest {
         for (var unit : List.of("kvorum.service", "kvorum@.service")) {
             assertThat(new String(contentOf(laidDown, "/usr/lib/systemd/system/" + unit), StandardCharsets.UTF_8))
                     .contains("ExecStart=/usr/bin/kvorum\n", "User=kvorum\n", "EnvironmentFile=", "/etc/kvorum/")
-                    .contains(
-                            "StateDirectory=",
-                            "KVORUM_CACHE_DIR=/var/cache/",
-                            "ETCD_AUTO_REPAIR=true\n",
-                            "ETCD_SHELL_SOCKET=true\n")
-                    .doesNotContain("DynamicUser", "/opt/", "/etc/default", "KVORUM_ARCHIVE");
+                    .contains("StateDirectory=", "KVORUM_CACHE_DIR=/var/cache/", "ETCD_SHELL_SOCKET=true\n")
+                    .doesNotContain("DynamicUser", "/opt/", "/etc/default", "KVORUM_ARCHIVE", "ETCD_AUTO_REPAIR");
         }
         assertThat(text("conffiles")).isEqualTo("/etc/kvorum/kvorum.env\n");
         assertThat(names(laidDown)).contains("./etc/kvorum/kvorum.env");
