@@ -107,9 +107,13 @@ final class SimPeerClient implements PeerClient {
             Supplier<CompletionStage<T>> query,
             EventLoop here) {
         var response = new CompletableFuture<T>();
+        // Without a route, there is no connection.
+        var kind = network.passes(machine, target) && network.passes(target, machine)
+                ? PeerUnavailableException.Kind.UNKNOWN
+                : PeerUnavailableException.Kind.UNREACHABLE;
         var timer = here.schedule(
                 timeout,
-                () -> response.completeExceptionally(new PeerUnavailableException("no response from " + target)));
+                () -> response.completeExceptionally(new PeerUnavailableException("no response from " + target, kind)));
         BiConsumer<T, @Nullable Throwable> reply = (value, failure) -> network.carry(
                 target,
                 machine,
@@ -185,7 +189,12 @@ final class SimPeerClient implements PeerClient {
         var report = network.idleAt(urls)
                 .map(idle -> exchange(
                         idle.machine(), idle.loop(), 0, timeout, () -> report(idle), loop().orElseGet(this::ownLoop)))
-                .orElseGet(() -> ask(urls, timeout, target -> inspection(target.service())));
+                .orElseGet(() -> ask(urls, timeout, target -> {
+                    if (owner != null) {
+                        target.called(owner.callTo(0));
+                    }
+                    return inspection(target.service());
+                }));
         return report.whenComplete((response, failure) -> {
             if (owner != null) {
                 owner.answered(urls, failure == null);

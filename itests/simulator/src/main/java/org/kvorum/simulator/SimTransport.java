@@ -90,6 +90,24 @@ final class SimTransport implements Transport {
     @Override
     public void start() {
         options.advertisedUrls().forEach(url -> network.listen(url, this));
+        dial();
+    }
+
+    /** Real streams try again and again to connect to a process that rejects them. */
+    private void dial() {
+        peers.forEach((id, urls) -> {
+            var target = network.at(urls);
+            if (target != null
+                    && (target.clusterId() != clusterId()
+                            || target.service.members().stream().noneMatch(each -> each.id() == localId()))) {
+                network.carry(machine, target.machine, () -> target.loop.execute(() -> target.called(callTo(id))));
+            }
+        });
+        loop.schedule(Duration.ofSeconds(1), this::dial);
+    }
+
+    void called(PeerCall call) {
+        handler.called(call);
     }
 
     @Override

@@ -22,8 +22,9 @@ import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.member.RepairStatus;
 import org.kvorum.api.member.RequestException;
 import org.kvorum.api.offline.OfflineTools;
+import org.kvorum.api.transport.PeerCall;
 
-/** The repair of one member, through its restarts. */
+/** The startup checks and the repair of one member, through its restarts. */
 final class AutoRepair implements MemberExtension {
     private final RepairContext context;
     private final MembersFile membersFile;
@@ -32,6 +33,7 @@ final class AutoRepair implements MemberExtension {
     private final OfflineTools tools;
     private volatile @Nullable Supervisor supervisor;
     private volatile @Nullable HashCheck hashes;
+    private volatile @Nullable IdentityCheck identity;
     private volatile Supplier<CompletableFuture<RepairReport>> reporter = CompletableFuture::new;
 
     AutoRepair(RepairContext context, PartSource parts, OfflineTools tools) {
@@ -57,18 +59,33 @@ final class AutoRepair implements MemberExtension {
 
     @Override
     public void checkFiles() {
-        context.state().reload();
+        if (flags.mayRepair()) {
+            context.state().reload();
+        }
     }
 
     private void reload(EventLog eventLog) {
         context.journal().open(eventLog);
-        context.state().reload();
+        checkFiles();
     }
 
     @Override
     public void start(SupervisedMember member) {
-        var identity = new IdentityCheck(context, member, flags);
-        identity.requireOwnData();
+        identity = new IdentityCheck(context, member, flags, parts.part(MembershipFactory.class)).start();
+        if (flags.mayRepair()) {
+            supervise(member);
+        }
+    }
+
+    @Override
+    public void called(PeerCall call) {
+        var check = identity;
+        if (check != null) {
+            check.called(call);
+        }
+    }
+
+    private void supervise(SupervisedMember member) {
         reload(member.member().diagnostics().eventLog());
         context.state()
                 .note(state -> state.running(
@@ -98,7 +115,6 @@ final class AutoRepair implements MemberExtension {
         supervisor = next;
         reporter = next::report;
         next.start();
-        identity.start();
     }
 
     @Override
@@ -114,7 +130,7 @@ final class AutoRepair implements MemberExtension {
 
     @Override
     public <T> Optional<T> status(Class<T> type) {
-        return type == RepairStatus.class ? Optional.of(type.cast(status())) : Optional.empty();
+        return flags.mayRepair() && type == RepairStatus.class ? Optional.of(type.cast(status())) : Optional.empty();
     }
 
     private RepairStatus status() {
@@ -126,6 +142,6 @@ final class AutoRepair implements MemberExtension {
     @Override
     public boolean isTrusted() {
         var check = hashes;
-        return check != null && check.isTrusted();
+        return !flags.mayRepair() || (check != null && check.isTrusted());
     }
 }

@@ -14,6 +14,7 @@ import org.kvorum.api.member.Corruption.Part;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.RepairReport.State;
 import org.kvorum.api.transport.LogDigest;
+import org.kvorum.api.transport.PeerObservation;
 import org.kvorum.support.CheckResult;
 
 /**

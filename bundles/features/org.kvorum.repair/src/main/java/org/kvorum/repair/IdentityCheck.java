@@ -1,22 +1,56 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.repair;
 
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
+import org.kvorum.api.cluster.InitialCluster;
+import org.kvorum.api.cluster.MembershipFactory;
 import org.kvorum.api.extension.SupervisedMember;
 import org.kvorum.api.member.Corruption;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.RestartException;
+import org.kvorum.api.transport.PeerCall;
+import org.kvorum.api.transport.PeerObservation;
 import org.kvorum.settings.Setting;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Stops a member that has the data of another member or cluster, so that it is reported as blocked. */
-record IdentityCheck(RepairContext context, SupervisedMember supervised, Flags flags) {
+/** Stops a member that has the data of another member or cluster, or that serves a second cluster. Thread-safe. */
+final class IdentityCheck {
+    private static final Logger LOG = LoggerFactory.getLogger(IdentityCheck.class);
     private static final Duration INTERVAL = Duration.ofSeconds(3);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration CALLER_INTERVAL = Duration.ofMillis(500);
 
-    /** Throws {@link RestartException} before a second process takes part in Raft under the ID of another member. */
-    void requireOwnData() {
+    /** Any client that reaches the peer port can connect. */
+    private static final int CALLERS_MAX = 16;
+
+    private final RepairContext context;
+    private final SupervisedMember supervised;
+    private final Flags flags;
+    private final MembershipFactory memberships;
+
+    /** The URLs of the unknown members that are being queried. */
+    private final Set<List<String>> callers = ConcurrentHashMap.newKeySet();
+
+    IdentityCheck(RepairContext context, SupervisedMember supervised, Flags flags, MembershipFactory memberships) {
+        this.context = context;
+        this.supervised = supervised;
+        this.flags = flags;
+        this.memberships = memberships;
+    }
+
+    /**
+     * Begins the checks. Throws {@link RestartException} before a second process takes part in Raft under the ID of
+     * another member.
+     */
+    IdentityCheck start() {
         IdentityPolicy.otherOwner(
                         members(),
                         supervised.member().memberId(),
@@ -28,10 +62,61 @@ record IdentityCheck(RepairContext context, SupervisedMember supervised, Flags f
                             Corruption.Part.IDENTITY,
                             "the WAL is that of the member at " + String.join(",", owner.peerUrls())));
                 });
+        checkLater();
+        return this;
     }
 
-    /** From now on, looks for the cause whenever the member has no leader. */
-    void start() {
+    /** Queries a member that connects although it is not part of this cluster: it may be part of the real one. */
+    void called(PeerCall call) {
+        var member = supervised.member();
+        if ((call.clusterId() == member.clusterId() && knows(call.from()))
+                || CALLERS_MAX <= callers.size()
+                || !callers.add(call.urls())) {
+            return;
+        }
+        // After the own read, this member knows all members that the caller can have listed in the same history.
+        var unused = PeerQueries.of(
+                        List.of(call.urls()), urls -> PeerObservation.ask(supervised.peers(), urls, TIMEOUT, true)
+                                .thenCompose(peer -> member.linearizableRead().thenApply(read -> Optional.of(peer))))
+                .thenAccept(peers -> supervised.loop().execute(() -> {
+                    supervised.loop().schedule(CALLER_INTERVAL, () -> callers.remove(call.urls()));
+                    peers.values().stream().filter(this::isRealCluster).forEach(this::yieldTo);
+                }));
+    }
+
+    private boolean knows(long id) {
+        return supervised.membership().member(id).isPresent() || supervised.isRemoved(id);
+    }
+
+    private boolean isRealCluster(PeerObservation peer) {
+        long clusterId = supervised.member().clusterId();
+        var token = context.settings().get(Setting.INITIAL_CLUSTER_TOKEN);
+        return (peer.clusterId() != clusterId || !peer.members().stream().allMatch(each -> knows(each.id())))
+                && BootstrapPolicy.isRefutedBy(
+                        peer,
+                        new InitialCluster(clusterId, members()),
+                        urls(),
+                        each -> memberships.initial("m=" + String.join(",m=", each), token));
+    }
+
+    private void yieldTo(PeerObservation peer) {
+        try {
+            if (!supervised.isRecovered()) {
+                supervised.restart(new Corruption(
+                        Corruption.Part.SECOND_CLUSTER,
+                        "this member has started a second cluster: cluster " + Long.toHexString(peer.clusterId())
+                                + " at " + String.join(",", peer.urls())
+                                + " has a quorum, and expects it as a member"));
+            }
+        } catch (IOException e) {
+            LOG.atWarn()
+                    .addKeyValue("error", e.toString())
+                    .log("cannot tell whether this member serves a second cluster");
+        }
+    }
+
+    /** Looks for the cause whenever the member has no leader. */
+    private void checkLater() {
         supervised.loop().schedule(INTERVAL, this::check);
     }
 
@@ -44,7 +129,8 @@ record IdentityCheck(RepairContext context, SupervisedMember supervised, Flags f
                 .filter(each -> member.leader() == 0 && Collections.disjoint(each, urls()))
                 .distinct()
                 .toList();
-        var unused = PeerQueries.of(addresses, each -> PeerObservation.ask(supervised.peers(), each))
+        var unused = PeerQueries.of(addresses, each -> PeerObservation.ask(supervised.peers(), each, TIMEOUT, true)
+                        .thenApply(Optional::of))
                 .thenAccept(peers -> supervised.loop().execute(() -> decide(List.copyOf(peers.values()))));
     }
 
@@ -56,7 +142,7 @@ record IdentityCheck(RepairContext context, SupervisedMember supervised, Flags f
                         Corruption.Part.IDENTITY,
                         "the member in this data directory is not part of the cluster at "
                                 + String.join(",", peer.urls())))
-                .ifPresentOrElse(supervised::restart, this::start);
+                .ifPresentOrElse(supervised::restart, this::checkLater);
     }
 
     private List<MemberInfo> members() {

@@ -10,6 +10,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.member.Corruption;
 import org.kvorum.api.member.MemberInfo;
+import org.kvorum.api.transport.PeerObservation;
 
 /**
  * Decides whether a recovering member belongs to the cluster that it sees. Pure. An address is not enough: it may have
@@ -94,10 +95,8 @@ final class IdentityPolicy {
                     + " at this address, but --name is " + self.name() + KEEPS
                     + "Correct the flags, or replace that member with 'member remove' and 'member add'");
         }
-        boolean added = expected != null
-                && expected.name().isEmpty()
-                && self.flags().joins()
-                && !self.flags().hasToken();
+        boolean added =
+                expected != null && expected.name().isEmpty() && self.flags().joins();
         return sameCluster || added || describes(facts, source)
                 ? Optional.empty()
                 : Optional.of("--initial-cluster and --initial-cluster-token do not match cluster "
@@ -177,11 +176,15 @@ final class IdentityPolicy {
                 .filter(member ->
                         Collections.disjoint(member.peerUrls(), facts.self().urls()))
                 .anyMatch(member -> MembersFile.has(named, member.peerUrls()));
-        // The ID of an initial member is computed from the token.
-        boolean sameToken = facts.views(source.clusterId()).anyMatch(view -> view.token() == flags.token())
+        return (hasSameToken(facts, source, named) || (flags.joins() && !flags.hasToken()))
+                && (namesAnother || flags.discovers());
+    }
+
+    /** Returns whether a cluster reports the token of this member, or has an ID that was computed from it. */
+    static boolean hasSameToken(RecoveryInput facts, PeerObservation source, List<MemberInfo> computed) {
+        return facts.views(source.clusterId())
+                        .anyMatch(view -> view.token() == facts.self().flags().token())
                 || source.members().stream()
-                        .anyMatch(member -> named.stream().anyMatch(each -> each.id() == member.id()))
-                || (flags.joins() && !flags.hasToken());
-        return sameToken && (namesAnother || flags.discovers());
+                        .anyMatch(member -> computed.stream().anyMatch(each -> each.id() == member.id()));
     }
 }

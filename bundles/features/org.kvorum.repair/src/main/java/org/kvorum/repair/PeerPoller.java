@@ -8,14 +8,19 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.cluster.InitialCluster;
 import org.kvorum.api.extension.RecoveringMember;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.transport.PeerCall;
+import org.kvorum.api.transport.PeerObservation;
+import org.kvorum.api.transport.PeerUnavailableException;
+import org.kvorum.api.transport.PeerUnavailableException.Kind;
 import org.kvorum.concurrent.Futures;
 import org.kvorum.settings.Setting;
 
@@ -25,22 +30,29 @@ final class PeerPoller {
     static final Duration LISTENING = Duration.ofMillis(1500);
 
     private static final Duration CALL_MEMORY = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
+
+    /** The timeout for the initial members, once the member has waited this long. */
+    private static final Duration LONG_TIMEOUT = Duration.ofSeconds(10);
 
     private final RepairContext context;
     private final RecoveringMember member;
-    private final Consumer<Throwable> failure;
+    private final boolean searches;
     private final long begunNanos;
     private final Map<PeerCall, Long> calls = new LinkedHashMap<>();
     private List<PeerObservation> peers = List.of();
-    private boolean discovering;
-    private @Nullable InitialCluster initialMembers;
-    private @Nullable Throwable undiscovered;
+    private Map<List<String>, PeerUnavailableException> failures = Map.of();
+    private @Nullable CompletableFuture<InitialCluster> discovery;
 
-    /** Creates the poller; {@code failure} is called if the discovery fails and no peer connects. */
-    PeerPoller(RepairContext context, RecoveringMember member, Consumer<Throwable> failure) {
+    /**
+     * Creates the poller.
+     *
+     * @param searches whether to look for a quorum at any address; otherwise it queries only the initial members
+     */
+    PeerPoller(RepairContext context, RecoveringMember member, boolean searches) {
         this.context = context;
         this.member = member;
-        this.failure = failure;
+        this.searches = searches;
         this.begunNanos = context.nanos();
     }
 
@@ -48,22 +60,45 @@ final class PeerPoller {
         return Duration.ofNanos(context.nanos() - begunNanos);
     }
 
+    /** Runs the discovery, once. */
+    CompletableFuture<InitialCluster> discover() {
+        if (discovery == null) {
+            discovery = member.initialMembers().toCompletableFuture();
+        }
+        return discovery;
+    }
+
+    /**
+     * Returns the result of the discovery, or throws its failure if there is no peer either. The initial members in the
+     * flags may be long gone, and a member that has bootstrapped its cluster alone has no other. So a search first
+     * listens for a cluster that expects this member.
+     */
     @Nullable
     InitialCluster initialMembers() {
-        return initialMembers;
+        boolean listened = !searches || LISTENING.compareTo(waited()) < 0;
+        var result = listened && peers.stream().noneMatch(PeerObservation::current) ? discover() : discovery;
+        boolean alone = listened && calls().isEmpty() && peers.isEmpty();
+        return result != null && result.isDone() && (alone || !result.isCompletedExceptionally())
+                ? result.join()
+                : null;
+    }
+
+    /** Returns why peers have not responded in the last round. */
+    Map<List<String>, PeerUnavailableException> failures() {
+        return failures;
     }
 
     List<PeerCall> calls() {
         long now = context.nanos();
         member.takeCalls().forEach(call -> calls.put(call, now));
         calls.values().removeIf(nanos -> CALL_MEMORY.toNanos() < now - nanos);
-        return List.copyOf(calls.keySet());
+        return searches ? List.copyOf(calls.keySet()) : List.of();
     }
 
     /** Polls all addresses that are known so far, and those of the listed members; completes on the loop. */
-    CompletableFuture<List<PeerObservation>> ask(List<MemberInfo> listed) {
+    CompletableFuture<List<PeerObservation>> ask(List<MemberInfo> listed, @Nullable InitialCluster initialMembers) {
         var callers = calls();
-        discover(callers.isEmpty());
+
         var name = context.settings().get(Setting.NAME);
         var configured = Stream.concat(
                         listed.stream(), initialMembers == null ? Stream.empty() : initialMembers.members().stream())
@@ -73,7 +108,7 @@ final class PeerPoller {
                         peer.members().stream(),
                         Stream.ofNullable(peer.report())
                                 .flatMap(report -> report.cluster().pendingReplacements().stream())))
-                .filter(other -> callers.stream().noneMatch(call -> call.to() == other.id()));
+                .filter(other -> searches && callers.stream().noneMatch(call -> call.to() == other.id()));
         var seen = new HashSet<>(context.settings().get(Setting.INITIAL_ADVERTISE_PEER_URLS));
         var addresses = new ArrayList<List<String>>();
         Stream.concat(
@@ -84,33 +119,30 @@ final class PeerPoller {
                         addresses.add(urls);
                     }
                 });
-        return PeerQueries.of(addresses, urls -> PeerObservation.ask(member.peers(), urls))
+        var timeout = searches || waited().compareTo(LONG_TIMEOUT) < 0 ? TIMEOUT : LONG_TIMEOUT;
+        var errors = new ConcurrentHashMap<List<String>, Throwable>();
+        return PeerQueries.of(addresses, urls -> PeerObservation.ask(member.peers(), urls, timeout, searches)
+                        .thenApply(Optional::of)
+                        .exceptionally(error -> {
+                            errors.put(urls, Futures.unwrap(error));
+                            return Optional.empty();
+                        }))
                 .thenApplyAsync(
                         responses -> {
+                            failures = errors.entrySet().stream()
+                                    .collect(Collectors.toMap(
+                                            Map.Entry::getKey, each -> classify(each.getKey(), each.getValue())));
                             peers = List.copyOf(responses.values());
                             return peers;
                         },
                         member.loop());
     }
 
-    /**
-     * The initial members in the flags may be long gone, and a member that has bootstrapped its cluster alone has no
-     * other. So a member first listens for a cluster that expects it.
-     */
-    private void discover(boolean nobodyCalls) {
-        if (undiscovered != null && nobodyCalls && peers.isEmpty()) {
-            failure.accept(undiscovered);
-        } else if (!discovering
-                && LISTENING.compareTo(waited()) < 0
-                && peers.stream().noneMatch(PeerObservation::current)) {
-            discovering = true;
-            var unused = member.initialMembers()
-                    .whenCompleteAsync(
-                            (found, error) -> {
-                                initialMembers = found;
-                                undiscovered = error == null ? null : Futures.unwrap(error);
-                            },
-                            member.loop());
-        }
+    /** One failed lookup or closed connection does not show that a peer is down. */
+    private PeerUnavailableException classify(List<String> urls, Throwable error) {
+        return error instanceof PeerUnavailableException known
+                        && (known.kind() != Kind.UNREACHABLE || failures.containsKey(urls))
+                ? known
+                : new PeerUnavailableException(String.valueOf(error.getMessage()));
     }
 }

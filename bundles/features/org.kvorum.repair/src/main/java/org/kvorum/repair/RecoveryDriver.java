@@ -9,9 +9,11 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BiConsumer;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.cluster.InitialCluster;
@@ -25,11 +27,14 @@ import org.kvorum.api.member.RepairReport.State;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.member.StepProgress;
 import org.kvorum.api.transport.LogDigest;
+import org.kvorum.api.transport.PeerObservation;
+import org.kvorum.api.transport.PeerUnavailableException;
 import org.kvorum.concurrent.Futures;
 import org.kvorum.settings.Setting;
 import org.kvorum.text.FileFailure;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.event.Level;
 
 /**
  * Drives the recovery of a member until it can start. Each round queries the other members, reads the data directory
@@ -46,6 +51,9 @@ final class RecoveryDriver {
     /** For this long, it is not a reason for a warning that an empty member waits for the others. */
     private static final Duration FIRST_START = Duration.ofMinutes(5);
 
+    /** The same, if a peer fails in another way than by refusing connections. */
+    private static final Duration SLOW_PEER = Duration.ofSeconds(5);
+
     private final RepairContext context;
     private final RecoveringMember member;
     private final MembersFile membersFile;
@@ -53,6 +61,9 @@ final class RecoveryDriver {
 
     /** The member list when this process last ran a member, or else that in its store. */
     private final List<MemberInfo> known;
+
+    /** Whether it looks for a running cluster to return to. Otherwise it starts as its flags say, or not at all. */
+    private final boolean searches;
 
     private final PeerPoller poller;
     private final PeerHashes hashes;
@@ -66,10 +77,11 @@ final class RecoveryDriver {
     private volatile Status status;
 
     // These fields belong to the loop.
+    private @Nullable InitialCluster initialMembers;
     private Phase phase = new Phase.Waiting();
     private RetryState attempts = RetryState.NONE;
     private Optional<RepairReport.Request> request = Optional.empty();
-    private Line logged = new Line("", 0);
+    private Line logged = new Line("", Level.INFO, 0);
 
     private record Status(
             State state,
@@ -79,7 +91,7 @@ final class RecoveryDriver {
             String error,
             Optional<RepairReport.Request> request) {}
 
-    private record Line(String reason, long nanos) {}
+    private record Line(String reason, Level level, long nanos) {}
 
     RecoveryDriver(
             RepairContext context,
@@ -94,7 +106,8 @@ final class RecoveryDriver {
         this.membersFile = membersFile;
         this.flags = flags;
         this.known = known.isEmpty() ? member.storedMembers() : known;
-        this.poller = new PeerPoller(context, member, recovered::completeExceptionally);
+        this.searches = flags.mayRepair() || member.corruption().isPresent();
+        this.poller = new PeerPoller(context, member, searches);
         this.hashes = new PeerHashes(context, member);
         this.selfRestore = new AutoRestore(context, backup);
         // A directory that has been part of a cluster is never mistaken for a new one.
@@ -112,8 +125,7 @@ final class RecoveryDriver {
         this.salt = state.salt() != 0
                 ? state.salt()
                 : context.environment().random().nextLong() | 1;
-        this.status =
-                new Status(corruption == null ? State.EMPTY : State.CORRUPT, cause, isBlank(), 0, "", Optional.empty());
+        this.status = status(corruption == null ? State.EMPTY : State.CORRUPT, cause, "");
         this.nonce = context.environment().random().nextLong();
     }
 
@@ -124,7 +136,13 @@ final class RecoveryDriver {
                     .addKeyValue("error", cause)
                     .log("this member cannot use its data; it serves no clients until it is repaired");
         }
-        member.loop().execute(this::round);
+        member.loop().execute(() -> {
+            // With a static list, a join needs no search either.
+            var begun = !searches || (flags.joins() && !flags.discovers())
+                    ? poller.discover()
+                    : CompletableFuture.completedFuture(null);
+            var unused = begun.whenComplete((found, failure) -> member.loop().execute(this::round));
+        });
 
         return recovered;
     }
@@ -151,11 +169,15 @@ final class RecoveryDriver {
 
     private void round() {
         var listed = membersFile.read();
-        var initialMembers = poller.initialMembers();
-        var unused = poller.ask(Stream.concat(listed.stream(), known.stream()).toList())
-                .thenCompose(peers -> logsOf(peers)
-                        .thenComposeAsync(
-                                logs -> take(decide(facts(listed, initialMembers, peers, logs))), member.loop()))
+        try {
+            initialMembers = poller.initialMembers();
+        } catch (CompletionException e) {
+            recovered.completeExceptionally(Futures.unwrap(e));
+            return;
+        }
+        var unused = poller.ask(Stream.concat(listed.stream(), known.stream()).toList(), initialMembers)
+                .thenCompose(peers ->
+                        logsOf(peers).thenComposeAsync(logs -> take(decide(facts(listed, peers, logs))), member.loop()))
                 .whenComplete((done, failure) -> {
                     if (failure != null) {
                         recovered.completeExceptionally(Futures.unwrap(failure));
@@ -173,7 +195,7 @@ final class RecoveryDriver {
     private CompletableFuture<Map<List<String>, LogDigest>> logsOf(List<PeerObservation> peers) {
         return PeerQueries.of(
                 peers.stream()
-                        .filter(peer -> member.memberId() != 0)
+                        .filter(peer -> member.memberId() != 0 || BootstrapPolicy.waitsWithData(peer))
                         .map(PeerObservation::urls)
                         .toList(),
                 urls -> member.peers().logDigest(urls, TIMEOUT).thenApply(Optional::of));
@@ -204,10 +226,8 @@ final class RecoveryDriver {
     }
 
     private RecoveryInput facts(
-            List<MemberInfo> listed,
-            @Nullable InitialCluster initialMembers,
-            List<PeerObservation> peers,
-            Map<List<String>, LogDigest> logs) {
+            List<MemberInfo> listed, List<PeerObservation> peers, Map<List<String>, LogDigest> logs) {
+
         var settings = context.settings();
         var state = context.state().get();
         boolean hasWal = member.memberId() != 0;
@@ -234,13 +254,26 @@ final class RecoveryDriver {
         var progress = new RecoveryInput.Progress(
                 phase, context.nanos(), salt, nonce, hashes.agreeing(), selfRestore.backup());
         return new RecoveryInput(
-                self, progress, initialMembers, poller.calls(), peers, logs, context.now(), poller.waited());
+                self,
+                progress,
+                initialMembers,
+                poller.calls(),
+                peers,
+                poller.failures(),
+                logs,
+                context.now(),
+                poller.waited());
     }
 
     private CompletionStage<?> take(RecoveryStep step) {
         if (step instanceof RecoveryStep.Convince) {
             // After a crash, this member must not announce a second cluster ID.
             context.state().note(state -> state.bootstrapping(salt));
+        }
+        if (flags.joins()
+                && corruption == null
+                && (step instanceof RecoveryStep.Start || step instanceof RecoveryStep.Refuse)) {
+            poller.failures().forEach(RecoveryDriver::warnAsEtcd);
         }
         phase = phase.after(step, context.nanos());
         request = Optional.empty();
@@ -274,6 +307,15 @@ final class RecoveryDriver {
             return attempt((RecoveryStep.Change) step);
         }
         return CompletableFuture.completedFuture(null);
+    }
+
+    private static void warnAsEtcd(List<String> urls, Throwable failure) {
+        var url = urls.get(urls.size() - 1);
+        var reason = String.valueOf(failure.getMessage()).replace("no response from " + url + ": ", "");
+        LOG.atWarn()
+                .addKeyValue("address", url + "/members")
+                .addKeyValue("error", "Get \"" + url + "/members\": " + reason)
+                .log("failed to get cluster response");
     }
 
     /** After a failure, the next round decides again. */
@@ -389,16 +431,30 @@ final class RecoveryDriver {
     }
 
     private void waitFor(State state, String reason) {
-        tell(state, reason);
-        remind(state, reason);
+        var errors = poller.failures().values().stream()
+                .map(failure -> "; " + failure.getMessage())
+                .sorted()
+                .collect(Collectors.joining());
+        tell(state, reason + errors);
+        remind(state, reason + errors);
     }
 
     private void tell(State state, String detail) {
-        long announced = phase instanceof Phase.Bootstrapping agreed ? agreed.clusterId() : 0;
+
         // A member that waits for another reason must report that reason, and not an earlier error.
         var error =
                 state == State.REPAIRING || attempts.isBackingOff(context.nanos()) ? attempts.persistentError() : "";
-        status = new Status(state, detail + " (" + cause + ")", isBlank(), announced, error, request);
+        status = status(state, detail + " (" + cause + ")", error);
+    }
+
+    /** A member that will take etcd's cluster ID announces it, so that its peers choose no other. */
+    private Status status(State state, String detail, String error) {
+        if (!searches && state == State.EMPTY) {
+            long id = initialMembers == null || flags.joins() ? 0 : initialMembers.clusterId();
+            return new Status(State.BOOTSTRAP, detail, id != 0, id, error, request);
+        }
+        long announced = phase instanceof Phase.Bootstrapping agreed ? agreed.clusterId() : 0;
+        return new Status(state, detail, searches && isBlank(), announced, error, request);
     }
 
     /** Returns whether this member allows bootstrapping an empty cluster. */
@@ -410,15 +466,20 @@ final class RecoveryDriver {
 
     /** Logs what the member waits for, when that changes and periodically. Each recovery begins with a short wait. */
     private void remind(State state, String reason) {
-        boolean due = !reason.equals(logged.reason()) || REMINDER.toNanos() < context.nanos() - logged.nanos();
+        // The initial members of a new cluster are started one after another.
+        boolean onlyDown = poller.failures().values().stream()
+                .allMatch(failure -> failure.kind() == PeerUnavailableException.Kind.REFUSED);
+        boolean normal = state == State.EMPTY
+                && isBlank()
+                && request.isEmpty()
+                && poller.waited().compareTo(onlyDown ? FIRST_START : SLOW_PEER) < 0;
+        var level = state == State.BACKOFF || state == State.BLOCKED ? Level.ERROR : normal ? Level.INFO : Level.WARN;
+        boolean due = !reason.equals(logged.reason())
+                || level != logged.level()
+                || REMINDER.toNanos() < context.nanos() - logged.nanos();
         if (due && 2 <= poller.waited().toSeconds()) {
-            logged = new Line(reason, context.nanos());
-            // The initial members of a new cluster are started one after another.
-            boolean normal = (state == State.EMPTY || state == State.BOOTSTRAP)
-                    && isBlank()
-                    && request.isEmpty()
-                    && poller.waited().compareTo(FIRST_START) < 0;
-            (state == State.BACKOFF || state == State.BLOCKED ? LOG.atError() : normal ? LOG.atInfo() : LOG.atWarn())
+            logged = new Line(reason, level, context.nanos());
+            LOG.atLevel(level)
                     .addKeyValue("reason", reason)
                     .addKeyValue("cause", cause)
                     .log("startup of this member is delayed");

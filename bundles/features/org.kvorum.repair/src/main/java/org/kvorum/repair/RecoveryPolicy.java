@@ -13,6 +13,7 @@ import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.member.RepairReport.State;
 import org.kvorum.api.member.Replacement;
+import org.kvorum.api.transport.PeerObservation;
 
 /**
  * Decides the next step of a member that is empty or corrupt. Pure. Each decision follows from what the cluster shows
@@ -77,13 +78,19 @@ final class RecoveryPolicy {
         if (IdentityPolicy.isExpectedAgain(facts)) {
             return new RecoveryStep.Start(new RecoveryOutcome.Restart());
         }
+        if (!facts.self().flags().mayRepair()) {
+            return blocked(
+                    "nothing was changed. Check the volumes of all members. To replace this member, move its data"
+                            + " directory elsewhere, and run 'member remove' and 'member add'");
+        }
         var conflict = IdentityPolicy.conflict(facts);
         if (conflict.isPresent()) {
             return blocked(conflict.get());
         }
         long dataCluster = facts.self().data().clusterId();
-        boolean anyCluster =
-                !facts.clusterIds().contains(dataCluster) || facts.self().is(Corruption.Part.IDENTITY);
+        boolean anyCluster = !facts.clusterIds().contains(dataCluster)
+                || facts.self().is(Corruption.Part.IDENTITY)
+                || facts.self().is(Corruption.Part.SECOND_CLUSTER);
         var statusSource = facts.peers().stream()
                 .filter(peer -> !peer.members().isEmpty() && (anyCluster || dataCluster == peer.clusterId()))
                 .max(Comparator.comparing(PeerObservation::current));
@@ -93,6 +100,7 @@ final class RecoveryPolicy {
         var initialMembers = facts.initialMembers();
         if (corruption != null
                 && facts.self().mayBeAlone()
+                && !corruption.part().isRecorded()
                 && initialMembers != null
                 && initialMembers.members().size() == 1
                 && facts.calls().isEmpty()) {

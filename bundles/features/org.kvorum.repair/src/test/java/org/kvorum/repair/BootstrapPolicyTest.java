@@ -19,6 +19,7 @@ import org.kvorum.api.member.RepairReport.State;
 import org.kvorum.api.member.StepProgress;
 import org.kvorum.api.transport.LogDigest;
 import org.kvorum.api.transport.PeerClient;
+import org.kvorum.api.transport.PeerObservation;
 
 /**
  * The decisions about a bootstrap and {@code --restore-if-empty}, of an empty one of the initial members m1, m2 and m3.
@@ -62,7 +63,7 @@ final class BootstrapPolicyTest {
                 new RecoveryInput.Self(
                         own.name(),
                         own.peerUrls(),
-                        new Flags(INITIAL_MEMBERS, 1, false, false, false, true),
+                        new Flags(INITIAL_MEMBERS, 1, false, false, false, true, true),
                         true,
                         List.of(),
                         1,
@@ -80,6 +81,7 @@ final class BootstrapPolicyTest {
                 INITIAL_MEMBERS,
                 List.of(),
                 peers,
+                Map.of(),
                 Map.of(),
                 Instant.EPOCH,
                 Duration.ZERO));

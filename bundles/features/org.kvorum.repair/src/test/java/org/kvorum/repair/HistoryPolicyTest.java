@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.repair;
 
+import java.util.Map;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
@@ -18,6 +19,7 @@ import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.transport.LogDigest;
 import org.kvorum.api.transport.PeerClient;
+import org.kvorum.api.transport.PeerObservation;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.raft.Entry;
 
@@ -93,7 +95,7 @@ final class HistoryPolicyTest {
         var self = new RecoveryInput.Self(
                 "",
                 urls,
-                new Flags(null, 1, false, false, false, false),
+                new Flags(null, 1, false, false, false, true, false),
                 false,
                 List.of(),
                 1,
@@ -101,7 +103,15 @@ final class HistoryPolicyTest {
                 data);
         var progress = new RecoveryInput.Progress(new Phase.Waiting(), 0, 1, 1, null, RecoveryInput.Backup.NONE);
         return HistoryPolicy.decide(new RecoveryInput(
-                        self, progress, null, List.of(), peers, digests, Instant.EPOCH, Duration.ofMinutes(1)))
+                        self,
+                        progress,
+                        null,
+                        List.of(),
+                        peers,
+                        Map.of(),
+                        digests,
+                        Instant.EPOCH,
+                        Duration.ofMinutes(1)))
                 .isPresent();
     }
 }

@@ -29,6 +29,7 @@ import org.kvorum.api.member.StepProgress;
 import org.kvorum.api.transport.LogDigest;
 import org.kvorum.api.transport.PeerCall;
 import org.kvorum.api.transport.PeerClient;
+import org.kvorum.api.transport.PeerObservation;
 
 /** The decisions of m3, in a cluster of m1, m2 and m3. The simulator runs them with real members. */
 final class RecoveryPolicyTest {
@@ -55,7 +56,7 @@ final class RecoveryPolicyTest {
     private final Set<Long> approved = new HashSet<>();
     private RecoveryInput.Files files = RecoveryInput.Files.WITH_WAL;
     private String name = "m3";
-    private Flags flags = new Flags(INITIAL, TOKEN, false, false, true, true);
+    private Flags flags = new Flags(INITIAL, TOKEN, false, false, true, true, true);
     private long dataCluster = CLUSTER;
     private long dataMember = 3;
     private long freeBytes = Long.MAX_VALUE;
@@ -221,6 +222,7 @@ final class RecoveryPolicyTest {
         peers.clear();
         peers.put(1, () -> idle(1, State.EMPTY));
         assertWaits("waiting for m2 (http://m2)");
+members.replaceAll(each -> new MemberInfo(each.id(), each.name(), each.peerUrls(), List.of(), false));
         var blank = new RepairReport(
                 2,
                 State.HEALTHY,
@@ -245,12 +247,12 @@ final class RecoveryPolicyTest {
 
         name = "m3";
         var alone = new InitialCluster(OTHER_CLUSTER, List.of(voter(3)));
-        flags = new Flags(alone, TOKEN, false, false, true, true);
+        flags = new Flags(alone, TOKEN, false, false, true, true, true);
         assertBlocked("do not match cluster 4d");
 
         var otherToken =
                 new InitialCluster(OTHER_CLUSTER, List.of(new MemberInfo(11, "m1", urls(1), List.of(), false)));
-        flags = new Flags(otherToken, TOKEN + 1, false, true, true, true);
+        flags = new Flags(otherToken, TOKEN + 1, false, true, true, true, true);
         assertBlocked("do not match cluster 4d");
 
         members.remove(2);
@@ -261,10 +263,10 @@ final class RecoveryPolicyTest {
     @Test
     void flagsOfAClusterThatHasGrownNeedItsTokenOrComeFromMemberAdd() {
         var grown = new InitialCluster(OTHER_CLUSTER, List.of(new MemberInfo(11, "m1", urls(1), List.of(), false)));
-        flags = new Flags(grown, TOKEN, false, false, true, true);
+        flags = new Flags(grown, TOKEN, false, false, true, true, true);
         assertThat(decide()).isInstanceOf(RecoveryStep.Leave.class);
 
-        flags = new Flags(grown, TOKEN + 1, false, true, false, true);
+        flags = new Flags(grown, TOKEN + 1, false, true, false, true, true);
         assertThat(decide()).isInstanceOf(RecoveryStep.Leave.class);
     }
 
@@ -346,7 +348,7 @@ final class RecoveryPolicyTest {
     /** Tries every finding, owner and member list. */
     @Test
     void onlyTheCorruptWalOfTheExpectedMemberIsQuarantinedWithoutAnApproval() {
-        flags = new Flags(INITIAL, TOKEN, false, false, true, false);
+        flags = new Flags(INITIAL, TOKEN, false, false, true, true, false);
         wanted = true;
         for (var listed : List.of(voter(3), new MemberInfo(3, "", urls(3), List.of(), true), voter(4))) {
             members.set(2, listed);
@@ -411,9 +413,10 @@ final class RecoveryPolicyTest {
                                 LogDigest.NONE,
                                 List.of())),
                 new RecoveryInput.Progress(phase, 0, 1, 9, agreeing, RecoveryInput.Backup.NONE),
-                flags.initial(),
-                calls,
+                // The discovery runs only while no cluster is seen.
+callers.isEmpty() ? flags.initial() : null, calls,
                 peers.values().stream().map(Supplier::get).toList(),
+                Map.of(),
                 Map.of(),
                 now,
                 Duration.ZERO));

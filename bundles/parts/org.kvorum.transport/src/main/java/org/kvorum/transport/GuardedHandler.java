@@ -4,6 +4,7 @@ package org.kvorum.transport;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.function.Supplier;
+import org.kvorum.api.transport.PeerCall;
 import org.kvorum.api.transport.PeerHandler;
 import org.kvorum.api.transport.SendFailure;
 import org.kvorum.raft.Message;
@@ -54,6 +55,14 @@ final class GuardedHandler implements PeerHandler {
     public void disconnected(long id) {
         guarded(() -> {
             member.disconnected(id);
+            return true;
+        });
+    }
+
+    @Override
+    public void called(PeerCall call) {
+        guarded(() -> {
+            member.called(call);
             return true;
         });
     }

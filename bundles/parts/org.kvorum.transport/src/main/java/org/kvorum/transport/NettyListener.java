@@ -4,6 +4,7 @@ package org.kvorum.transport;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.env.Environment;
@@ -38,7 +39,7 @@ final class NettyListener implements PeerListener {
     private final Environment environment;
     private final Metrics metrics;
     private final PeerSecurity security;
-    private final EventLoop names;
+    private final @Nullable EventLoop certificates;
     private final PeerLoop loop;
     private final PeerPort port;
     private boolean taken;
@@ -53,8 +54,10 @@ final class NettyListener implements PeerListener {
         this.environment = environment;
         this.metrics = metrics;
         this.security = security;
-        this.names = environment.newEventLoop("kvorum-peer-names", this::failed);
-        this.loop = PeerLoop.start(names, security);
+        this.certificates = security.remainingSeconds().isPresent()
+                ? environment.newEventLoop("kvorum-peer-tls", this::failed)
+                : null;
+        this.loop = PeerLoop.start(security);
         this.port = new PeerPort(loop, environment, this::failed);
         try {
             port.listen(urls);
@@ -62,7 +65,7 @@ final class NettyListener implements PeerListener {
             closeAll();
             throw e;
         }
-        if (security.remainingSeconds().isPresent()) {
+        if (certificates != null) {
             watchCertificate();
         }
     }
@@ -79,7 +82,7 @@ final class NettyListener implements PeerListener {
     /** Writes a warning if the certificate expires soon. */
     private void checkCertificate() {
         var unused = security.remainingSeconds();
-        names.schedule(CERTIFICATE_INTERVAL, this::checkCertificate);
+        Objects.requireNonNull(certificates).schedule(CERTIFICATE_INTERVAL, this::checkCertificate);
     }
 
     private void failed(Throwable broken) {
@@ -141,7 +144,9 @@ final class NettyListener implements PeerListener {
     void closeAll() {
         port.close();
         loop.close();
-        names.close();
+        if (certificates != null) {
+            certificates.close();
+        }
         var writing = files;
         if (writing != null) {
             writing.close();

@@ -16,13 +16,11 @@ import org.kvorum.transport.net.HttpRequests;
 import org.kvorum.transport.net.PeerLoop;
 import org.kvorum.transport.net.PeerSecurity;
 import org.osgi.service.component.annotations.Component;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Creates transports over Netty. Thread-safe. */
 @Component
 public final class NettyTransportFactory implements TransportFactory {
-    private static final Logger LOG = LoggerFactory.getLogger(NettyTransportFactory.class);
+
     private static final Duration DIAL_TIMEOUT = Duration.ofSeconds(2);
 
     private final Metrics metrics;
@@ -61,15 +59,11 @@ public final class NettyTransportFactory implements TransportFactory {
 
     @Override
     public PeerClient openClient(Environment environment) throws IOException {
-        var security = security(environment);
-        var names = environment.newEventLoop(
-                "kvorum-peer-names", broken -> LOG.error("the DNS resolver has stopped", broken));
-        var loop = PeerLoop.start(names, security);
+        var loop = PeerLoop.start(security(environment));
         var requests = new HttpRequests(loop, DIAL_TIMEOUT);
         return new HttpPeerClient(loop, requests, headers -> {}, () -> {
             loop.run(requests::close);
             loop.close();
-            names.close();
         });
     }
 

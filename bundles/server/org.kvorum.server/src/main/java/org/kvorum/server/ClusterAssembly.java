@@ -13,6 +13,7 @@ import org.kvorum.command.ClusterMemberAttrSet;
 import org.kvorum.server.cluster.ClusterVersions;
 import org.kvorum.server.cluster.CorruptionChecks;
 import org.kvorum.server.cluster.Downgrades;
+import org.kvorum.server.cluster.HistoryGuard;
 import org.kvorum.server.cluster.Joining;
 import org.kvorum.server.cluster.MemberVersions;
 import org.kvorum.server.cluster.Promotion;
@@ -119,10 +120,14 @@ final class ClusterAssembly {
                 runtime.lifecycle()::isClosed);
         corruptionChecks = new CorruptionChecks(
                 own, membership, peers::client, member -> proposer.raiseAlarm(member, AlarmRequest.CORRUPT));
+        boolean isNew = HistoryGuard.isNew(data.log()) && 1 < data.log().lastIndex();
         Supplier<CompletableFuture<ApplyResult>> publication = () -> {
             runtime.failPoints().reach(FailPoint.BEFORE_PUBLISHING);
-            return proposer.propose(
-                    new ClusterMemberAttrSet(id, options.name(), options.get(Setting.ADVERTISE_CLIENT_URLS)));
+            var attributes = new ClusterMemberAttrSet(id, options.name(), options.get(Setting.ADVERTISE_CLIENT_URLS));
+            // The guard relies on this: a member that is listed as started has an entry of a leader on its disk.
+            return isNew
+                    ? raft.barrier.linearizable().thenCompose(read -> proposer.propose(attributes))
+                    : proposer.propose(attributes);
         };
         joining =
                 new Joining(id, options, membership, leader, peers, consensus::campaignSoon, publication, loop, ticker);
@@ -138,7 +143,7 @@ final class ClusterAssembly {
         joining.advanceElection();
         versions.start();
         downgrades.endWhenReached(loop, options.get(Setting.DOWNGRADE_CHECK_TIME), isLeader, memberVersions, closed);
-        // An extension that recovers the member compares the hashes itself, and needs no alarm that stops all writes.
+        // Self-repair compares the hashes itself, and needs no alarm that stops all writes.
         if (compareHashes) {
             corruptionChecks.compareRegularly(loop, options.get(Setting.CORRUPT_CHECK_TIME));
             if (options.enabled(FeatureGate.COMPACT_HASH_CHECK)) {

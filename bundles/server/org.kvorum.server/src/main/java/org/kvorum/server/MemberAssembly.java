@@ -67,6 +67,7 @@ import org.kvorum.server.start.Recovered;
 import org.kvorum.server.start.TrackingEnvironment;
 import org.kvorum.server.times.RevisionClock;
 import org.kvorum.server.times.TimesFile;
+import org.kvorum.settings.Setting;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -169,7 +170,7 @@ final class MemberAssembly {
         roles = newRoles(leases, questions);
 
         var recoveries = new RecoveryRequests(
-                extensions.recovery(),
+                extensions.recovery().filter(any -> options.get(Setting.AUTO_REPAIR)),
                 runtime,
                 data.memberId(),
                 data.membership(),
@@ -186,6 +187,8 @@ final class MemberAssembly {
                         data.membership(),
                         data.files().received()::check,
                         this::receive,
+                        call -> extensions.all().forEach(each -> each.extension()
+                                .called(call)),
                         new LiveMemberGuard(data.memberId(), parts.memberships(), raft.peers),
                         lifecycle::fail,
                         runtime.failPoints()),
@@ -422,10 +425,8 @@ final class MemberAssembly {
         leaseExpiry.start();
         revisionClock.start(cluster.joining.joined());
         state.space.start();
-        if (extensions.recovery().isPresent()) {
-            raft.peers.filterBy(history::filter);
-            history.start(data.log(), data::forEachEntry, raft.applied::get);
-        }
+        raft.peers.filterBy(history::filter);
+        history.start(data.log(), data::forEachEntry, raft.applied::get);
         raft.peers.connect(data.remotes());
         runtime.lifecycle().participate();
         raft.consensus.start();
@@ -436,7 +437,7 @@ final class MemberAssembly {
         }
         storage.startScrub();
         health.start();
-        return cluster.start(extensions.recovery().isEmpty());
+        return cluster.start(!runtime.options().get(Setting.AUTO_REPAIR));
     }
 
     /** First gives them the applied entries that the log still has: they may have lost those in a crash. */

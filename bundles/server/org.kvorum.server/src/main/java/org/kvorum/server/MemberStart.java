@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server;
 
+import java.time.Duration;
 import java.io.IOException;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
@@ -25,7 +26,6 @@ import org.kvorum.server.recovery.RecoveryHost;
 import org.kvorum.server.runtime.CorruptionClassifier;
 import org.kvorum.server.runtime.Extensions;
 import org.kvorum.server.settings.ServerSettings;
-import org.kvorum.server.start.BootstrapCheck;
 import org.kvorum.server.start.FindingFile;
 import org.kvorum.server.start.InitialMembers;
 import org.kvorum.server.start.MemberParts;
@@ -42,15 +42,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Starts a member, with OSGi and without: immediately if it has a log, otherwise after the discovery of the initial
- * members of its cluster. If an extension recovers it, a member that is empty or corrupt waits for that.
+ * Starts a member, with OSGi and without: immediately if its data is usable. Otherwise it opens only the peer port,
+ * until the extension that recovers members has decided how it may start. The sequence is the same for all flags; see
+ * "Startup" in docs/internals/architecture.md.
  */
 public final class MemberStart implements StartedMember {
     private static final Logger LOG = LoggerFactory.getLogger(MemberStart.class);
+private static final Duration CALLBACK_TIMEOUT = Duration.ofSeconds(2);
 
     private final MemberParts parts;
     private final Discovery discovery;
-    private final Extensions.@Nullable Opened recovery;
+    private final Extensions.Opened recovery;
     private final Consumer<Throwable> failure;
     private final CompletableFuture<KvorumMember> ready = new CompletableFuture<>();
     private volatile MemberSettings config;
@@ -63,7 +65,7 @@ public final class MemberStart implements StartedMember {
 
     private @Nullable EventLoop searchLoop;
     private @Nullable CompletableFuture<DiscoveredCluster> search;
-    private @Nullable BootstrapCheck bootstrapCheck;
+
     private @Nullable RecoveryHost recovering;
     private @Nullable RunningMember running;
     private boolean ended;
@@ -72,7 +74,7 @@ public final class MemberStart implements StartedMember {
             MemberParts parts,
             MemberSettings config,
             Discovery discovery,
-            Extensions.@Nullable Opened recovery,
+            Extensions.Opened recovery,
             Consumer<Throwable> failure) {
         this.parts = parts;
         this.config = config;
@@ -94,7 +96,7 @@ public final class MemberStart implements StartedMember {
                 .findFirst()
                 .map(factory -> new Extensions.Opened(
                         factory, factory.open(config, parts.source(), new Offline(parts), parts.metrics())))
-                .orElse(null);
+                .orElseThrow();
         return new MemberStart(parts, config, discovery, recovery, failure).begin(null);
     }
 
@@ -104,17 +106,10 @@ public final class MemberStart implements StartedMember {
             var unused = new ServerSettings(config).maxClusterVersion();
             requireKnownFormat();
             // A WAL that was missing may be back.
-            if (recovery != null && known != null && !(known.part() == Corruption.Part.LOG && known.intact())) {
-                recover(recovery, known);
-            } else if (recovery != null) {
-
-                runOrRecover(new Recovered(recovery, new RecoveryOutcome.Restart()));
-            } else if (hasLog()) {
-                runWithoutRecovery(config);
+            if (known != null && !(known.part() == Corruption.Part.LOG && known.intact())) {
+                recover(known);
             } else {
-                new UnfinishedRestore(parts, new ServerSettings(config)).requireNone();
-                failStartWith(discover()
-                        .thenCompose(settings -> checkBootstrap(settings).thenRun(() -> runWithoutRecovery(settings))));
+                runOrRecover(new RecoveryOutcome.Restart());
             }
         } catch (RuntimeException | Error e) {
             ready.completeExceptionally(e);
@@ -142,7 +137,7 @@ public final class MemberStart implements StartedMember {
 
     /** Returns what an earlier process has recorded, unless the operator has chosen this data anyway. */
     private Optional<Corruption> finding() {
-        return findingFile().read().filter(any -> !config.get(Setting.FORCE_NEW_CLUSTER));
+        return findingFile().read().filter(any -> !config.get(Setting.FORCE_NEW_CLUSTER) && hasLog());
     }
 
     private void rejectIfFindingExists() {
@@ -189,13 +184,6 @@ public final class MemberStart implements StartedMember {
                 .with(Setting.INITIAL_CLUSTER_TOKEN, cluster.token()));
     }
 
-    private void failStartWith(CompletableFuture<Void> step) {
-        var unused = step.exceptionally(error -> {
-            ready.completeExceptionally(Futures.unwrap(error));
-            return null;
-        });
-    }
-
     private void requireKnownFormat() {
         try {
             new ServerSettings(config)
@@ -204,9 +192,7 @@ public final class MemberStart implements StartedMember {
         } catch (IOException e) {
             throw cannotOpen(e);
         }
-        if (recovery != null) {
-            recovery.extension().checkFiles();
-        }
+        recovery.extension().checkFiles();
     }
 
     private StartException cannotOpen(IOException cause) {
@@ -214,43 +200,32 @@ public final class MemberStart implements StartedMember {
                 "cannot open --data-dir " + config.dataDirectory() + ": " + FileFailure.text(cause), cause);
     }
 
-    private CompletableFuture<Void> checkBootstrap(MemberSettings settings) {
-        BootstrapCheck check;
-        synchronized (lock) {
-            if (ended) {
-                return new CompletableFuture<>();
-            }
-            check = new BootstrapCheck(parts, new ServerSettings(settings), loop(), this::hasLog);
-            bootstrapCheck = check;
-        }
-        return check.run();
-    }
-
-    private void runWithoutRecovery(MemberSettings settings) {
-        if (hasLog()) {
-            rejectIfFindingExists();
-        } else {
-            // A restore may have begun while this member has waited.
-            new UnfinishedRestore(parts, new ServerSettings(settings)).requireNone();
-        }
-        run(settings, null);
-    }
-
-    private void runOrRecover(Recovered how) {
+    private void runOrRecover(RecoveryOutcome how) {
         new UnfinishedRestore(parts, new ServerSettings(config)).requireNone();
+        // Before a repair changes the cluster, the attempt must show that the disk and the settings are usable.
+        if (how instanceof RecoveryOutcome.Restart && !config.get(Setting.AUTO_REPAIR) && !hasLog()) {
+            recover(null);
+            return;
+        }
         try {
             rejectIfFindingExists();
             // The recovery has run the discovery before it lets a member bootstrap a cluster.
-            run(how.outcome() instanceof RecoveryOutcome.Bootstrap ? discover().join() : config, how);
+            run(how instanceof RecoveryOutcome.Bootstrap ? discover().join() : config, new Recovered(recovery, how));
         } catch (NoDataException e) {
-            recover(how.by(), null);
+            recover(null);
         } catch (RuntimeException e) {
-            var found = CorruptionClassifier.of(e).filter(any -> !config.get(Setting.FORCE_NEW_CLUSTER));
-            recover(how.by(), found.orElseThrow(() -> e));
+            recover(CorruptionClassifier.of(e)
+                    .filter(found -> mayPass(found) && !config.get(Setting.FORCE_NEW_CLUSTER))
+                    .orElseThrow(() -> e));
         }
     }
 
-    private void recover(Extensions.Opened by, @Nullable Corruption found) {
+    /** Returns whether waiting can help: through a repair, or because other members get the right volumes. */
+    private boolean mayPass(Corruption found) {
+        return config.get(Setting.AUTO_REPAIR) || found.part().isRecorded() || found.part() == Corruption.Part.IDENTITY;
+    }
+
+    private void recover(@Nullable Corruption found) {
         CompletableFuture<RecoveryOutcome> recovered;
         RecoveryHost waiting;
         EventLoop loop;
@@ -262,7 +237,7 @@ public final class MemberStart implements StartedMember {
             waiting = new RecoveryHost(
                     parts,
                     new ServerSettings(config),
-                    by.extension(),
+                    recovery.extension(),
                     parts.extensions(config).stream().anyMatch(MemberExtensionFactory::followsLog),
                     loop,
                     found,
@@ -273,44 +248,44 @@ public final class MemberStart implements StartedMember {
             recovering = waiting;
             recovered = waiting.recover();
         }
-        failStartWith(recovered.thenAcceptAsync(
-                how -> {
-                    waiting.close();
-                    synchronized (lock) {
-                        recovering = null;
-                    }
-                    if (how instanceof RecoveryOutcome.Removed) {
-                        failure.accept(new RemovedException());
-                    } else {
-                        requireKnownFormat();
-                        runOrRecover(new Recovered(by, how));
-                    }
-                },
-                loop));
+        var unused = recovered
+                .thenAcceptAsync(
+                        how -> {
+                            waiting.close();
+                            synchronized (lock) {
+                                recovering = null;
+                            }
+                            if (how instanceof RecoveryOutcome.Removed) {
+                                failure.accept(new RemovedException());
+                            } else {
+                                requireKnownFormat();
+                                runOrRecover(how);
+                            }
+                        },
+                        loop)
+                .exceptionally(error -> {
+                    ready.completeExceptionally(Futures.unwrap(error));
+                    return null;
+                });
     }
 
     private void failed(Throwable cause) {
-        if (recovery != null) {
-            // The cluster may expect a member at this address under another ID.
-            corruption = cause instanceof RemovedException
-                    ? new Corruption(
-                            Corruption.Part.MEMBERSHIP,
-                            "the member in this data directory was removed from the cluster")
-                    : CorruptionClassifier.of(cause).orElse(null);
-            CorruptionClassifier.of(cause)
-                    .filter(found ->
-                            found.part() == Corruption.Part.HISTORY || found.part() == Corruption.Part.ROLLBACK)
-                    .ifPresent(findingFile()::write);
-        }
-        var found = corruption;
-        failure.accept(found == null ? cause : new RestartException(found));
+        // The cluster may expect a member at this address under another ID.
+        var found = cause instanceof RemovedException
+                ? Optional.of(new Corruption(
+                        Corruption.Part.MEMBERSHIP, "the member in this data directory was removed from the cluster"))
+                : CorruptionClassifier.of(cause);
+        found.filter(each -> each.part().isRecorded()).ifPresent(findingFile()::write);
+        var waitsFor = found.filter(this::mayPass).orElse(null);
+        corruption = waitsFor;
+        failure.accept(waitsFor == null ? cause : new RestartException(waitsFor));
     }
 
     private long idOf(String self, String token) {
         return parts.memberships().initial(self, token).members().get(0).id();
     }
 
-    private void run(MemberSettings settings, @Nullable Recovered recovered) {
+    private void run(MemberSettings settings, Recovered recovered) {
         RunningMember member;
         synchronized (lock) {
             if (ended) {
@@ -323,7 +298,7 @@ public final class MemberStart implements StartedMember {
     }
 
     /** Reports corruption only if a second attempt, which reads all data again, finds it too. */
-    private RunningMember open(MemberSettings settings, @Nullable Recovered recovered) {
+    private RunningMember open(MemberSettings settings, Recovered recovered) {
         try {
             return RunningMember.start(parts, settings, recovered, this::failed);
         } catch (RuntimeException e) {
@@ -375,37 +350,36 @@ public final class MemberStart implements StartedMember {
 
     private void end(Consumer<RunningMember> how) {
         RunningMember member;
-        CompletableFuture<DiscoveredCluster> asked;
         EventLoop loop;
         synchronized (lock) {
             ended = true;
             member = running;
             running = null;
-            asked = search;
             loop = searchLoop;
             if (recovering != null) {
                 recovering.cancel();
             }
         }
-        if (asked != null) {
-            asked.cancel(false);
-        }
+        
         if (member != null) {
             how.accept(member);
         }
-        if (loop != null) {
-            loop.close();
-        }
-        RecoveryHost waiting;
-        BootstrapCheck check;
+        if (loop != null && ready.isDone()) {
+ // The loop has no work left, but may run a callback that waits for this thread.
+ loop.close(CALLBACK_TIMEOUT);
+} else if (loop != null) {
+ loop.close();
+}
+        CompletableFuture<DiscoveredCluster> asked;
+RecoveryHost waiting;
+
         synchronized (lock) {
-            check = bootstrapCheck;
-            waiting = recovering;
+            asked = search;
+waiting = recovering;
             recovering = null;
         }
-        if (check != null) {
-            check.close();
-        }
+if (asked != null) { asked.cancel(false); }
+
         if (waiting != null) {
             waiting.close();
         }

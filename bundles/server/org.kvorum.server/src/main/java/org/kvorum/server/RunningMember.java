@@ -50,8 +50,8 @@ public final class RunningMember implements KvorumMember, AutoCloseable {
     private @Nullable AutoCompactor compactor;
 
     /**
-     * Opens the data directory and starts the member. Without a log, the settings must name the initial members, and
-     * only {@link MemberStart} checks that the member is new. Blocks while it reads the disk.
+     * Opens the data directory and starts the member. Without a log, it bootstraps the cluster in the settings; only
+     * {@link MemberStart} checks that the member is new. Blocks while it reads the disk.
      *
      * @param failure called once if the member fails later; it then serves no requests and should be closed
      * @throws StartException if the member cannot start; all resources are then closed, and the caller may try again

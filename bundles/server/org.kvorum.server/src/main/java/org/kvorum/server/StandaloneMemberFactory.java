@@ -42,7 +42,7 @@ public final class StandaloneMemberFactory implements MemberFactory {
                 .discover(request);
         var missing = RequiredExtension.missing(settings, source.parts(MemberExtensionFactory.class));
         if (!missing.isEmpty()) {
-            throw new PartMissingException("--" + missing.get(0).flag() + " needs the dependency "
+            throw new PartMissingException(missing.get(0).user() + " needs the dependency "
                     + missing.get(0).bundle() + ", which is not on the class path or module path");
         }
         return MemberStart.begin(

@@ -22,6 +22,7 @@ import org.kvorum.server.runtime.Extensions;
 import org.kvorum.server.runtime.MemberRuntime;
 import org.kvorum.server.start.FindingFile;
 import org.kvorum.server.start.Quarantine;
+import org.kvorum.server.start.RecoveredMark;
 import org.kvorum.server.state.DatabaseSnapshots;
 import org.kvorum.server.state.Defragmentation;
 import org.kvorum.spi.storage.SnapshotContent;
@@ -94,6 +95,11 @@ record Supervised(
     @Override
     public CompletableFuture<?> promote() {
         return reconfiguration.promote(member.memberId());
+    }
+
+    @Override
+    public boolean isRecovered() throws IOException {
+        return new RecoveredMark(runtime.environment().disk(), runtime.options()).exists();
     }
 
     @Override

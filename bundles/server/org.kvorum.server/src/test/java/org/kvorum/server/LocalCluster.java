@@ -26,11 +26,14 @@ import org.kvorum.api.member.RequestException;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.PutRequest;
 import org.kvorum.command.RangeRequest;
+import org.kvorum.concurrent.Futures;
 import org.kvorum.env.system.SystemEnvironment;
 import org.kvorum.itests.support.FreePorts;
 import org.kvorum.metrics.SeriesRegistry;
 import org.kvorum.server.start.MemberParts;
 import org.kvorum.settings.MemberSettings;
+import org.kvorum.settings.Setting;
+import org.kvorum.spi.discovery.DiscoveredCluster;
 import org.kvorum.spi.storage.StorageEngine;
 
 /** A cluster of members with real parts, connected over the loopback interface. */
@@ -245,8 +248,21 @@ public final class LocalCluster implements AutoCloseable {
         var engine = RealParts.engine(String.valueOf(settings.get("storage-engine")));
         var parts = exchange.apply(RealParts.of(engine, environment, metrics, moreEngines));
         var ended = new CompletableFuture<Throwable>();
-        var started = RunningMember.start(parts, config(name, state), ended::complete);
-        nodes.put(name, new Node(started, started.ready(), ended, started::stepDown, started::close, started::abort));
+        var config = config(name, state);
+        var members =
+                new DiscoveredCluster(config.get(Setting.INITIAL_CLUSTER), config.get(Setting.INITIAL_CLUSTER_TOKEN));
+        var start = MemberStart.begin(
+                parts, config, request -> CompletableFuture.completedFuture(members), ended::complete);
+        await(() -> start.running().isPresent() || start.ready().isDone());
+        var member = start.running().orElseThrow(() -> {
+            var refusal = start.ready()
+                    .handle((none, failure) -> Futures.unwrap(failure))
+                    .join();
+            start.abort();
+            if (refusal instanceof Error error) { throw error; }
+return (RuntimeException) refusal;
+        });
+        nodes.put(name, new Node(member, member.ready(), ended, start::stepDown, start::close, start::abort));
     }
 
     /** Without leadership transfers: one to a member that has just stopped would wait for its timeout. */

@@ -59,7 +59,7 @@ final class MemberStartTest {
 
             answer.complete(new DiscoveredCluster(cluster.config("m", "new").get(Setting.INITIAL_CLUSTER), "t"));
 
-            assertThat(member.ready()).isCompletedExceptionally();
+            assertThat(member.ready()).failsWithin(1, TimeUnit.MINUTES);
             assertThat(member.ready()
                             .handle((ready, failure) -> String.valueOf(failure))
                             .get())

@@ -13,6 +13,7 @@ import org.kvorum.lease.HeapLessorFactory;
 import org.kvorum.metrics.SeriesRegistry;
 import org.kvorum.mvcc.MvccStoreFactory;
 import org.kvorum.policy.FilePolicyFactory;
+import org.kvorum.repair.AutoRepairFactory;
 import org.kvorum.server.start.MemberParts;
 import org.kvorum.server.start.PartList;
 import org.kvorum.spi.storage.StorageEngine;
@@ -45,7 +46,8 @@ public final class RealParts {
                 parts.policies(),
                 parts.transports(),
                 parts.databases(),
-                parts.metrics());
+                parts.metrics(),
+                new AutoRepairFactory());
         return new PartList(Stream.<Object>concat(factories, Stream.of(more)).toList());
     }
 
@@ -82,6 +84,6 @@ public final class RealParts {
                 metrics,
                 () -> engines,
                 () -> null,
-                new PartList(List.of(environment)));
+                new PartList(List.of(environment, new BackendMembershipFactory(), new AutoRepairFactory())));
     }
 }

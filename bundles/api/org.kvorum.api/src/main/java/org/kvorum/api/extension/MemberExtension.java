@@ -11,6 +11,7 @@ import org.kvorum.api.member.MemberKeys;
 import org.kvorum.api.member.RepairApproval;
 import org.kvorum.api.member.RepairReport;
 import org.kvorum.api.member.RequestException;
+import org.kvorum.api.transport.PeerCall;
 import org.kvorum.command.RangeRequest;
 import org.kvorum.raft.Entry;
 import org.osgi.annotation.versioning.ConsumerType;
@@ -43,6 +44,9 @@ public interface MemberExtension {
     /** Called when the member has opened its data, before it takes part in Raft. May read small files. */
     void start(SupervisedMember member);
 
+    /** Called when another member connects to the running one, whichever cluster it belongs to. */
+    default void called(PeerCall call) {}
+
     /**
      * Receives a log entry that the state contains, if the factory {@linkplain MemberExtensionFactory#followsLog
      * follows the log}. Called on the apply loop, in order; before {@link #start} also for the applied entries that are
@@ -64,8 +68,8 @@ public interface MemberExtension {
     }
 
     /**
-     * Returns the state of the recovery for other members, also while the member runs. Called only if the factory
-     * {@linkplain MemberExtensionFactory#recovers recovers}.
+     * Returns the state of the recovery for other members; with {@code --auto-repair} also while the member runs.
+     * Called only if the factory {@linkplain MemberExtensionFactory#recovers recovers}.
      */
     default CompletableFuture<RepairReport> report() {
         return CompletableFuture.failedFuture(new UnsupportedOperationException("this extension recovers no member"));

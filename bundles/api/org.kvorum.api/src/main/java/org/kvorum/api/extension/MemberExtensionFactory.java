@@ -33,9 +33,9 @@ public interface MemberExtensionFactory {
     default void warnOfMissing(MemberSettings settings) {}
 
     /**
-     * Returns whether the extension {@linkplain MemberExtension#recover recovers} a member that is empty or corrupt. It
-     * then also replaces etcd's periodic corruption checks. It is opened once, and kept when the member restarts; other
-     * extensions are opened for each run. A member has at most one such extension.
+     * Returns whether the extension {@linkplain MemberExtension#recover recovers} a member that is empty or cannot run
+     * on its data. It is opened once, and kept when the member restarts; other extensions are opened for each run. A
+     * member has exactly one such extension.
      */
     default boolean recovers() {
         return false;

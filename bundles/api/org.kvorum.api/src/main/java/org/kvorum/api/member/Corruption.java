@@ -26,6 +26,13 @@ public record Corruption(Part part, String finding, boolean intact) {
         /** The WAL lacks entries that this member ID has acknowledged. It may be older, or of another history. */
         ROLLBACK,
         /** The data is that of another member or cluster than the one that is expected at this address. */
-        IDENTITY
+        IDENTITY,
+        /** The member has run a cluster of its own, while a quorum of another history expected it. */
+        SECOND_CLUSTER;
+
+        /** Returns whether only other members can show this, so that it must be recorded for the next start. */
+        public boolean isRecorded() {
+            return this == HISTORY || this == ROLLBACK || this == SECOND_CLUSTER;
+        }
     }
 }

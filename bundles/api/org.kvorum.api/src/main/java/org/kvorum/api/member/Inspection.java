@@ -23,7 +23,7 @@ import org.kvorum.bytes.Bytes;
  * @param events its {@linkplain EventLog event log}, oldest first
  * @param learnersMax its {@code --max-learners}
  * @param status the state of Raft and of the store; empty without a usable store. The alarms are not encoded
- * @param report its current report; only for peers, and only with {@code --auto-repair}
+ * @param report its current report; only for peers, and from a running member only with {@code --auto-repair}
  * @param build its build; empty only in {@link #ETCD}
  * @param health the reports of its {@linkplain MemberDiagnostics#health view of the cluster}; only for clients
  */

@@ -7,7 +7,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The state that a member with {@code --auto-repair} reports to the others.
+ * The state that a member reports to the others while it waits to start, and with {@code --auto-repair} also while it
+ * runs.
  *
  * @param memberId its id; 0 while it is recovering
  * @param detail a sentence for operators: what is wrong, or what it waits for; empty while it is healthy
@@ -120,7 +121,7 @@ public record RepairReport(
         CORRUPT,
         /** It has no data, and waits for the other initial members, or until a repair is safe. */
         EMPTY,
-        /** It has no data, has learned that the cluster has no history yet, and is about to bootstrap it. */
+        /** It has no data, and will start without a repair or a restore. */
         BOOTSTRAP,
         /** It gets new data or a new id, or catches up as a learner after that. */
         REPAIRING,

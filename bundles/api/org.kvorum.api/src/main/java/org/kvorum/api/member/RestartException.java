@@ -3,7 +3,7 @@ package org.kvorum.api.member;
 
 import java.io.Serial;
 
-/** A member has stopped in order to be repaired. Its owner must call {@link StartedMember#restart}. */
+/** A member has stopped because it cannot run on its data. Its owner must call {@link StartedMember#restart}. */
 public final class RestartException extends RuntimeException {
     @Serial
     private static final long serialVersionUID = 1;

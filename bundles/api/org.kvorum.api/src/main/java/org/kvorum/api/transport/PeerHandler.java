@@ -32,6 +32,9 @@ public interface PeerHandler {
     /** Returns whether the id belongs to a member that was removed from the cluster. */
     boolean isRemoved(long id);
 
+    /** Called for each attempt to open a stream or to read the status, also if it is rejected. */
+    default void called(PeerCall call) {}
+
     /**
      * Called when a message to the peer was or may have been lost. Raft then sends single probes instead of a stream.
      */

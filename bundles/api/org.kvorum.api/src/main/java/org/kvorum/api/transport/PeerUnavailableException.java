@@ -31,7 +31,7 @@ public final class PeerUnavailableException extends RuntimeException {
         this.kind = kind;
     }
 
-    /** Returns the kind of the failure at the last URL that was tried. */
+    /** Returns the kind of the failure at the last URL, or {@link Kind#UNKNOWN} if any URL gave that. */
     public Kind kind() {
         return kind;
     }

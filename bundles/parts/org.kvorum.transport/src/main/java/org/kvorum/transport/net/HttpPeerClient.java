@@ -297,7 +297,7 @@ public final class HttpPeerClient implements PeerClient {
             List<String> urls, Duration timeout, Supplier<FullHttpRequest> request, Function<HttpReply, T> read) {
         var response = new CompletableFuture<T>();
         loop.run(
-                () -> askNext(urls, 0, timeout, request, read, response),
+                () -> askNext(urls, 0, false, timeout, request, read, response),
                 () -> response.completeExceptionally(new PeerUnavailableException("the client is closed")));
         return response;
     }
@@ -305,6 +305,7 @@ public final class HttpPeerClient implements PeerClient {
     private <T> void askNext(
             List<String> urls,
             int next,
+            boolean unknown,
             Duration timeout,
             Supplier<FullHttpRequest> request,
             Function<HttpReply, T> read,
@@ -339,12 +340,21 @@ public final class HttpPeerClient implements PeerClient {
                             reason = String.valueOf(e.getMessage());
                         }
                     }
+                    var kind = unknown
+                            ? PeerUnavailableException.Kind.UNKNOWN
+                            : failure == null ? kindOf(reply) : PeerErrors.kind(failure);
                     if (next + 1 < urls.size()) {
-                        askNext(urls, next + 1, timeout, request, read, response);
+                        askNext(
+                                urls,
+                                next + 1,
+                                kind == PeerUnavailableException.Kind.UNKNOWN,
+                                timeout,
+                                request,
+                                read,
+                                response);
                     } else {
-                        response.completeExceptionally(new PeerUnavailableException(
-                                "no response from " + url.text() + ": " + reason,
-                                failure == null ? kindOf(reply) : PeerErrors.kind(failure)));
+                        response.completeExceptionally(
+                                new PeerUnavailableException("no response from " + url.text() + ": " + reason, kind));
                     }
                 }));
     }

@@ -68,10 +68,10 @@ public final class HttpRequests {
         var exchange = new Exchange(url, request);
         exchange.timer = loop.executor()
                 .schedule(
-                        () -> {
-                            exchange.reply.completeExceptionally(
-                                    new TimeoutException("no response from " + url.text()));
-                        },
+                        () -> exchange.fail(
+                                exchange.request != null
+                                        ? loop.connectTimeout(url)
+                                        : new TimeoutException("timeout awaiting response")),
                         timeout.toNanos(),
                         TimeUnit.NANOSECONDS);
         exchange.reply.whenComplete((reply, failure) -> exchange.over(reply != null));

@@ -9,16 +9,17 @@ import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelHandler;
 import io.netty.channel.ChannelInitializer;
 import io.netty.channel.ChannelOption;
+import io.netty.channel.ConnectTimeoutException;
 import io.netty.channel.EventLoop;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.RecvByteBufAllocator;
 import io.netty.channel.WriteBufferWaterMark;
 import io.netty.util.concurrent.DefaultThreadFactory;
+import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.concurrent.Callable;
-import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -43,23 +44,22 @@ public final class PeerLoop implements AutoCloseable {
     private final OffLoopResolver resolver;
     private final PeerSecurity security;
 
-    private PeerLoop(Sockets sockets, Executor names, PeerSecurity security) {
+    private PeerLoop(Sockets sockets, PeerSecurity security) {
         this.sockets = sockets;
         this.security = security;
         this.group =
                 new MultiThreadIoEventLoopGroup(1, new DefaultThreadFactory("kvorum-peers", true), sockets.handlers());
         this.loop = group.next();
-        this.resolver = new OffLoopResolver(names);
+        this.resolver = new OffLoopResolver();
     }
 
     /**
      * Starts the loop.
      *
-     * @param names resolves host names, which blocks
      * @param security TLS for the URLs that need it; closed with the loop
      */
-    public static PeerLoop start(Executor names, PeerSecurity security) {
-        return new PeerLoop(Sockets.fastest(), names, security);
+    public static PeerLoop start(PeerSecurity security) {
+        return new PeerLoop(Sockets.fastest(), security);
     }
 
     /** Returns the loop. */
@@ -139,6 +139,13 @@ public final class PeerLoop implements AutoCloseable {
                 .option(ChannelOption.TCP_NODELAY, true)
                 .option(ChannelOption.SO_KEEPALIVE, true)
                 .connect(InetSocketAddress.createUnresolved(url.host(), url.port()));
+    }
+
+    /** Returns the failure of an attempt to connect that has taken too long. */
+    IOException connectTimeout(MemberUrl url) {
+        return resolver.isResolving(url.host())
+                ? new IOException("dial tcp: lookup " + url.host() + ": i/o timeout")
+                : new ConnectTimeoutException("connection timed out: " + url.text());
     }
 
     /** Stops the loop and closes all its connections; returns when it has stopped. */

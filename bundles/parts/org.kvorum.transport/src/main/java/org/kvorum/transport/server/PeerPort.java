@@ -98,7 +98,10 @@ public final class PeerPort implements AutoCloseable {
         var endpoints = new RaftEndpoints(local, directory);
         raft = endpoints;
         var requests = new PeerRequestEndpoints(local, service);
-        router = exchange -> Objects.requireNonNullElseGet(endpoints.open(exchange), () -> requests.open(exchange));
+        router = exchange -> {
+            RecoveringEndpoints.callOf(exchange).ifPresent(local.handler()::called);
+            return Objects.requireNonNullElseGet(endpoints.open(exchange), () -> requests.open(exchange));
+        };
     }
 
     /** Responds for a member that waits for its repair, from now on. */

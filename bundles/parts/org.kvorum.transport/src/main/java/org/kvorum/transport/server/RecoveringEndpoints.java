@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.transport.server;
 
-import io.netty.handler.codec.http.HttpHeaders;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -46,9 +45,7 @@ final class RecoveringEndpoints {
         }
         boolean report =
                 path.equals(HttpPeerClient.STATUS_PATH) && exchange.method().equals("GET");
-        if (report || path.startsWith("/raft/stream/")) {
-            callOf(exchange.requestHeaders()).ifPresent(handler::called);
-        }
+        callOf(exchange).ifPresent(handler::called);
         return report ? HttpResponses.afterBody(() -> report(exchange)) : PeerPort.refuse(exchange);
     }
 
@@ -61,7 +58,13 @@ final class RecoveringEndpoints {
                 HttpResponses::internalError);
     }
 
-    private static Optional<PeerCall> callOf(HttpHeaders headers) {
+    /** Returns the sender of a request for a stream or for the status. */
+    static Optional<PeerCall> callOf(HttpExchange exchange) {
+        if (!exchange.rawPath().equals(HttpPeerClient.STATUS_PATH)
+                && !exchange.rawPath().startsWith("/raft/stream/")) {
+            return Optional.empty();
+        }
+        var headers = exchange.requestHeaders();
         var cluster = PeerHeaders.id(headers.get(PeerHeaders.CLUSTER_ID));
         var from = PeerHeaders.id(headers.get(PeerHeaders.FROM));
         var to = PeerHeaders.id(headers.get(PeerHeaders.TO));

@@ -2,19 +2,23 @@
 package org.kvorum.server.cluster;
 
 import java.time.Duration;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 import org.kvorum.api.cluster.Membership;
 import org.kvorum.api.member.Corruption;
+import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.RestartException;
 import org.kvorum.api.transport.LogDigest;
+import org.kvorum.api.transport.PeerObservation;
 import org.kvorum.api.transport.PeerUnavailableException;
 import org.kvorum.concurrent.Futures;
 import org.kvorum.raft.Entry;
@@ -22,20 +26,25 @@ import org.kvorum.raft.EntryType;
 import org.kvorum.raft.MemoryLog;
 import org.kvorum.raft.Message;
 import org.kvorum.raft.RaftCodec;
+import org.kvorum.server.cluster.PeerHistory.State;
 import org.kvorum.server.log.ConsensusLoop;
 import org.kvorum.server.runtime.MemberRuntime;
-import org.kvorum.support.CheckResult;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps Raft from merging two histories. After a rollback of a majority, different entries can have the same term and
- * index, and a leader would append its log to another one. A disk is exchanged only while its member is stopped. So a
- * member that restarts exchanges no Raft messages with a peer until it has compared their logs. Thread-safe.
+ * Keeps Raft from merging two histories, and an emptied member from voting. After a rollback of a majority, different
+ * entries can have the same term and index, and a leader would append its log to another one. A disk is exchanged only
+ * while its member is stopped. So a member that starts exchanges no Raft messages with a peer until it has compared
+ * their logs.
+ *
+ * <p>{@link PeerHistory} has the states; this class runs the queries. A peer that contradicts this member is ignored.
+ * It stops this member only if it has a quorum and this member has none, so a leftover of an old cluster stops nothing.
+ * Thread-safe.
  */
 public final class HistoryGuard {
     private static final Logger LOG = LoggerFactory.getLogger(HistoryGuard.class);
-    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+    private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final Duration RETRY = Duration.ofMillis(100);
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
@@ -48,18 +57,25 @@ public final class HistoryGuard {
     private final ConsensusLoop consensus;
     private final long clusterId;
     private final long memberId;
-
-    /** The peers that are ignored, and whether they have diverged: yes or unknown. */
-    private final Map<Long, CheckResult> ignored = new ConcurrentHashMap<>();
+    private final long electionsNanos;
 
     /** The peers that the member knew at its start. */
     private final Map<Long, Comparison> comparisons = new ConcurrentHashMap<>();
 
-    private final long patienceNanos;
-    private volatile long startNanos;
+    /** Whether the member has had no leader for {@link #ELECTIONS} timeouts. */
+    private volatile boolean leaderless;
 
-    /** Whether a peer has the history of this member. */
+    /** Whether a peer has had the history of this member. */
     private volatile boolean confirmed;
+
+    // These fields belong to the Raft loop.
+    private long leaderNanos;
+    private BooleanSupplier replayed = () -> false;
+
+    /** The last index at the start, if the log {@linkplain #isNew was new}; otherwise 0. */
+    private long initialIndex;
+
+    private boolean restored;
 
     /** Creates a guard that lets all messages pass until it is started. */
     public HistoryGuard(
@@ -75,7 +91,12 @@ public final class HistoryGuard {
         this.consensus = consensus;
         this.clusterId = clusterId;
         this.memberId = memberId;
-        this.patienceNanos = ELECTIONS * runtime.options().electionTimeout().toNanos();
+        this.electionsNanos = ELECTIONS * runtime.options().electionTimeout().toNanos();
+    }
+
+    /** Returns whether a log is still as a bootstrap or a restore has created it. */
+    public static boolean isNew(MemoryLog log) {
+        return log.hardState().term() == 1;
     }
 
     /**
@@ -88,165 +109,216 @@ public final class HistoryGuard {
         var ids = new TreeSet<Long>();
         membership.members().forEach(member -> ids.add(member.id()));
         // The store may be behind the log, or empty.
-        entries.accept(Math.min(commit, log.lastIndex()), entry -> {
-            if (entry.type() == EntryType.CONF_CHANGE) {
-                ids.add(RaftCodec.decodeConfChange(entry.data()).nodeId());
-            }
-        });
-        ids.remove(memberId);
-        startNanos = runtime.ticker().nanos();
-        for (long id : ids) {
-            // A log that no leader has written to has no history yet.
-            if (1 < log.term(log.lastIndex())) {
-                ignored.put(id, CheckResult.unknown("not compared yet"));
-            }
-            var comparison = new Comparison(id, () -> commit <= applied.getAsLong());
-            comparisons.put(id, comparison);
-            runtime.loops().raft().execute(comparison::round);
+        if (applied.getAsLong() < commit) {
+            entries.accept(Math.min(commit, log.lastIndex()), entry -> {
+                if (entry.type() == EntryType.CONF_CHANGE) {
+                    ids.add(RaftCodec.decodeConfChange(entry.data()).nodeId());
+                }
+            });
         }
+        ids.remove(memberId);
+        leaderNanos = runtime.ticker().nanos();
+        replayed = () -> commit <= applied.getAsLong();
+        initialIndex = isNew(log) && log.term(log.lastIndex()) == 1 ? log.lastIndex() : 0;
+        restored = 1 < log.firstIndex();
+        ids.forEach(id -> comparisons.put(id, new Comparison(id)));
+        runtime.loops().raft().execute(this::tick);
     }
 
-    /** Returns whether Raft may see a message. Stops the member if a diverged peer is the leader. */
+    /** Returns whether Raft may see a message. */
     public boolean accepts(Message message) {
-        var comparison = comparisons.isEmpty() ? null : comparisons.get(message.from());
-        if (comparison == null) {
-            // A member that has joined meanwhile has the history of the others.
-            return confirmed
-                    || ignored.isEmpty()
-                    || (!ignored.containsValue(CheckResult.YES)
-                            && patienceNanos < runtime.ticker().nanos() - startNanos);
+        var comparison = comparisons.get(message.from());
+        if (comparison != null) {
+            return comparison.passes(message);
         }
-        var diverged = comparison.check(message);
-        if (diverged != null) {
-            comparison.heardNanos = runtime.ticker().nanos();
+        if (consensus.view().leader() == memberId) {
+            // A leader knows its members. This sender may belong to another history.
+            return membership.member(message.from()).isPresent();
         }
-        if (CheckResult.YES.equals(diverged)
-                && message instanceof Message.Heartbeat
-                && consensus.view().leader() == 0) {
-            stop(message.from());
-        }
-        return diverged == null;
+        // A member that has joined meanwhile has the history of the others.
+        return confirmed
+                || comparisons.isEmpty()
+                || (comparisons.values().stream().noneMatch(each -> each.is(State.DIVERGED))
+                        && (leaderless || consensus.view().leader() != 0));
     }
 
     /** Returns the messages that may be sent. */
     public List<Message> filter(List<Message> messages) {
-        return comparisons.isEmpty()
-                ? messages
-                : messages.stream().filter(this::maySend).toList();
+        for (int i = 0; i < messages.size(); i++) {
+            if (!maySend(messages.get(i))) {
+                return messages.stream().filter(this::maySend).toList();
+            }
+        }
+        return messages;
     }
 
     private boolean maySend(Message message) {
         var comparison = comparisons.get(message.to());
-        return comparison == null || comparison.check(message) == null;
+        return comparison == null || comparison.passes(message);
     }
 
-    private void stop(long id) {
-        runtime.fail(new RestartException(new Corruption(
-                Corruption.Part.HISTORY,
-                "the log of this member differs from that of member " + Long.toHexString(id))));
+    private void tick() {
+        long now = runtime.ticker().nanos();
+        leaderNanos = consensus.view().leader() != 0 ? now : leaderNanos;
+        leaderless = electionsNanos < now - leaderNanos;
+        if (replayed.getAsBoolean()) {
+            // These peers were removed, or their addition was rejected.
+            comparisons.keySet().removeIf(id -> membership.member(id).isEmpty());
+        }
+        comparisons.values().forEach(Comparison::poll);
+        if (!comparisons.isEmpty()) {
+            boolean settled = comparisons.values().stream().allMatch(each -> each.is(State.ACCEPTED));
+            runtime.loops().raft().schedule(settled ? INTERVAL : RETRY, this::tick);
+        }
     }
 
-    /** Compares with one peer; again while there is no leader, because that peer may be ignoring this member. */
+    /** Queries one peer. Raft loop, except for {@link #passes}. */
     private final class Comparison {
         private final long id;
-        private final BooleanSupplier replayed;
-        private long leaderNanos = runtime.ticker().nanos();
-        private long disconnectedNanos = leaderNanos;
-        private long reachedNanos = leaderNanos;
-        private long askedNanos = leaderNanos;
-        private volatile long heardNanos = leaderNanos - patienceNanos;
+        private volatile PeerHistory history = PeerHistory.UNCHECKED;
+
+        /** The last vote request of either member that has not passed. Its loss would cost an election timeout. */
+        private final Map<Long, Message> held = new HashMap<>();
+
+        private long heardNanos = runtime.ticker().nanos() - electionsNanos;
+        private long askedNanos = runtime.ticker().nanos() - INTERVAL.toNanos();
+
+        /** The last time at which the peer was reachable at its URL, or not connected. */
+        private long reachedNanos = runtime.ticker().nanos();
+
         private Duration timeout = TIMEOUT;
+        private CompletableFuture<?> query = CompletableFuture.completedFuture(null);
+        private boolean connected;
+        private boolean dropping;
         private boolean warned;
 
-        /** The greater commit index at the first comparison; 0 before it. */
-        private long committed;
-
-        /** The one of both members that has not been seen with that entry yet; 0 for none. */
-        private volatile long behind;
-
-        private long askedBehind;
-
-        Comparison(long id, BooleanSupplier replayed) {
-            this.replayed = replayed;
+        Comparison(long id) {
             this.id = id;
         }
 
-        /** Returns why a message between both members is dropped; {@code null} if it is not. */
-        @Nullable
-        CheckResult check(Message message) {
-            if (behind == message.from()
-                    && (message instanceof Message.Append || message instanceof Message.Heartbeat)) {
-                // Either it has caught up before its election, or it was rolled back and writes other entries.
-                ignored.putIfAbsent(id, CheckResult.unknown("a member with a shorter log has become the leader"));
-                behind = 0;
-            }
-            return ignored.get(id);
+        boolean is(State state) {
+            return history.state() == state;
         }
 
-        void round() {
-            var loop = runtime.loops().raft();
+        boolean passes(Message message) {
+            boolean passes = history.passes(message, leaderless);
+            if (!passes) {
+                runtime.loops().raft().execute(() -> dropped(message));
+            }
+            return passes;
+        }
+
+        private void dropped(Message message) {
+            if (message instanceof Message.VoteRequest) {
+                held.put(message.from(), message);
+            }
+            heardNanos = message.from() == id ? runtime.ticker().nanos() : heardNanos;
+            dropping = true;
+            poll();
+        }
+
+        void poll() {
             var member = membership.member(id).orElse(null);
-            // The peer was removed, or its addition was rejected.
-            if (replayed.getAsBoolean() && membership.member(id).isEmpty()) {
-                comparisons.remove(id);
-                ignored.remove(id);
+            // A member without a leader compares again, because the peer may be ignoring it.
+            if (member == null || (is(State.ACCEPTED) && !leaderless)) {
                 return;
             }
             long now = runtime.ticker().nanos();
-            leaderNanos = consensus.view().leader() != 0 ? now : leaderNanos;
-            boolean connected = peers.activeSinceNanos(id).isPresent() || now - heardNanos < patienceNanos;
-            disconnectedNanos = connected ? disconnectedNanos : now;
-            boolean stuck = patienceNanos < now - leaderNanos && patienceNanos < now - disconnectedNanos;
-            boolean incomplete = behind != 0 && INTERVAL.toNanos() < now - askedNanos;
-            if (member == null || !(stuck || incomplete || ignored.containsKey(id))) {
-                reachedNanos = now;
-                loop.schedule(member == null || behind != 0 ? RETRY : INTERVAL, this::round);
-                return;
+            boolean wasConnected = connected;
+            connected = peers.activeSinceNanos(id).isPresent() || now - heardNanos < electionsNanos;
+            reachedNanos = wasConnected ? reachedNanos : now;
+            boolean urgent = connected && (is(State.UNCHECKED) || (dropping && !is(State.DIVERGED)));
+            // A query from the time when the peer was down may never get a response.
+            if ((connected && !wasConnected)
+                    || (query.isDone() && (urgent ? RETRY : INTERVAL).toNanos() <= now - askedNanos)) {
+                askedNanos = now;
+                dropping = false;
+                query.cancel(false);
+                query = ask(member).toCompletableFuture();
             }
-            askedNanos = now;
-            askedBehind = behind;
-            var unused = peers.client()
-                    .logDigest(member.peerUrls(), timeout)
-                    .thenCompose(theirs -> consensus
-                            .tail(LogDigest.ENTRIES_MAX)
-                            .thenAcceptAsync(tail -> compare(tail.digest(clusterId, memberId), theirs, stuck), loop))
-                    .whenCompleteAsync(
-                            (done, failure) -> {
-                                if (failure != null) {
-                                    failed(Futures.unwrap(failure));
-                                }
-                                loop.schedule(
-                                        failure == null && (behind | askedBehind) == 0 ? INTERVAL : RETRY, this::round);
-                            },
-                            loop);
         }
 
-        private void compare(LogDigest mine, LogDigest theirs, boolean stuck) {
-            boolean known = !theirs.equals(LogDigest.NONE);
-            if (known && (theirs.memberId() != id || theirs.clusterId() != clusterId)) {
-                throw new PeerUnavailableException(
-                        "another member has its URL", PeerUnavailableException.Kind.UNREACHABLE);
-            }
-            reachedNanos = runtime.ticker().nanos();
-            if (behind != askedBehind) {
-                // The digests may be from before the election.
+        /** The order matters: own commit index, the peer's quorum and members, its log, and then the own log. */
+        private CompletionStage<?> ask(MemberInfo member) {
+            var view = consensus.view();
+            boolean confirm = view.leader() == 0
+                    && replayed.getAsBoolean()
+                    && (is(State.DIVERGED) || (is(State.UNKNOWN) && leaderless));
+            var urls = member.peerUrls();
+            var observed = confirm || view.commit() <= initialIndex
+                    ? PeerObservation.ask(peers.client(), urls, timeout, confirm)
+                    : CompletableFuture.completedFuture(new PeerObservation(urls, null, null, false));
+            return observed.thenCompose(
+                            peer -> peers.client().logDigest(urls, timeout).thenCompose(theirs -> consensus
+                                    .tail(LogDigest.ENTRIES_MAX)
+                                    .thenApply(tail -> new Evidence(
+                                            peer,
+                                            tail.digest(clusterId, memberId),
+                                            theirs,
+                                            peer.current() ? view.commit() : 0))))
+                    .whenComplete((evidence, failure) -> runtime.loops().raft().execute(() -> {
+                        if (failure == null) {
+                            compare(evidence);
+                        } else {
+                            failed(Futures.unwrap(failure));
+                        }
+                    }));
+        }
+
+        private void compare(Evidence seen) {
+            var theirs = seen.theirs();
+            boolean isNew = seen.mine().lastIndex() == initialIndex && initialIndex != 0;
+            boolean emptied =
+                    isNew && seen.peer().clusterId() == clusterId && seen.peer().listsAsStarted(memberId);
+            if (!emptied
+                    && !theirs.equals(LogDigest.NONE)
+                    && (theirs.memberId() != id || theirs.clusterId() != clusterId)) {
+                failed(new PeerUnavailableException(
+                        "another member has its URL", PeerUnavailableException.Kind.UNREACHABLE));
                 return;
             }
-            boolean diverged = mine.hasDivergedFrom(theirs);
-            boolean follows = known && !diverged && (committed == 0 || behind != 0);
-            committed = follows && committed == 0 ? Math.max(mine.commit(), theirs.commit()) : committed;
-            var shorter = mine.lastIndex() < theirs.lastIndex() ? mine : theirs;
-            behind = follows && shorter.lastIndex() < committed ? shorter.memberId() : 0;
-            if (!diverged) {
-                confirmed = true;
-                ignored.remove(id);
-            } else if (stuck && consensus.view().leader() == 0) {
-                stop(id);
-            } else if (!CheckResult.YES.equals(ignored.put(id, CheckResult.YES))) {
-                LOG.atError()
-                        .addKeyValue("remote-peer-id", Long.toHexString(id))
-                        .log("ignoring a peer whose log belongs to another history; check the volumes of all members");
+            if (isNew && seen.peer().members().isEmpty()) {
+                failed(new PeerUnavailableException("it has no member list yet"));
+                return;
             }
+            reachedNanos = runtime.ticker().nanos();
+            timeout = TIMEOUT;
+            var next = emptied ? PeerHistory.DIVERGED : history.after(seen.mine(), theirs, seen.required());
+            if (next.state() == State.DIVERGED) {
+                var peer = "member " + MemberInfo.label(membership.members(), id);
+                var finding = emptied
+                        ? new Corruption(
+                                Corruption.Part.ROLLBACK,
+                                "the log of this member is new, but " + peer + " knows its ID from an earlier start")
+                        : new Corruption(
+                                Corruption.Part.HISTORY, "the log of this member differs from that of " + peer);
+                // After a restore, the other members may be restored next.
+                if (seen.peer().current() && consensus.view().leader() == 0 && !(emptied && restored)) {
+                    runtime.fail(new RestartException(finding));
+                } else if (!is(State.DIVERGED)) {
+                    LOG.atError()
+                            .addKeyValue("remote-peer-id", Long.toHexString(id))
+                            .addKeyValue("reason", finding.finding())
+                            .log(
+                                    "ignoring a peer whose log belongs to another history; check the volumes of all members");
+                }
+            }
+            enter(next);
+        }
+
+        private void enter(PeerHistory next) {
+            history = next;
+            if (next.matches()) {
+                confirmed = true;
+                for (var vote : held.values()) {
+                    if (vote.from() == id) {
+                        consensus.receive(vote);
+                    } else {
+                        peers.transport().send(List.of(vote));
+                    }
+                }
+            }
+            held.clear();
         }
 
         /**
@@ -254,18 +326,15 @@ public final class HistoryGuard {
          */
         private void failed(Throwable failure) {
             long now = runtime.ticker().nanos();
-            boolean connected = patienceNanos < askedNanos - disconnectedNanos;
+            boolean slow = connected && timeout.toNanos() <= now - askedNanos;
             if (!(failure instanceof PeerUnavailableException peer)
                     || peer.kind() == PeerUnavailableException.Kind.UNKNOWN) {
                 reachedNanos = now;
-                // A slow link, or a connection attempt, may need longer.
-                boolean slow = connected && timeout.toNanos() <= now - askedNanos;
-                timeout = slow && timeout.toMinutes() == 0 ? timeout.plus(timeout) : timeout;
+                // A slow link may need longer.
+                timeout = slow && timeout.toSeconds() < 30 ? timeout.plus(timeout) : timeout;
             }
-            boolean moved = patienceNanos < now - reachedNanos;
-            if (connected
-                    && ignored.getOrDefault(id, CheckResult.NO).kind() == CheckResult.Kind.UNKNOWN
-                    && (moved || !warned)) {
+            boolean moved = electionsNanos < askedNanos - reachedNanos;
+            if (connected && !is(State.ACCEPTED) && !is(State.DIVERGED) && (moved || (leaderless && !warned))) {
                 warned = true;
                 LOG.atWarn()
                         .addKeyValue("remote-peer-id", Long.toHexString(id))
@@ -273,9 +342,12 @@ public final class HistoryGuard {
                         .log("cannot compare the log with a connected peer; " + (moved ? "accepting" : "ignoring")
                                 + " its messages");
                 if (moved) {
-                    ignored.remove(id);
+                    enter(PeerHistory.ACCEPTED);
                 }
             }
         }
     }
+
+    /** The responses of a peer; see {@link PeerHistory#after}. */
+    private record Evidence(PeerObservation peer, LogDigest mine, LogDigest theirs, long required) {}
 }

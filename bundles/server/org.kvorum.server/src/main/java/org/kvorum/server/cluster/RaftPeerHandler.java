@@ -8,6 +8,7 @@ import java.util.function.Predicate;
 import org.kvorum.api.cluster.Membership;
 import org.kvorum.api.env.FailPoint;
 import org.kvorum.api.env.FailPoints;
+import org.kvorum.api.transport.PeerCall;
 import org.kvorum.api.transport.PeerHandler;
 import org.kvorum.api.transport.SendFailure;
 import org.kvorum.bytes.wire.WireFormatException;
@@ -30,6 +31,7 @@ public record RaftPeerHandler(
         Membership membership,
         DatabaseCheck received,
         Predicate<Message> receiver,
+        Consumer<PeerCall> calls,
         LiveMemberGuard living,
         Consumer<Throwable> failure,
         FailPoints failPoints)
@@ -109,6 +111,11 @@ public record RaftPeerHandler(
     @Override
     public void disconnected(long id) {
         consensus.suspect(id);
+    }
+
+    @Override
+    public void called(PeerCall call) {
+        calls.accept(call);
     }
 
     @Override

@@ -67,7 +67,7 @@ final class ExtensionParts implements PartSource, AutoCloseable {
     void warnOfMissing() {
         var now = factories();
         for (var missing : RequiredExtension.missing(settings, now)) {
-            LOG.warn("waiting for the bundle {}, which --{} needs", missing.bundle(), missing.flag());
+            LOG.warn("waiting for the bundle {}, which {} needs", missing.bundle(), missing.user());
         }
         now.stream().filter(this::isWaiting).forEach(factory -> factory.warnOfMissing(settings));
     }

@@ -90,7 +90,7 @@ public final class RecoveryHost implements RecoveringMember, RecoveringPeerHandl
     private final Supplier<CompletableFuture<InitialCluster>> initialMembers;
     private final Quarantine files;
     private final CompletableFuture<Void> cancelled = new CompletableFuture<>();
-    private final PeerClient client;
+    private @Nullable PeerClient client;
     private final Consumer<Throwable> failure;
 
     /** Guarded by itself. */
@@ -146,11 +146,6 @@ public final class RecoveryHost implements RecoveringMember, RecoveringPeerHandl
             }
         } catch (IOException e) {
             throw new StartException("cannot read " + options.dataDirectory() + ": " + FileFailure.text(e), e);
-        }
-        try {
-            this.client = parts.transports().securedBy(options.config()).openClient(parts.environment());
-        } catch (IOException e) {
-            throw new StartException("cannot connect to other members: " + e.getMessage(), e);
         }
     }
 
@@ -410,7 +405,14 @@ public final class RecoveryHost implements RecoveringMember, RecoveringPeerHandl
 
     @Override
     public PeerClient peers() {
-        return client;
+        try {
+            if (client == null) {
+                client = parts.transports().securedBy(options.config()).openClient(parts.environment());
+            }
+            return client;
+        } catch (IOException e) {
+            throw new StartException("cannot connect to other members: " + e.getMessage(), e);
+        }
     }
 
     @Override
@@ -459,7 +461,7 @@ public final class RecoveryHost implements RecoveringMember, RecoveringPeerHandl
      */
     private CompletionStage<Void> propose(MemberInfo through, long clusterId, Entry entry) {
         var proposal = new Message.Propose(through.id(), through.id(), List.of(entry));
-        return client.propose(through.peerUrls(), options.transport(through.id(), clusterId), proposal, TIMEOUT);
+        return peers().propose(through.peerUrls(), options.transport(through.id(), clusterId), proposal, TIMEOUT);
     }
 
     @Override
@@ -472,7 +474,7 @@ public final class RecoveryHost implements RecoveringMember, RecoveringPeerHandl
         sources.add(source.id());
         var ticker = parts.environment().ticker();
         long begunNanos = ticker.nanos();
-        var request = client.requestDatabase(source.peerUrls(), memberId(), TRANSFER_TIMEOUT);
+        var request = peers().requestDatabase(source.peerUrls(), memberId(), TRANSFER_TIMEOUT);
         return CompletableFuture.anyOf(received, request.toCompletableFuture()).handle((done, error) -> {
             // A request that has timed out says nothing about the transfer.
             if (hasReceivedStore() || (error != null && TRANSFER_TIMEOUT.toNanos() / 2 < ticker.nanos() - begunNanos)) {
@@ -621,7 +623,9 @@ public final class RecoveryHost implements RecoveringMember, RecoveringPeerHandl
     @Override
     public void close() {
         closePort();
-        client.close();
+        if (client != null) {
+            client.close();
+        }
         try {
             discardStaged();
         } catch (IOException e) {

@@ -148,6 +148,7 @@ final class Voter implements ConsensusOutput, PeerService, AutoCloseable {
                             }
                             return consensus.receive(message);
                         },
+                        call -> {},
                         new LiveMemberGuard(identity.memberId(), parts.memberships(), peers),
                         failure,
                         environment.failPoints()),

@@ -81,7 +81,7 @@ public final class Bootstrap {
     /**
      * Opens the log and the store.
      *
-     * @param recovered who a member without a log is; {@code null} to learn it from the flags, as etcd does
+     * @param recovered who a member without a log is; {@code null} to bootstrap without a check
      * @throws StartException if that fails; after the tracked resources are closed, the caller may start again with
      *     corrected settings
      */
@@ -236,6 +236,9 @@ public final class Bootstrap {
         var place = InitialMembers.place(parts, options, recovered);
         var bootstrap = place.bootstrap();
         var membership = membership(backend);
+        // These files describe a WAL that was deleted.
+        new RecoveredMark(disk, options).delete();
+        new FindingFile(disk, options).delete();
         created.createDirectories(options.wal().walDirectory());
         var wal = resources.track(parts.wals()
                 .create(
@@ -302,6 +305,10 @@ public final class Bootstrap {
         // From here on, a new store may be the only one.
         changes.add(created::keep);
         changes.add(content.wal()::sync);
+        boolean restored = start.term() == 1 && content.entries().isEmpty();
+        if (restored || options.get(Setting.FORCE_NEW_CLUSTER)) {
+            changes.add(new RecoveredMark(disk, options)::write);
+        }
         if (options.get(Setting.FORCE_NEW_CLUSTER)) {
             var own = new MemberInfo(
                     identity.memberId(),

@@ -2,23 +2,35 @@
 package org.kvorum.server.start;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.cluster.InitialCluster;
 import org.kvorum.api.extension.RecoveryOutcome;
+import org.kvorum.api.member.KvorumMember;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.StartException;
+import org.kvorum.api.transport.PeerVersions;
 import org.kvorum.raft.BootstrapEntries;
 import org.kvorum.raft.ConfChange;
 import org.kvorum.raft.HardState;
+import org.kvorum.server.settings.ReleaseVersion;
 import org.kvorum.server.settings.ServerSettings;
 import org.kvorum.settings.Setting;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Finds the cluster of a member without a log, from the flags and from the other members. */
+/** Finds the cluster of a member without a log, from its flags and the outcome of its recovery. */
 public final class InitialMembers {
+    private static final Logger LOG = LoggerFactory.getLogger(InitialMembers.class);
+    private static final Duration TIMEOUT = Duration.ofSeconds(5);
+
     private final MemberParts parts;
     private final ServerSettings options;
     private final InitialCluster cluster;
@@ -48,13 +60,13 @@ public final class InitialMembers {
     /**
      * Returns the initial identity of this member. Blocks.
      *
-     * @param recovered what the recovery has found out; {@code null} to follow the flags, after the
-     *     {@link BootstrapCheck}
+     * @param recovered what the recovery has found out; {@code null} to bootstrap without a check
      * @throws StartException if this member must not start
      */
     static Result place(MemberParts parts, ServerSettings options, @Nullable RecoveryOutcome recovered)
             throws IOException {
         if (recovered instanceof RecoveryOutcome.Join join) {
+            checkVersions(parts, options, join);
             return new Result(join.memberId(), join.clusterId(), BootstrapEntries.NONE, join.members());
         }
         if (recovered instanceof RecoveryOutcome.Restart) {
@@ -64,9 +76,7 @@ public final class InitialMembers {
         if (recovered instanceof RecoveryOutcome.Bootstrap found) {
             return initial.found(found.term(), found.clusterId());
         }
-        if (!options.get(Setting.INITIAL_CLUSTER_STATE).equals("new")) {
-            return initial.join();
-        }
+
         return initial.found(0, initial.cluster.clusterId());
     }
 
@@ -83,22 +93,40 @@ public final class InitialMembers {
         return new Result(own.id(), clusterId, bootstrap, List.of());
     }
 
-    private Result join() throws IOException {
+    /** Refuses a join if the cluster runs a newer version, or if a member that responds is too old. */
+    private static void checkVersions(MemberParts parts, ServerSettings options, RecoveryOutcome.Join join)
+            throws IOException {
         try (var client = parts.transports().securedBy(options.config()).openClient(parts.environment())) {
-            var remote = new RemoteCluster(client, cluster, own);
-            if (remote.urls().isEmpty()) {
-                throw new StartException(
-                        "could not retrieve cluster information from the given URLs: --initial-cluster lists only"
-                                + " this member; to join an existing cluster it must also list that cluster's members, as"
-                                + " printed by 'member add'");
-            }
-            var existing = remote.askAsJoiner()
-                    .orElseThrow(() -> new StartException(
-                            "cannot fetch cluster info from peer urls: could not retrieve cluster information from the given"
-                                    + " URLs: none of the members in --initial-cluster is reachable at "
-                                    + String.join(", ", remote.urls())));
-            remote.checkVersions();
-            return new Result(remote.ownId(existing), existing.clusterId(), BootstrapEntries.NONE, existing.members());
+            var pending = new LinkedHashMap<String, CompletableFuture<PeerVersions>>();
+            join.members().stream()
+                    .filter(member -> member.id() != join.memberId())
+                    .flatMap(member -> member.peerUrls().stream())
+                    .forEach(url -> pending.put(
+                            url, client.version(List.of(url), TIMEOUT).toCompletableFuture()));
+            pending.forEach((url, response) -> {
+                try {
+                    requireCompatible(url, response.join());
+                } catch (CompletionException e) {
+                    LOG.atDebug().addKeyValue("reason", e.getCause()).log("no response from peer");
+                }
+            });
+        }
+    }
+
+    private static void requireCompatible(String url, PeerVersions versions) {
+        var refusal = "incompatible with current running cluster: the member at " + url;
+        if (ReleaseVersion.parseShort(versions.cluster())
+                .filter(version -> ReleaseVersion.own().compareTo(version) < 0)
+                .isPresent()) {
+            throw new StartException(refusal + " runs cluster version " + versions.cluster()
+                    + ", this one supports up to " + KvorumMember.ETCD_VERSION + "; start a newer Kvorum");
+        }
+        if (ReleaseVersion.parse(versions.server())
+                .filter(version -> version.compareTo(ReleaseVersion.SUPPORTED_LOWEST) < 0)
+                .isPresent()) {
+            throw new StartException(refusal + " runs version " + versions.server()
+                    + ", which cannot apply all entries that this one proposes; upgrade it to "
+                    + ReleaseVersion.SUPPORTED_LOWEST.brief() + " first");
         }
     }
 

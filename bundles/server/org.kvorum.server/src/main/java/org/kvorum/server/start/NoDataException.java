@@ -3,7 +3,7 @@ package org.kvorum.server.start;
 
 import java.io.Serial;
 
-/** A member that an extension recovers has no data. It must first learn from the others who it may be. */
+/** A member has no data. It must first learn from the others who it may be. */
 public final class NoDataException extends RuntimeException {
     @Serial
     private static final long serialVersionUID = 1;

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server.framework;
 
+import org.kvorum.repair.AutoRepairFactory;
+import org.kvorum.api.extension.MemberExtensionFactory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.kvorum.server.LocalCluster.await;
 
@@ -48,6 +50,7 @@ final class MemberRunTest {
             settings = cluster.config("m", "new");
         }
         framework.add(Discovery.class, mode, Map.of(Discovery.MODE, "static"));
+framework.add(MemberExtensionFactory.class, new AutoRepairFactory(), Map.of());
     }
 
     private MemberRun begin() {
@@ -67,7 +70,7 @@ final class MemberRunTest {
         try (var run = begin()) {
             addEngine();
             assertThat(exits).isEmpty();
-            mode.answers.get(0).complete(initialMembers);
+            mode.answer(0).complete(initialMembers);
             await(() -> framework.count(KvorumMember.class) == 1);
             assertThat(run).isNotNull();
         }
@@ -76,14 +79,15 @@ final class MemberRunTest {
     @Test
     void theAnswerOfAClosedSearchStartsNoMember() {
         try (var run = begin()) {
-            framework.remove(addEngine());
-            addEngine();
-            assertThat(mode.answers).hasSize(2);
+            var engine = addEngine();
+var closed = mode.answer(0);
+framework.remove(engine);
+addEngine();
 
-            mode.answers.get(0).complete(new DiscoveredCluster("other=http://127.0.0.1:1", "t"));
+closed.complete(new DiscoveredCluster("other=http://127.0.0.1:1", "t"));
             assertThat(exits).isEmpty();
 
-            mode.answers.get(1).complete(initialMembers);
+            mode.answer(1).complete(initialMembers);
             await(() -> framework.count(KvorumMember.class) == 1);
             assertThat(run).isNotNull();
         }
@@ -101,7 +105,7 @@ final class MemberRunTest {
                 }
             });
             addEngine();
-            mode.answers.get(0).complete(initialMembers);
+            mode.answer(0).complete(initialMembers);
 
             assertThat(LocalCluster.get(free)).isTrue();
         }
@@ -128,7 +132,7 @@ final class MemberRunTest {
                     gone.complete(null);
                 }
             });
-            mode.answers.get(0).complete(initialMembers);
+            mode.answer(0).complete(initialMembers);
 
             LocalCluster.get(gone);
             await(() -> framework.count(KvorumMember.class) == 0);
@@ -140,7 +144,7 @@ final class MemberRunTest {
     void closeWaitsForAThreadThatIsAlreadyStoppingTheMember() throws Exception {
         var run = begin();
         var engine = addEngine();
-        mode.answers.get(0).complete(initialMembers);
+        mode.answer(0).complete(initialMembers);
         await(() -> framework.count(KvorumMember.class) == 1);
         var closing = new Thread(run::close);
         var waits = new CompletableFuture<Boolean>();
@@ -161,7 +165,12 @@ final class MemberRunTest {
 
     /** A discovery that ignores its cancellation. */
     private static final class Mode implements Discovery {
-        private final List<CompletableFuture<DiscoveredCluster>> answers = new ArrayList<>();
+        private final List<CompletableFuture<DiscoveredCluster>> answers = new CopyOnWriteArrayList<>();
+
+CompletableFuture<DiscoveredCluster> answer(int number) {
+ await(() -> number < answers.size());
+ return answers.get(number);
+}
 
         @Override
         public CompletableFuture<DiscoveredCluster> discover(DiscoveryRequest request) {

@@ -28,7 +28,7 @@ import org.kvorum.support.CheckResult;
 import org.kvorum.text.Url;
 
 /** An empty initial member, and two peers that respond in every combination of ways. */
-final class BootstrapCheckTest {
+final class EmptyMemberTest {
     @TempDir
     @SuppressWarnings("NullAway.Init")
     private Path directory;
