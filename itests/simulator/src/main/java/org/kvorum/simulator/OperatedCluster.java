@@ -10,10 +10,13 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.kvorum.api.auth.Caller;
 import org.kvorum.api.member.KvorumMember;
@@ -25,33 +28,40 @@ import org.kvorum.raft.Entry;
 import org.kvorum.raft.EntryType;
 
 /**
- * Three members, on which an operator performs the actions of the {@link OperatorSearch}. There are no other faults.
+ * Three simulated members, on which an operator performs the actions of the {@link OperatorSearch}. There are no other
+ * faults. A supervisor restarts each member that exits.
  */
-final class OperatedCluster {
+final class OperatedCluster extends Operator<Map<Path, Bytes>> {
+    private static final Duration TICK = Duration.ofMillis(100);
+    private static final Duration RESTART_DELAY = Duration.ofSeconds(2);
     private static final Duration PAUSE = Duration.ofSeconds(8);
     private static final Duration PATIENCE = Duration.ofSeconds(30);
 
     private final Run run;
     private final SimNetwork network;
     private final boolean automation;
-    private final List<Host> hosts = new ArrayList<>();
+    private final List<Node> nodes = new ArrayList<>();
+    private final Set<String> beforeWrongDisks = new TreeSet<>();
     private final Set<String> acknowledged = new TreeSet<>();
     private final Map<Entry, Bytes> predecessors = new HashMap<>();
     private boolean merged;
     private int writes;
+    private Bytes snapshot = Bytes.EMPTY;
+    private Optional<String> violation = Optional.empty();
 
-    /** A machine, its flags, and its disks that are not attached. */
-    private static final class Host {
+    /** The last time at which a host was stopped or had no link. */
+    private long disconnectedNanos;
+
+    /** The simulated side of a host. */
+    private static final class Node {
         final Machine machine;
-        Map<Path, Bytes> snapshot = Map.of();
-        Map<Path, Bytes> original = Map.of();
-        boolean onOriginal = true;
-        boolean enabled = true;
-        boolean cut;
-        boolean autoRepair;
-        boolean replaceIfEmpty;
+        long linkNanos;
+        long aliveNanos;
 
-        Host(Machine machine) {
+        /** The ID whose WAL it has lost, for as long as a reachable peer knows that ID; otherwise 0. */
+        long lostId;
+
+        Node(Machine machine) {
             this.machine = machine;
         }
     }
@@ -62,11 +72,11 @@ final class OperatedCluster {
      * @param automation whether the flags are set; otherwise this cluster is the oracle
      */
     OperatedCluster(long seed, boolean automation) {
+        super(Map.of());
         var scenario = Scenario.of(seed)
                 .with(Scenario.FAULTS, List.of())
                 .with(Scenario.MEMBERS, 3)
                 .with(Scenario.DURABLE_ENGINE, true)
-                .with(Scenario.SNAPSHOT_COUNT, 10_000)
                 .with(Scenario.SEGMENT_BYTES, 32 << 10)
                 .with(Scenario.BATCH_INTERVAL, Duration.ofMillis(100))
                 .with(Scenario.SCRUB_INTERVAL, Duration.ZERO)
@@ -87,145 +97,275 @@ final class OperatedCluster {
         });
         network = new SimNetwork(loop, run.simulation::nanos, scenario, run.trace);
         for (int number = 1; number <= 3; number++) {
-            var machine = new Machine(
-                    run, network, number, true, () -> List.of("--initial-cluster=" + World.initialMembers(3)));
+            var machine = new Machine(run, network, number, true, List::of);
             // Any member may have a reason to stop.
             machine.setCorrupt(true);
-            hosts.add(new Host(machine));
+            nodes.add(new Node(machine));
+        }
+        network.watchElections(this::checkVoter);
+    }
+
+    private Node node(Host host) {
+        return nodes.get(host.number - 1);
+    }
+
+    private Machine machine(Host host) {
+        return node(host).machine;
+    }
+
+    @Override
+    protected String peerUrl(Host host) {
+        return World.peerUrl(host.number);
+    }
+
+    @Override
+    protected void boot(Host host) {
+        disconnectedNanos = run.simulation.nanos();
+        node(host).linkNanos = disconnectedNanos + (host.late ? LINK_DELAY.toNanos() : 0);
+        connect();
+        spawn(host);
+    }
+
+    private void spawn(Host host) {
+        configure(host);
+        node(host).aliveNanos = run.simulation.nanos();
+        var unused = machine(host).start();
+        if (!machine(host).isRunning()) {
+            network.processEnded(host.name, false);
         }
     }
 
-    /** Leaves a cluster that m1 leads, with disk snapshots and later writes. */
-    private void bootstrap(boolean withIdsOfEtcd) {
-        hosts.forEach(host -> host.autoRepair = !withIdsOfEtcd);
-        hosts.forEach(this::start);
-        await(() -> serving().size() == 3, PATIENCE);
-        write(2);
-        hosts.forEach(host -> host.snapshot = host.machine.files());
-        if (withIdsOfEtcd) {
-            hosts.forEach(host -> host.autoRepair = true);
-            restart(hosts, () -> {});
-            await(() -> serving().size() == 3, PATIENCE);
-        }
-        long first = hosts.get(0).machine.lastId();
-        serving().stream()
-                .filter(KvorumMember::isLeader)
-                .findFirst()
-                .map(leader -> leader.maintenance().moveLeader(first, Caller.process()))
-                .ifPresent(moved -> await(moved::isDone, PATIENCE));
-        if (!write(10)) {
-            throw new AssertionError("the new cluster takes no writes");
-        }
+    private void configure(Host host) {
+        boolean repairs = automation && host.autoRepair && !host.etcd;
+        var flags = new ArrayList<>(flags(host));
+        flags.add("--auto-repair=" + repairs);
+        flags.add("--replace-if-empty=" + (repairs && host.replaceIfEmpty));
+        machine(host).setOwnFlags(flags.toArray(String[]::new));
     }
 
-    /** Performs an action, and lets the members react. */
-    void perform(String action) {
-        var words = action.split(" ", -1);
-        var targets = hosts.stream()
-                .filter(host -> words[1].equals("all") || words[1].equals(host.machine.name()))
-                .toList();
-        switch (words[0]) {
-            case "bootstrap" -> bootstrap(words[1].equals("etcd"));
-            case "write" -> write(words[1].equals("few") ? 2 : 25);
-            case "snapshot" -> targets.forEach(host -> host.snapshot = host.machine.files());
-            default -> {
-                change(words[0], targets);
-                await(() -> false, PAUSE);
-            }
-        }
+    @Override
+    protected void kill(Host host) {
+        machine(host).kill();
+        network.processEnded(host.name, false);
     }
 
-    private void change(String verb, List<Host> targets) {
-        switch (verb) {
-            case "stop" -> targets.forEach(this::stop);
-            case "start" -> targets.forEach(this::start);
-            case "earlier", "empty", "other", "original" -> restart(targets, () -> attach(verb, targets));
-            case "auto-repair" -> restart(targets, () -> targets.forEach(host -> host.autoRepair ^= true));
-            case "replace-if-empty" -> targets.forEach(host -> host.replaceIfEmpty ^= true);
-            case "cut" -> targets.forEach(host -> host.cut ^= true);
-            case "deny" -> {
-                var steps = List.of(DiskStep.LIST, DiskStep.OPEN);
-                targets.forEach(host -> host.machine.disk().fail(steps, FaultyDisk.Files.ALL, 1));
-                await(() -> false, PAUSE);
-                targets.forEach(host -> host.machine.disk().stopFailing());
-            }
-            default -> throw new IllegalArgumentException("unknown action: " + verb);
-        }
-        network.heal();
-        for (var host : hosts) {
-            hosts.stream()
-                    .filter(other -> host.cut || other.cut)
-                    .forEach(other -> network.cut(host.machine.name(), other.machine.name()));
-            if (host.enabled) {
-                // As a service manager does after an exit.
-                start(host);
-            }
-        }
+    @Override
+    protected Map<Path, Bytes> copyDisk(Host host) {
+        return machine(host).files();
     }
 
-    private void attach(String disk, List<Host> targets) {
+    @Override
+    protected void attach(Host host, Map<Path, Bytes> disk) {
         checkNoMerge();
-        var before = disks();
-        for (var host : targets) {
-            int index = hosts.indexOf(host);
-            if (host.onOriginal) {
-                host.original = before.get(index);
-            }
-            host.onOriginal = disk.equals("original");
-            host.machine.setFiles(
-                    switch (disk) {
-                        case "earlier" -> host.snapshot;
-                        case "other" -> before.get((index + 1) % hosts.size());
-                        case "original" -> host.original;
-                        default -> Map.of();
-                    });
+        node(host).lostId = disk.isEmpty() && !host.onOriginal ? machine(host).lastId() : 0;
+        machine(host).setFiles(disk);
+    }
+
+    @Override
+    protected void saveSnapshot(Host host) {
+        snapshot = Objects.requireNonNull(copyDisk(host).get(Database.FILE));
+    }
+
+    @Override
+    protected void restoreSnapshot(Host host) {
+        configure(host);
+        try {
+            machine(host).restore(new Database(snapshot.toByteArray()));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
         }
+    }
+
+    @Override
+    protected void addMember(Host endpoint, Host added) {
+        retry("member add", leader -> leader.cluster().addMember(List.of(peerUrl(added)), false, Caller.process()));
+    }
+
+    @Override
+    protected void removeMember(Host endpoint, Host removed) {
+        long id = machine(removed).lastId();
+        retry("member remove", leader -> leader.cluster().removeMember(id, Caller.process()));
+    }
+
+    @Override
+    protected void moveLeader(Host target) {
+        long id = machine(target).lastId();
+        retry("move-leader", leader -> leader.maintenance().moveLeader(id, Caller.process()));
+    }
+
+    private void retry(String command, Function<KvorumMember, CompletableFuture<?>> request) {
+        for (int second = 0; second < PATIENCE.toSeconds(); second++) {
+            for (var leader : leaders()) {
+                if (succeeds(request.apply(leader))) {
+                    pause(TICK);
+                    return;
+                }
+            }
+            pause(Duration.ofSeconds(1));
+        }
+        violated(command + " fails");
+    }
+
+    private boolean succeeds(CompletableFuture<?> request) {
+        return await(request::isDone, PAUSE) && !request.isCompletedExceptionally();
+    }
+
+    @Override
+    protected void awaitServing(List<Host> members) {
+        if (!await(() -> members.stream().allMatch(host -> serving(host).isPresent()), PATIENCE)) {
+            violated("members do not serve after a correct procedure: " + members);
+        }
+    }
+
+    @Override
+    protected void deny(List<Host> targets) {
+        var steps = List.of(DiskStep.LIST, DiskStep.OPEN);
+        targets.forEach(host -> machine(host).disk().fail(steps, FaultyDisk.Files.ALL, 1));
+        settle();
+        targets.forEach(host -> machine(host).disk().stopFailing());
+    }
+
+    @Override
+    protected void pause(Duration duration) {
+        await(() -> false, duration);
+    }
+
+    @Override
+    protected void settle() {
+        pause(hosts.stream().anyMatch(host -> host.late) ? PAUSE.plus(LINK_DELAY) : PAUSE);
+    }
+
+    @Override
+    protected void forgetWrites() {
+        acknowledged.clear();
     }
 
     /** Undoes all mistakes: connects and starts all members, attaches the original disks in turn, and reboots. */
-    void undoMistakes() {
+    void undoMistakes(boolean autoRepair) {
         hosts.forEach(host -> host.cut = false);
-        change("start", hosts);
+        hosts.forEach(this::start);
         var leaderLast = hosts.stream()
                 .filter(host -> !host.onOriginal)
-                .map(host -> host.machine)
-                .sorted(Comparator.comparing(machine ->
-                        machine.member().filter(KvorumMember::isLeader).isPresent()))
+                .sorted(Comparator.comparing(host ->
+                        machine(host).member().filter(KvorumMember::isLeader).isPresent()))
                 .toList();
-        leaderLast.forEach(machine -> perform("original " + machine.name()));
-        restart(hosts, () -> hosts.forEach(host -> host.autoRepair = true));
-        await(() -> false, PAUSE);
+        leaderLast.forEach(host -> perform("original " + host.name));
+        restart(hosts, () -> hosts.forEach(host -> host.autoRepair = autoRepair));
+        settle();
     }
 
-    private void restart(List<Host> targets, Runnable meanwhile) {
-        targets.forEach(this::stop);
-        meanwhile.run();
-        targets.forEach(this::start);
+    /** Checks that a recovered cluster keeps serving beside the leftover member, also after its own restart. */
+    void checkRecovery() {
+        hosts.forEach(host -> host.cut = false);
+        recovered().forEach(this::start);
+        awaitServing(recovered());
+        except(recovered()).stream().reduce((first, last) -> last).ifPresent(this::start);
+        checkKeepsServing();
+        restart(recovered(), () -> {});
+        awaitServing(recovered());
+        checkKeepsServing();
     }
 
-    private void stop(Host host) {
-        host.enabled = false;
-        host.machine.kill();
-        network.processEnded(host.machine.name(), false);
-    }
-
-    private void start(Host host) {
-        host.enabled = true;
-        if (!host.machine.isRunning()) {
-            boolean repairs = automation && host.autoRepair;
-            host.machine.setOwnFlags(
-                    "--auto-repair=" + repairs, "--replace-if-empty=" + (repairs && host.replaceIfEmpty));
-            var unused = host.machine.start();
+    private void checkKeepsServing() {
+        if (await(
+                        () -> recovered().stream()
+                                .anyMatch(host -> machine(host).member().isEmpty()),
+                        PAUSE)
+                || !writes(1)) {
+            violated("the recovered cluster has stopped serving");
+        } else if (!kept(recovered()).equals(acknowledged)) {
+            violated("the recovered cluster has lost writes");
         }
     }
 
+    /** Returns the first violation of an invariant that needs no oracle. */
+    Optional<String> violation() {
+        return violation;
+    }
+
+    private void violated(String text) {
+        violation = violation.or(() -> Optional.of(text));
+    }
+
     private boolean await(BooleanSupplier condition, Duration limit) {
-        return run.simulation.runUntil(
-                () -> {
-                    hosts.forEach(host -> supervise(host.machine));
-                    return condition.getAsBoolean();
-                },
-                limit);
+        for (long ticks = limit.dividedBy(TICK); 0 < ticks; ticks--) {
+            tick();
+            BooleanSupplier step = () -> {
+                nodes.forEach(node -> supervise(node.machine));
+                return condition.getAsBoolean();
+            };
+            if (run.simulation.runUntil(step, TICK)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private void tick() {
+        connect();
+        long now = run.simulation.nanos();
+        for (var host : hosts) {
+            var node = node(host);
+            if (!host.enabled || !hasLink(host)) {
+                disconnectedNanos = now;
+            }
+            if (node.lostId != 0 && !(hasLink(host) && hosts.stream().anyMatch(peer -> knows(peer, node.lostId)))) {
+                node.lostId = 0;
+            }
+            if (node.machine.isRunning()) {
+                node.aliveNanos = now;
+            } else if (host.enabled && RESTART_DELAY.toNanos() <= now - node.aliveNanos) {
+                spawn(host);
+            }
+        }
+        if (GRACE.toNanos() <= now - disconnectedNanos && quorumHasKeptItsDisks() && violation.isEmpty()) {
+            hosts.stream().filter(host -> !host.onOriginal).forEach(this::checkNoSecondCluster);
+        }
+    }
+
+    private boolean hasLink(Host host) {
+        return !host.cut && node(host).linkNanos <= run.simulation.nanos();
+    }
+
+    private void connect() {
+        network.heal();
+        for (var host : hosts) {
+            for (var other : hosts) {
+                if (!hasLink(host) || !hasLink(other)) {
+                    network.cut(host.name, other.name);
+                }
+            }
+        }
+    }
+
+    private boolean knows(Host peer, long id) {
+        return !peer.hadWrongDisk
+                && hasLink(peer)
+                && machine(peer).member().isPresent()
+                && machine(peer).lastMembers().stream()
+                        .anyMatch(member ->
+                                member.id() == id && !member.clientUrls().isEmpty());
+    }
+
+    private void checkVoter(String name) {
+        for (var node : nodes) {
+            if (node.machine.name().equals(name) && node.lostId != 0 && node.lostId == node.machine.lastId()) {
+                violated("an emptied member votes, although a reachable peer knows that it has started: " + name);
+            }
+        }
+    }
+
+    private void checkNoSecondCluster(Host host) {
+        serving(host)
+                .filter(member -> member.isLeader() && Reshaping.voters(member) == 1)
+                .ifPresent(member -> {
+                    var unused = put(member, "probe")
+                            .thenRun(() -> violated("a second cluster acknowledges writes: " + host));
+                });
+    }
+
+    boolean quorumHasKeptItsDisks() {
+        return hosts.stream().filter(host -> host.hadWrongDisk).count() <= 1;
     }
 
     private void supervise(Machine machine) {
@@ -238,34 +378,60 @@ final class OperatedCluster {
         }
     }
 
+    private Optional<KvorumMember> serving(Host host) {
+        return machine(host)
+                .member()
+                .filter(member -> member.leader() != 0 && member.fault().isEmpty());
+    }
+
     private List<KvorumMember> serving() {
-        return hosts.stream()
-                .flatMap(host -> host.machine.member().stream())
-                .filter(member -> member.leader() != 0 && member.fault().isEmpty())
-                .toList();
+        return hosts.stream().flatMap(host -> serving(host).stream()).toList();
+    }
+
+    private List<KvorumMember> leaders() {
+        return serving().stream().filter(KvorumMember::isLeader).toList();
+    }
+
+    private static CompletableFuture<?> put(KvorumMember member, String key) {
+        return member.propose(new PutRequest(Bytes.utf8(key), Bytes.EMPTY, 0, false, false, false), Caller.process());
+    }
+
+    @Override
+    protected void write(int count) {
+        var earlier = acknowledged();
+        writes(count);
+        var originals = hosts.stream().filter(host -> host.onOriginal).toList();
+        if (originals.size() < 2) {
+            // The operator will detach all copies of the others. Only the loss of an original disk could keep them.
+            earlier.addAll(kept(originals));
+            acknowledged.retainAll(earlier);
+        }
+        if (hosts.stream().noneMatch(host -> host.hadWrongDisk)) {
+            beforeWrongDisks.addAll(acknowledged);
+        }
+        if (beforeWrongDisks.isEmpty()) {
+            violated("the new cluster takes no writes");
+        }
     }
 
     /** Returns whether all puts were acknowledged. The keys depend only on the earlier actions. */
-    private boolean write(int count) {
+    private boolean writes(int count) {
         var keys =
                 IntStream.range(writes, writes + count).mapToObj(i -> "k" + i).toList();
         writes += count;
-        for (var leader : serving().stream().filter(KvorumMember::isLeader).toList()) {
+        for (var leader : leaders()) {
             var all = CompletableFuture.allOf(keys.stream()
-                    .map(key -> leader.propose(
-                                    new PutRequest(Bytes.utf8(key), Bytes.EMPTY, 0, false, false, false),
-                                    Caller.process())
-                            .thenRun(() -> acknowledged.add(key)))
+                    .map(key -> put(leader, key).thenRun(() -> acknowledged.add(key)))
                     .toArray(CompletableFuture<?>[]::new));
             await(all::isDone, PAUSE);
-            await(() -> false, Duration.ofMillis(300));
+            pause(Duration.ofMillis(300));
         }
         return acknowledged.containsAll(keys);
     }
 
     /** Returns whether the cluster takes a write. */
     boolean isAvailable() {
-        return await(() -> 1 < serving().size(), PATIENCE) && write(1);
+        return await(() -> 1 < serving().size(), PATIENCE) && writes(1);
     }
 
     /** Approves every request for a repair; returns whether that leads to three healthy voters at one revision. */
@@ -282,8 +448,8 @@ final class OperatedCluster {
                             == 1) {
                 return true;
             }
-            hosts.forEach(host -> serving().forEach(host.machine::approveRepairAt));
-            await(() -> false, Duration.ofSeconds(1));
+            hosts.forEach(host -> serving().forEach(machine(host)::approveRepairAt));
+            pause(Duration.ofSeconds(1));
         }
         return false;
     }
@@ -291,10 +457,12 @@ final class OperatedCluster {
     /** Records a violation if an entry follows different entries in two WALs: Raft has then merged two histories. */
     private void checkNoMerge() {
         for (var files : disks()) {
-            var before = Bytes.EMPTY;
-            for (var entry : WalCopy.of(files).map(WalCopy::entries).orElse(List.of())) {
+            var wal = WalCopy.of(files);
+            // The entry before a snapshot is unknown.
+            var before = wal.filter(log -> log.start().index() == 0).isPresent() ? Bytes.EMPTY : null;
+            for (var entry : wal.map(WalCopy::entries).orElse(List.of())) {
                 if (1 < entry.term() && !entry.data().isEmpty()) {
-                    var known = predecessors.putIfAbsent(entry, before);
+                    var known = before == null ? null : predecessors.putIfAbsent(entry, before);
                     merged |= known != null && !known.equals(before);
                     before = entry.data();
                 }
@@ -316,7 +484,7 @@ final class OperatedCluster {
 
     /** Returns the files of the attached disks. */
     private List<Map<Path, Bytes>> disks() {
-        return hosts.stream().map(host -> host.machine.files()).toList();
+        return hosts.stream().map(this::copyDisk).toList();
     }
 
     /** Returns the keys that were acknowledged. */
@@ -324,10 +492,20 @@ final class OperatedCluster {
         return new TreeSet<>(acknowledged);
     }
 
+    /** Returns the keys that were acknowledged before any member had a wrong disk. */
+    Set<String> beforeWrongDisks() {
+        return beforeWrongDisks;
+    }
+
     /** Returns the acknowledged keys that are in the WAL or the database of any member, outside the quarantine. */
     Set<String> kept() {
+        return kept(hosts);
+    }
+
+    private Set<String> kept(List<Host> members) {
         var keys = new TreeSet<String>();
-        for (var files : disks()) {
+        for (var host : members) {
+            var files = copyDisk(host);
             for (var entry : WalCopy.of(files).map(WalCopy::entries).orElse(List.of())) {
                 if (entry.type() == EntryType.NORMAL
                         && !entry.data().isEmpty()

@@ -9,11 +9,12 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * Searches for sequences of operator actions after which self-repair has done harm. The oracle is the same sequence
- * without automation. At the end of each sequence, the operator {@linkplain OperatedCluster#undoMistakes undoes the
- * mistakes}. itests/README.md describes the actions and the checks.
+ * Searches for sequences of operator actions after which startup or self-repair has done harm. Some invariants hold
+ * with any flags. For the others, the oracle is the same sequence without automation. A sequence has either mistakes,
+ * which the operator {@linkplain OperatedCluster#undoMistakes undoes} at the end, or a deliberate recovery.
+ * itests/README.md describes the actions and the checks.
  */
-final class OperatorSearch implements Search {
+public final class OperatorSearch implements Search {
     private static final List<String> MEMBERS = List.of("m1", "m2", "m3");
     private static final List<String> VERBS = List.of(
             "stop",
@@ -25,23 +26,66 @@ final class OperatorSearch implements Search {
             "original",
             "deny",
             "cut",
+            "late",
             "auto-repair",
             "replace-if-empty");
     private static final Set<String> DISKS = Set.of("earlier", "empty", "other", "original");
     private static final Set<String> POWER =
             Set.of("stop", "start", "earlier", "empty", "other", "original", "auto-repair");
 
+    /** etcd serves after each of these. It may not if the leftover member has the IDs of a listed one. */
+    private static final List<String> RECOVERIES = List.of(
+            "force m1",
+            "force m2",
+            "restore m1",
+            "restore m2 new-token",
+            "restore m1+m2 all-listed new-token",
+            "restore all",
+            "rebuild m1",
+            "rebuild m1 new-token",
+            "rebuild m2+m3",
+            "rebuild m1+m2 new-token",
+            "rebuild all",
+            "replace m1",
+            "replace m3");
+
+    private static final String HARMLESS = "(bootstrap|lead|write|wait|stop|start|cut|late) .*";
+
     /** What Raft keeps after a rollback depends on who wins the elections, so the oracle must agree with all seeds. */
     private static final int ORACLE_SEEDS = 12;
+
+    /** Returns an endless stream of random sequences, for another {@link Operator}. */
+    public static Stream<List<String>> sequences(long firstSeed, int length) {
+        return new OperatorSearch().random(firstSeed, length);
+    }
 
     @Override
     public List<String> next(List<String> before) {
         if (before.isEmpty()) {
-            return List.of("bootstrap kvorum", "bootstrap etcd");
+            return Stream.of("kvorum", "etcd", "grown", "migrated", "restored")
+                    .flatMap(origin -> Stream.of("bootstrap " + origin, "bootstrap " + origin + " manual"))
+                    .filter(action -> !action.equals("bootstrap etcd manual"))
+                    .toList();
         }
-        var actions = new ArrayList<>(List.of("write few", "write many"));
-        // m1 is the leader. The followers are symmetric until an action has named one.
-        boolean symmetric = before.stream().noneMatch(action -> action.endsWith("m2"));
+        var actions = new ArrayList<>(List.of("write few", "write many", "write compacted", "wait 70"));
+        var recovery = before.stream().filter(RECOVERIES::contains).findFirst();
+        if (recovery.isPresent()) {
+            var members = recovery.get().split(" ", -1)[1];
+            actions.addAll(List.of("restart " + members, "cut " + members, "late " + members));
+            if (recovery.get().startsWith("replace")) {
+                actions.add("earlier " + members);
+            }
+            return actions;
+        }
+        if (before.stream().allMatch(action -> action.matches(HARMLESS))) {
+            actions.addAll(RECOVERIES);
+        }
+        if (before.size() == 1) {
+            actions.add("lead m2");
+        }
+        // m1 is the leader. The followers are symmetric until an action has named one, unless their flags differ.
+        boolean symmetric =
+                !before.get(0).contains("grown") && before.stream().noneMatch(action -> action.endsWith("m2"));
         for (var verb : VERBS) {
             var affected = MEMBERS.stream()
                     .filter(member -> hasEffect(verb, member, before))
@@ -61,8 +105,13 @@ final class OperatorSearch implements Search {
             case "start" -> last(POWER, member, before).equals("stop");
             case "stop", "deny" -> !last(POWER, member, before).equals("stop");
             case "original" -> !last(DISKS, member, before).equals("original");
+            case "auto-repair", "replace-if-empty" -> !isManual(before);
             default -> true;
         };
+    }
+
+    private static boolean isManual(List<String> sequence) {
+        return sequence.get(0).endsWith("manual");
     }
 
     private static String last(Set<String> verbs, String member, List<String> before) {
@@ -80,6 +129,12 @@ final class OperatorSearch implements Search {
 
     @Override
     public Optional<String> check(List<String> sequence) {
+        if (sequence.stream().anyMatch(action -> action.matches("(force|restore|rebuild|replace) .*"))) {
+            var cluster = new OperatedCluster(sequence.hashCode(), true);
+            sequence.forEach(cluster::perform);
+            cluster.checkRecovery();
+            return cluster.violation();
+        }
         // The original disks return in turn, or together.
         var together =
                 Stream.concat(sequence.stream(), Stream.of("original all")).toList();
@@ -91,16 +146,23 @@ final class OperatorSearch implements Search {
 
     private Optional<String> harm(List<String> sequence) {
         var cluster = run(sequence, 0, true);
+        if (cluster.violation().isPresent()) {
+            return cluster.violation();
+        }
+        var kept = cluster.kept();
+        if (cluster.quorumHasKeptItsDisks() && !kept.containsAll(cluster.beforeWrongDisks())) {
+            return Optional.of("wrong disks of one member have destroyed earlier writes");
+        }
         // The oracle runs only if its result matters.
         var lost = cluster.acknowledged();
-        lost.removeAll(cluster.kept());
+        lost.removeIf(key -> isManual(sequence) || kept.contains(key));
         for (int seed = 0; seed < ORACLE_SEEDS && !lost.isEmpty(); seed++) {
             lost.retainAll(run(sequence, seed, false).kept());
         }
         if (!lost.isEmpty()) {
             return Optional.of("acknowledged writes have left the data directories: " + lost);
         }
-        if (cluster.hasMerged() && sequence.stream().noneMatch(action -> action.startsWith("auto-repair"))) {
+        if (cluster.hasMerged()) {
             return Optional.of("two histories were merged");
         }
         // No action corrupts a file.
@@ -112,13 +174,17 @@ final class OperatorSearch implements Search {
             return Optional.of("a member was removed without an approval");
         }
         if (cluster.isAvailable()) {
-            return cluster.recoversWithApprovals() || cluster.hasTwoHistories()
+            return isManual(sequence) || cluster.recoversWithApprovals() || cluster.hasTwoHistories()
                     ? Optional.empty()
                     : Optional.of("approvals do not bring all members back");
         }
         // --replace-if-empty gives up the disk that was missing. Between two histories, only an operator chooses.
         boolean excused = replaced || cluster.hasTwoHistories();
+        if (!excused && cluster.quorumHasKeptItsDisks()) {
+            return Optional.of("the cluster is unavailable, although a quorum has kept its disks");
+        }
         return !excused
+                        && !isManual(sequence)
                         && LongStream.range(0, ORACLE_SEEDS)
                                 .allMatch(seed -> run(sequence, seed, false).isAvailable())
                 ? Optional.of("the cluster is unavailable, but available without automation")
@@ -128,7 +194,7 @@ final class OperatorSearch implements Search {
     private static OperatedCluster run(List<String> sequence, long seed, boolean automation) {
         var cluster = new OperatedCluster(sequence.hashCode() + seed, automation);
         sequence.forEach(cluster::perform);
-        cluster.undoMistakes();
+        cluster.undoMistakes(!isManual(sequence));
         return cluster;
     }
 }

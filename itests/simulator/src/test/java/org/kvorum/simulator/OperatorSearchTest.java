@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** A shallow part of {@code simulate --operator}. */
 final class OperatorSearchTest {
@@ -16,7 +17,29 @@ final class OperatorSearchTest {
 
     @Test
     void noSingleActionDoesHarm() {
-        assertThat(failures(search.all(2))).isEmpty();
+        assertThat(failures(search.all(2).filter(sequence -> Sample.has(sequence, 4))))
+                .isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "bootstrap grown,late m1,empty m1",
+                "bootstrap grown manual,lead m2,late m1,empty m1",
+                "bootstrap grown manual,lead m2,empty m1,wait 70",
+                "bootstrap grown manual,empty m1",
+                "bootstrap migrated manual,empty m1"
+            })
+    void emptiedMemberNeitherServesNorVotes(String sequence) {
+        assertThat(search.failure(List.of(sequence.split(",", -1)))).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"force m1", "restore m1", "rebuild m1", "stop m3,rebuild m1 new-token"})
+    void leftoverMemberDoesNotStopARecoveredCluster(String recovery) {
+        assertThat(failures(Stream.of("bootstrap grown,", "bootstrap grown manual,")
+                        .map(first -> List.of((first + recovery).split(",", -1)))))
+                .isEmpty();
     }
 
     @Test
@@ -25,7 +48,8 @@ final class OperatorSearchTest {
         var onDisks = search.all(3).filter(sequence -> sequence.stream()
                 .allMatch(action -> action.matches("(bootstrap|write|earlier|empty|other) .*")));
         assertThat(failures(Stream.concat(
-                        onDisks.filter(Sample::has), search.random(1, 10).limit(20 / Sample.EVERY))))
+                        onDisks.filter(sequence -> Sample.has(sequence, 10)),
+                        search.random(1, 10).limit(20 / Sample.EVERY))))
                 .isEmpty();
     }
 

@@ -13,6 +13,11 @@ final class Sample {
 
     /** Draws the same sequences in every build. */
     static boolean has(List<String> sequence) {
-        return new SplittableRandom(sequence.hashCode()).nextInt(EVERY) == 0;
+        return has(sequence, 1);
+    }
+
+    /** Draws fewer by a factor, for a search that only {@code simulate} completes. */
+    static boolean has(List<String> sequence, int factor) {
+        return new SplittableRandom(sequence.hashCode()).nextInt(EVERY * factor) == 0;
     }
 }
