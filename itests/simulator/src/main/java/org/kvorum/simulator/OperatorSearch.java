@@ -79,6 +79,10 @@ public final class OperatorSearch implements Search {
         }
         if (before.stream().allMatch(action -> action.matches(HARMLESS))) {
             actions.addAll(RECOVERIES);
+            if (before.get(0).equals("bootstrap grown")) {
+                // With unchanged flags this is 'stop m2,empty m1', in which a member with --auto-repair must wait.
+                actions.remove("rebuild m1");
+            }
         }
         if (before.size() == 1) {
             actions.add("lead m2");

@@ -41,6 +41,11 @@ final class BootstrapPolicy {
     /** The time that the others get to see this member still empty. */
     private static final Duration LINGER = Duration.ofSeconds(2);
 
+    /** How long a join waits for the first response, and for the others. A member that hangs must not prevent it. */
+    private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(15);
+
+    private static final Duration SLOW_PEER = Duration.ofSeconds(3);
+
     private final RecoveryInput facts;
     private final Flags flags;
     private final InitialCluster initial;
@@ -129,17 +134,21 @@ final class BootstrapPolicy {
         return !peers.stream().allMatch(peer -> peer.isBlank() || peer.expectsRestore());
     }
 
-    /** Returns whether a peer belongs to a minority of a cluster that the operator has replaced, with a new token. */
+    /**
+     * Returns whether a peer belongs to a minority of a cluster that the operator has replaced: the flags have a new
+     * token, or a new list of members without it.
+     */
     private boolean isLeftover(PeerObservation peer) {
         var voters = peer.members().stream().filter(member -> !member.learner()).toList();
-        return flags.hasToken()
+        boolean named = MembersFile.has(initial.members(), peer.urls())
+                || !facts.self().listed().isEmpty();
+        return (!named || (flags.hasToken() && !IdentityPolicy.hasSameToken(facts, peer, initial.members())))
                 && !flags.joins()
                 && facts.progress().backup() == RecoveryInput.Backup.NONE
                 && !voters.isEmpty()
                 && !peer.isBlank()
                 && !peer.current()
                 && !initial.describes(peer.clusterId())
-                && !IdentityPolicy.hasSameToken(facts, peer, initial.members())
                 && facts.peers().stream()
                                 .filter(each -> each.clusterId() == peer.clusterId())
                                 .count()
@@ -161,6 +170,10 @@ final class BootstrapPolicy {
                 .filter(peer -> !peer.members().isEmpty())
                 .min(Comparator.comparing(peer -> mismatch(peer).isPresent()))
                 .orElse(null);
+        if (others.stream().anyMatch(this::mayRun)
+                && facts.waited().compareTo(source == null ? JOIN_TIMEOUT : SLOW_PEER) < 0) {
+            return Optional.of(waitFor("waiting for the member lists of the other members"));
+        }
         if (source == null) {
             return refuse("cannot fetch cluster info from peer urls: could not retrieve cluster information from the"
                     + " given URLs: none of the members in --initial-cluster is reachable at "
@@ -328,10 +341,13 @@ final class BootstrapPolicy {
                 clusterIds.isEmpty() ? initial.newClusterId(facts.progress().salt()) : clusterIds.first());
     }
 
+    /** DNS discovery gives the others different names on each member. */
     private String first() {
-        return Collections.min(Stream.concat(Stream.of(own), others.stream())
-                .map(MemberInfo::name)
-                .toList());
+        return Stream.concat(Stream.of(own), others.stream())
+                .min(Comparator.comparing(
+                        member -> flags.discovers() ? Collections.min(member.peerUrls()) : member.name()))
+                .orElseThrow()
+                .name();
     }
 
     private String addresses(Predicate<PeerObservation> which) {

@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.repair;
 
-import java.io.IOException;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -18,12 +17,10 @@ import org.kvorum.api.member.RestartException;
 import org.kvorum.api.transport.PeerCall;
 import org.kvorum.api.transport.PeerObservation;
 import org.kvorum.settings.Setting;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Stops a member that has the data of another member or cluster, or that serves a second cluster. Thread-safe. */
 final class IdentityCheck {
-    private static final Logger LOG = LoggerFactory.getLogger(IdentityCheck.class);
+
     private static final Duration INTERVAL = Duration.ofSeconds(3);
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
     private static final Duration CALLER_INTERVAL = Duration.ofMillis(500);
@@ -69,7 +66,10 @@ final class IdentityCheck {
     /** Queries a member that connects although it is not part of this cluster: it may be part of the real one. */
     void called(PeerCall call) {
         var member = supervised.member();
-        if ((call.clusterId() == member.clusterId() && knows(call.from()))
+        // A join and a recovery are decisions of an operator.
+        if (flags.joins()
+                || supervised.isRecovered()
+                || (call.clusterId() == member.clusterId() && knows(call.from()))
                 || CALLERS_MAX <= callers.size()
                 || !callers.add(call.urls())) {
             return;
@@ -100,19 +100,12 @@ final class IdentityCheck {
     }
 
     private void yieldTo(PeerObservation peer) {
-        try {
-            if (!supervised.isRecovered()) {
-                supervised.restart(new Corruption(
-                        Corruption.Part.SECOND_CLUSTER,
-                        "this member has started a second cluster: cluster " + Long.toHexString(peer.clusterId())
-                                + " at " + String.join(",", peer.urls())
-                                + " has a quorum, and expects it as a member"));
-            }
-        } catch (IOException e) {
-            LOG.atWarn()
-                    .addKeyValue("error", e.toString())
-                    .log("cannot tell whether this member serves a second cluster");
-        }
+
+        supervised.restart(new Corruption(
+                Corruption.Part.SECOND_CLUSTER,
+                "this member has started a second cluster: cluster " + Long.toHexString(peer.clusterId())
+                        + " at " + String.join(",", peer.urls())
+                        + " has a quorum, and expects it as a member"));
     }
 
     /** Looks for the cause whenever the member has no leader. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -20,6 +21,7 @@ import org.kvorum.api.member.StepProgress;
 import org.kvorum.api.transport.LogDigest;
 import org.kvorum.api.transport.PeerClient;
 import org.kvorum.api.transport.PeerObservation;
+import org.kvorum.api.transport.PeerUnavailableException;
 
 /**
  * The decisions about a bootstrap and {@code --restore-if-empty}, of an empty one of the initial members m1, m2 and m3.
@@ -52,7 +54,63 @@ final class BootstrapPolicyTest {
                     NONE    | expecting | self      | blank     | see the log output of http://m1
                     """)
     void decides(RecoveryInput.Backup backup, String first, String second, String third, String expected) {
-        var kinds = List.of(first, second, third);
+        assertThat(decide(backup, List.of(first, second, third), false, true)).contains(expected);
+    }
+
+    /** The last two columns are the decisions of m1 without and with {@code --auto-repair}. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            false | etcd     | blank       | Bootstrap[term=1, clusterId=77] | Convince[term=1, clusterId=77]
+            false | REFUSED  | UNREACHABLE | Bootstrap[                      | waiting for m2
+            false | blank    | UNKNOWN     | cannot tell whether m3          | waiting for m3
+            false | blank    | corrupt     | cannot tell whether m3          | left to the repair
+            false | blank    | expecting   | --restore-if-empty              | --restore-if-empty
+            false | knows m1 | UNKNOWN     | has already been bootstrapped   | left to the repair
+            true  | added m1 | UNKNOWN     | Join[memberId=1                 | Join[memberId=1
+            true  | added m1 | knows m1    | has already been bootstrapped   | left to the repair
+            true  | REFUSED  | UNKNOWN     | cannot fetch cluster info       | left to the repair
+            """)
+    void decidesWithAnyFlags(boolean joins, String second, String third, String manual, String automatic) {
+        var kinds = List.of("self", second, third);
+        assertThat(decide(RecoveryInput.Backup.NONE, kinds, joins, false)).contains(manual);
+        assertThat(decide(RecoveryInput.Backup.NONE, kinds, joins, true)).contains(automatic);
+    }
+
+    /** m1 runs alone as cluster 77. Its token gives the IDs of the other cluster, or does not. */
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            knows m1 | true  | 77          | false | true
+            knows m1 | true  | 78          | false | true
+            added m1 | true  | 77          | false | true
+            knows m1 | true  | 0x100000000 | true  | true
+            knows m1 | true  | 0x100000000 | false | false
+            added m1 | true  | 0x100000000 | true  | false
+            knows m1 | false | 77          | true  | false
+            etcd     | true  | 77          | true  | false
+            """)
+    void onlyAQuorumWithTheSameTokenRefutesABootstrap(
+            String kind, boolean quorum, long clusterId, boolean sameToken, boolean refuted) {
+        var urls = initialMember(2).peerUrls();
+        var list = new PeerClient.MemberList(
+                clusterId, peer(urls, kind).orElseThrow().members());
+        var own = initialMember(1);
+        assertThat(BootstrapPolicy.isRefutedBy(
+                        new PeerObservation(urls, null, list, quorum),
+                        new InitialCluster(77, List.of(own)),
+                        own.peerUrls(),
+                        any -> new InitialCluster(-1, List.of(initialMember(sameToken ? 2 : 9)))))
+                .isEqualTo(refuted);
+    }
+
+    private static String decide(RecoveryInput.Backup backup, List<String> kinds, boolean joins, boolean mayRepair) {
+        var failures = new HashMap<List<String>, PeerUnavailableException>();
+        for (var kind : PeerUnavailableException.Kind.values()) {
+            if (kinds.contains(kind.name())) {
+                failures.put(
+                        initialMember(kinds.indexOf(kind.name()) + 1).peerUrls(),
+                        new PeerUnavailableException("", kind));
+            }
+        }
         var own = initialMember(kinds.indexOf("self") + 1);
         var peers = IntStream.rangeClosed(1, 3)
                 .mapToObj(number -> peer(initialMember(number).peerUrls(), kinds.get(number - 1)))
@@ -63,7 +121,7 @@ final class BootstrapPolicyTest {
                 new RecoveryInput.Self(
                         own.name(),
                         own.peerUrls(),
-                        new Flags(INITIAL_MEMBERS, 1, false, false, false, true, true),
+                        new Flags(INITIAL_MEMBERS, 1, false, joins, false, mayRepair, mayRepair),
                         true,
                         List.of(),
                         1,
@@ -81,13 +139,12 @@ final class BootstrapPolicyTest {
                 INITIAL_MEMBERS,
                 List.of(),
                 peers,
-                Map.of(),
+                failures,
                 Map.of(),
                 Instant.EPOCH,
-                Duration.ZERO));
+                Duration.ofMinutes(1)));
 
-        assertThat(step.map(RecoveryStep::toString).orElse("left to the repair"))
-                .contains(expected);
+        return step.map(RecoveryStep::toString).orElse("left to the repair");
     }
 
     private static Optional<PeerObservation> peer(List<String> urls, String kind) {
@@ -130,8 +187,16 @@ final class BootstrapPolicyTest {
             case "corrupt" -> idle(urls, State.CORRUPT, false);
             case "data" -> Optional.of(new PeerObservation(urls, running, list, false));
             case "etcd" -> Optional.of(new PeerObservation(urls, null, list, false));
+            case "knows m1" -> listing(urls, "m1", List.of("http://m1:2379"));
+            case "added m1" -> listing(urls, "", List.of());
             default -> Optional.empty();
         };
+    }
+
+    private static Optional<PeerObservation> listing(List<String> urls, String name, List<String> clientUrls) {
+        var first = new MemberInfo(1, name, initialMember(1).peerUrls(), clientUrls, false);
+        var list = new PeerClient.MemberList(77, List.of(first, initialMember(2), initialMember(3)));
+        return Optional.of(new PeerObservation(urls, null, list, false));
     }
 
     private static Optional<PeerObservation> idle(List<String> urls, State state, boolean blank) {

@@ -19,6 +19,7 @@ import org.kvorum.api.member.MemberLeases;
 import org.kvorum.api.member.MemberMaintenance;
 import org.kvorum.api.member.MemberUsers;
 import org.kvorum.api.member.RepairStatus;
+import org.kvorum.api.transport.PeerCall;
 import org.kvorum.api.wal.WalFactory;
 import org.kvorum.command.AlarmRequest;
 import org.kvorum.command.Command;
@@ -187,8 +188,7 @@ final class MemberAssembly {
                         data.membership(),
                         data.files().received()::check,
                         this::receive,
-                        call -> extensions.all().forEach(each -> each.extension()
-                                .called(call)),
+                        this::called,
                         new LiveMemberGuard(data.memberId(), parts.memberships(), raft.peers),
                         lifecycle::fail,
                         runtime.failPoints()),
@@ -203,6 +203,11 @@ final class MemberAssembly {
                         recoveries,
                         questions,
                         health)));
+    }
+
+    private void called(PeerCall call) {
+        history.called(call);
+        extensions.all().forEach(each -> each.extension().called(call));
     }
 
     private boolean receive(Message message) {
@@ -426,7 +431,7 @@ final class MemberAssembly {
         revisionClock.start(cluster.joining.joined());
         state.space.start();
         raft.peers.filterBy(history::filter);
-        history.start(data.log(), data::forEachEntry, raft.applied::get);
+        history.start(data.log(), data.recovered(), data::forEachEntry, raft.applied::get);
         raft.peers.connect(data.remotes());
         runtime.lifecycle().participate();
         raft.consensus.start();
@@ -455,6 +460,7 @@ final class MemberAssembly {
                     .start(new Supervised(
                             member,
                             state.machine.store(),
+                            data.recovered(),
                             loopOf(each.factory().name()),
                             runtime,
                             data.membership(),

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server;
 
-import java.time.Duration;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -48,7 +48,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class MemberStart implements StartedMember {
     private static final Logger LOG = LoggerFactory.getLogger(MemberStart.class);
-private static final Duration CALLBACK_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration CALLBACK_TIMEOUT = Duration.ofSeconds(2);
 
     private final MemberParts parts;
     private final Discovery discovery;
@@ -360,25 +360,27 @@ private static final Duration CALLBACK_TIMEOUT = Duration.ofSeconds(2);
                 recovering.cancel();
             }
         }
-        
+
         if (member != null) {
             how.accept(member);
         }
         if (loop != null && ready.isDone()) {
- // The loop has no work left, but may run a callback that waits for this thread.
- loop.close(CALLBACK_TIMEOUT);
-} else if (loop != null) {
- loop.close();
-}
+            // The loop has no work left, but may run a callback that waits for this thread.
+            loop.close(CALLBACK_TIMEOUT);
+        } else if (loop != null) {
+            loop.close();
+        }
         CompletableFuture<DiscoveredCluster> asked;
-RecoveryHost waiting;
+        RecoveryHost waiting;
 
         synchronized (lock) {
             asked = search;
-waiting = recovering;
+            waiting = recovering;
             recovering = null;
         }
-if (asked != null) { asked.cancel(false); }
+        if (asked != null) {
+            asked.cancel(false);
+        }
 
         if (waiting != null) {
             waiting.close();

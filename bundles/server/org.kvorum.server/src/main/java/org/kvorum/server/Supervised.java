@@ -22,7 +22,6 @@ import org.kvorum.server.runtime.Extensions;
 import org.kvorum.server.runtime.MemberRuntime;
 import org.kvorum.server.start.FindingFile;
 import org.kvorum.server.start.Quarantine;
-import org.kvorum.server.start.RecoveredMark;
 import org.kvorum.server.state.DatabaseSnapshots;
 import org.kvorum.server.state.Defragmentation;
 import org.kvorum.spi.storage.SnapshotContent;
@@ -31,6 +30,7 @@ import org.kvorum.spi.storage.SnapshotContent;
 record Supervised(
         KvorumMember member,
         KvStore store,
+        boolean isRecovered,
         Supplier<EventLoop> ownLoop,
         MemberRuntime runtime,
         Membership membership,
@@ -95,11 +95,6 @@ record Supervised(
     @Override
     public CompletableFuture<?> promote() {
         return reconfiguration.promote(member.memberId());
-    }
-
-    @Override
-    public boolean isRecovered() throws IOException {
-        return new RecoveredMark(runtime.environment().disk(), runtime.options()).exists();
     }
 
     @Override

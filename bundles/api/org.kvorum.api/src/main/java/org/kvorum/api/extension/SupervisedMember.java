@@ -62,8 +62,8 @@ public interface SupervisedMember {
     /** Stops the member with a {@link RestartException}. */
     void restart(Corruption corruption);
 
-    /** Returns whether an operator has restored this data, or forced a new cluster on it. Blocks. */
-    boolean isRecovered() throws IOException;
+    /** Returns whether an operator has restored this data, or forced a new cluster on it. */
+    boolean isRecovered();
 
     /** Returns whether the member's data may be copied: it has no fault, and every extension trusts it. */
     boolean isTrusted();

@@ -13,11 +13,13 @@ import java.util.function.BiConsumer;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.kvorum.api.cluster.Membership;
 import org.kvorum.api.member.Corruption;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.RestartException;
 import org.kvorum.api.transport.LogDigest;
+import org.kvorum.api.transport.PeerCall;
 import org.kvorum.api.transport.PeerObservation;
 import org.kvorum.api.transport.PeerUnavailableException;
 import org.kvorum.concurrent.Futures;
@@ -68,14 +70,17 @@ public final class HistoryGuard {
     /** Whether a peer has had the history of this member. */
     private volatile boolean confirmed;
 
-    // These fields belong to the Raft loop.
+    /** Whether the member was the only one at its start, and has followed no other since. */
+    private volatile boolean alone;
+
+    // These fields are set by the start, and then belong to the Raft loop.
     private long leaderNanos;
     private BooleanSupplier replayed = () -> false;
 
     /** The last index at the start, if the log {@linkplain #isNew was new}; otherwise 0. */
     private long initialIndex;
 
-    private boolean restored;
+    private boolean recovered;
 
     /** Creates a guard that lets all messages pass until it is started. */
     public HistoryGuard(
@@ -102,9 +107,11 @@ public final class HistoryGuard {
     /**
      * Begins the comparisons. Call it before the member connects to its peers.
      *
+     * @param recovered whether an operator has restored or forced this history
      * @param entries passes the entries of the log up to an index to a consumer
      */
-    public void start(MemoryLog log, BiConsumer<Long, Consumer<Entry>> entries, LongSupplier applied) {
+    public void start(
+            MemoryLog log, boolean recovered, BiConsumer<Long, Consumer<Entry>> entries, LongSupplier applied) {
         long commit = log.hardState().commit();
         var ids = new TreeSet<Long>();
         membership.members().forEach(member -> ids.add(member.id()));
@@ -116,11 +123,12 @@ public final class HistoryGuard {
                 }
             });
         }
-        ids.remove(memberId);
+        boolean listed = ids.remove(memberId);
         leaderNanos = runtime.ticker().nanos();
         replayed = () -> commit <= applied.getAsLong();
         initialIndex = isNew(log) && log.term(log.lastIndex()) == 1 ? log.lastIndex() : 0;
-        restored = 1 < log.firstIndex();
+        this.recovered = recovered;
+        alone = listed && ids.isEmpty();
         ids.forEach(id -> comparisons.put(id, new Comparison(id)));
         runtime.loops().raft().execute(this::tick);
     }
@@ -131,15 +139,50 @@ public final class HistoryGuard {
         if (comparison != null) {
             return comparison.passes(message);
         }
-        if (consensus.view().leader() == memberId) {
-            // A leader knows its members. This sender may belong to another history.
-            return membership.member(message.from()).isPresent();
+        boolean listed = membership.member(message.from()).isPresent();
+        if (alone && listed && (message instanceof Message.Append || message instanceof Message.Heartbeat)) {
+            alone = false;
+        }
+        long leader = consensus.view().leader();
+        if (!listed && alone && membership.members().size() <= 2) {
+            // No member can have been added without this one, so the sender belongs to another history.
+            if (message instanceof Message.Heartbeat heartbeat
+                    && heartbeat.commit() != 0
+                    && !recovered
+                    && leader == memberId
+                    && membership.members().size() == 1
+                    && !membership.isRemoved(message.from())) {
+                runtime.fail(new RestartException(new Corruption(
+                        Corruption.Part.SECOND_CLUSTER,
+                        "this member has started a second cluster: the leader " + Long.toHexString(message.from())
+                                + " expects it as a follower")));
+            }
+            return false;
+        }
+        if (leader == memberId) {
+            return listed;
+        }
+        if (!listed
+                && message instanceof Message.VoteRequest vote
+                && !vote.transfer()
+                && !leaderless
+                && membership.member(memberId).isPresent()) {
+            // It may be a leftover of an old cluster with the same IDs. The known members elect first.
+            return false;
         }
         // A member that has joined meanwhile has the history of the others.
         return confirmed
                 || comparisons.isEmpty()
-                || (comparisons.values().stream().noneMatch(each -> each.is(State.DIVERGED))
-                        && (leaderless || consensus.view().leader() != 0));
+                || ((leaderless || leader != 0)
+                        && comparisons.values().stream().noneMatch(each -> each.is(State.DIVERGED)));
+    }
+
+    /** Learns the URLs that a peer advertises. They may have changed while this member was stopped. */
+    public void called(PeerCall call) {
+        var comparison = comparisons.get(call.from());
+        if (comparison != null && call.clusterId() == clusterId) {
+            comparison.advertised = call.urls();
+        }
     }
 
     /** Returns the messages that may be sent. */
@@ -166,16 +209,15 @@ public final class HistoryGuard {
             comparisons.keySet().removeIf(id -> membership.member(id).isEmpty());
         }
         comparisons.values().forEach(Comparison::poll);
-        if (!comparisons.isEmpty()) {
-            boolean settled = comparisons.values().stream().allMatch(each -> each.is(State.ACCEPTED));
-            runtime.loops().raft().schedule(settled ? INTERVAL : RETRY, this::tick);
-        }
+        boolean settled = comparisons.values().stream().allMatch(each -> each.is(State.ACCEPTED));
+        runtime.loops().raft().schedule(settled ? INTERVAL : RETRY, this::tick);
     }
 
     /** Queries one peer. Raft loop, except for {@link #passes}. */
     private final class Comparison {
         private final long id;
         private volatile PeerHistory history = PeerHistory.UNCHECKED;
+        private volatile List<String> advertised = List.of();
 
         /** The last vote request of either member that has not passed. Its loss would cost an election timeout. */
         private final Map<Long, Message> held = new HashMap<>();
@@ -244,7 +286,9 @@ public final class HistoryGuard {
             boolean confirm = view.leader() == 0
                     && replayed.getAsBoolean()
                     && (is(State.DIVERGED) || (is(State.UNKNOWN) && leaderless));
-            var urls = member.peerUrls();
+            var urls = Stream.concat(member.peerUrls().stream(), advertised.stream())
+                    .distinct()
+                    .toList();
             var observed = confirm || view.commit() <= initialIndex
                     ? PeerObservation.ask(peers.client(), urls, timeout, confirm)
                     : CompletableFuture.completedFuture(new PeerObservation(urls, null, null, false));
@@ -293,7 +337,7 @@ public final class HistoryGuard {
                         : new Corruption(
                                 Corruption.Part.HISTORY, "the log of this member differs from that of " + peer);
                 // After a restore, the other members may be restored next.
-                if (seen.peer().current() && consensus.view().leader() == 0 && !(emptied && restored)) {
+                if (seen.peer().current() && consensus.view().leader() == 0 && !(emptied && recovered)) {
                     runtime.fail(new RestartException(finding));
                 } else if (!is(State.DIVERGED)) {
                     LOG.atError()
@@ -333,7 +377,8 @@ public final class HistoryGuard {
                 // A slow link may need longer.
                 timeout = slow && timeout.toSeconds() < 30 ? timeout.plus(timeout) : timeout;
             }
-            boolean moved = electionsNanos < askedNanos - reachedNanos;
+            // A new log may be that of an emptied member.
+            boolean moved = electionsNanos < askedNanos - reachedNanos && (initialIndex == 0 || confirmed);
             if (connected && !is(State.ACCEPTED) && !is(State.DIVERGED) && (moved || (leaderless && !warned))) {
                 warned = true;
                 LOG.atWarn()

@@ -36,6 +36,7 @@ import org.kvorum.spi.storage.CorruptStoreException;
 import org.kvorum.spi.storage.Hints;
 import org.kvorum.spi.storage.StorageEngine;
 import org.kvorum.spi.storage.Store;
+import org.kvorum.support.SmallFiles;
 import org.kvorum.text.FileFailure;
 
 /**
@@ -48,6 +49,9 @@ import org.kvorum.text.FileFailure;
 public final class Bootstrap {
     /** The file that the process locks, in the member's own directory. */
     public static final String LOCK_FILE = "lock";
+
+    /** The file for {@link MemberData#recovered}, in the same directory. */
+    static final String RECOVERED_FILE = "recovered";
 
     private final MemberParts parts;
     private final TrackingEnvironment resources;
@@ -115,6 +119,11 @@ public final class Bootstrap {
             created.file(options.format().path());
             options.format().write(disk);
         }
+    }
+
+    private void recordRecovery() throws IOException {
+        SmallFiles.replace(disk, options.ownDirectory().resolve(RECOVERED_FILE), "restored or forced\n");
+        disk.syncDirectory(options.ownDirectory());
     }
 
     private void accept() {
@@ -237,7 +246,7 @@ public final class Bootstrap {
         var bootstrap = place.bootstrap();
         var membership = membership(backend);
         // These files describe a WAL that was deleted.
-        new RecoveredMark(disk, options).delete();
+        disk.delete(options.ownDirectory().resolve(RECOVERED_FILE));
         new FindingFile(disk, options).delete();
         created.createDirectories(options.wal().walDirectory());
         var wal = resources.track(parts.wals()
@@ -262,6 +271,7 @@ public final class Bootstrap {
                 membership,
                 place.remotes(),
                 0,
+                false,
                 false,
                 "",
                 this::accept);
@@ -305,9 +315,10 @@ public final class Bootstrap {
         // From here on, a new store may be the only one.
         changes.add(created::keep);
         changes.add(content.wal()::sync);
-        boolean restored = start.term() == 1 && content.entries().isEmpty();
-        if (restored || options.get(Setting.FORCE_NEW_CLUSTER)) {
-            changes.add(new RecoveredMark(disk, options)::write);
+        // Only a restore creates a WAL that ends with a snapshot of the first term.
+        boolean recovers = (start.term() == 1 && content.entries().isEmpty()) || options.get(Setting.FORCE_NEW_CLUSTER);
+        if (recovers) {
+            changes.add(this::recordRecovery);
         }
         if (options.get(Setting.FORCE_NEW_CLUSTER)) {
             var own = new MemberInfo(
@@ -343,6 +354,7 @@ public final class Bootstrap {
                 List.of(),
                 start.index(),
                 choice.isOfEtcd(),
+                recovers || disk.exists(options.ownDirectory().resolve(RECOVERED_FILE)),
                 older.versionInLog(),
                 this::accept);
     }

@@ -29,6 +29,7 @@ import org.kvorum.spi.storage.Hints;
  * @param remotes the members of an existing cluster that this member joins; otherwise empty
  * @param snapshotIndex the index of the last snapshot
  * @param ofEtcd whether an etcd has bootstrapped the data directory
+ * @param recovered whether an operator has begun this history, with a restore or {@code --force-new-cluster}
  * @param versionInLog the highest cluster version that an applied entry after that snapshot has set, if it is above the
  *     current one; otherwise empty
  * @param accept makes the changes that the start needs. Run it after the last check that may reject the start, and
@@ -47,6 +48,7 @@ public record MemberData(
         List<MemberInfo> remotes,
         long snapshotIndex,
         boolean ofEtcd,
+        boolean recovered,
         String versionInLog,
         Runnable accept) {
     /**
