@@ -119,7 +119,11 @@ final class ClusterAssembly {
                 isLeader,
                 runtime.lifecycle()::isClosed);
         corruptionChecks = new CorruptionChecks(
-                own, membership, peers::client, member -> proposer.raiseAlarm(member, AlarmRequest.CORRUPT));
+                LoggerFactory.getLogger(CorruptionChecks.class),
+                own,
+                membership,
+                peers::client,
+                member -> proposer.raiseAlarm(member, AlarmRequest.CORRUPT));
         boolean isNew = HistoryGuard.isNew(data.log()) && 1 < data.log().lastIndex();
         Supplier<CompletableFuture<ApplyResult>> publication = () -> {
             runtime.failPoints().reach(FailPoint.BEFORE_PUBLISHING);

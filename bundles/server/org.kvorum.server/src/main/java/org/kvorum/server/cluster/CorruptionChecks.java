@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
@@ -20,19 +21,18 @@ import org.kvorum.api.member.Corruption;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.transport.PeerClient;
 import org.kvorum.concurrent.EventLoop;
+import org.kvorum.concurrent.Futures;
 import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Detects members whose keys differ from those of the others, by comparing hashes at the same revision. The rules are
  * etcd's, so that members of both kinds come to the same result. Thread-safe.
  */
 public final class CorruptionChecks {
-    private static final Logger LOG = LoggerFactory.getLogger(CorruptionChecks.class);
-
     /** The time for one response. A peer reads all of its records for it. */
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
+    private final Logger log;
     private final LocalMember own;
     private final Membership membership;
     private final Supplier<PeerClient> client;
@@ -62,7 +62,9 @@ public final class CorruptionChecks {
      *
      * @param alarm raises the alarm for a member; 0 if it is unknown which one is corrupt
      */
-    public CorruptionChecks(LocalMember own, Membership membership, Supplier<PeerClient> client, LongConsumer alarm) {
+    public CorruptionChecks(
+            Logger log, LocalMember own, Membership membership, Supplier<PeerClient> client, LongConsumer alarm) {
+        this.log = log;
         this.own = own;
         this.membership = membership;
         this.client = client;
@@ -72,9 +74,10 @@ public final class CorruptionChecks {
     /**
      * The response of a peer.
      *
-     * @param hash {@code null} if it did not respond
+     * @param hash {@code null} if the request has failed
+     * @param error why it has failed; otherwise empty
      */
-    private record Answer(long id, @Nullable KvHash hash) {
+    private record Answer(long id, @Nullable KvHash hash, String error) {
         /** Returns the hash, {@code null} if the peer has none for the revision. */
         KvHash.@Nullable Value value() {
             return hash instanceof KvHash.Value value ? value : null;
@@ -87,7 +90,7 @@ public final class CorruptionChecks {
      * @throws StartException if they differ
      */
     public void checkBeforeStart() {
-        LOG.atInfo().addKeyValue("local-member-id", hex(own.id())).log("starting initial corruption check");
+        log.atInfo().addKeyValue("local-member-id", hex(own.id())).log("starting initial corruption check");
         if (!(own.hash().apply(0).join() instanceof KvHash.Value local)) {
             throw new AssertionError("no hash for the current revision");
         }
@@ -95,12 +98,12 @@ public final class CorruptionChecks {
         var answers = ask(local.hashRevision()).join();
         var hashes = comparison(local, answers);
         for (var response : answers) {
-            var remote = response.value();
-            if (remote == null) {
-                report(
-                        response,
-                        local,
-                        "cannot compare hashes with a remote peer, because it has no hash for this revision");
+            if (response.hash() == null) {
+                report(response, local, "failed hash kv request");
+            } else if (response.hash() instanceof KvHash.FutureRevision) {
+                report(response, local, "cannot fetch hash from slow remote peer");
+            } else if (response.hash() instanceof KvHash.Compacted) {
+                report(response, local, "cannot fetch hash from remote peer; local member is behind");
             } else if (!hashes.comparableWith(own.id()).contains(response.id())) {
                 report(response, local, "found different compact revision values from remote peer");
             } else if (hashes.differentFrom(own.id()).contains(response.id())) {
@@ -116,9 +119,14 @@ public final class CorruptionChecks {
                     ? new StartException(Corruption.Part.STORE, message, remedy)
                     : new StartException(message + "; " + remedy);
         }
-        LOG.atInfo()
+        int compared = hashes.comparableWith(own.id()).size() - 1;
+        (compared == 0 && !answers.isEmpty() ? log.atWarn() : log.atInfo())
                 .addKeyValue("local-member-id", hex(own.id()))
-                .log("initial corruption checking passed; no corruption");
+                .addKeyValue("number-of-peers-checked", compared)
+                .log(
+                        compared == 0
+                                ? "initial corruption check has no result, because no peer returned a comparable hash; starting anyway"
+                                : "initial corruption checking passed; no corruption");
     }
 
     /** Compares the current keys after each interval, until the member stops. Zero disables this. */
@@ -144,7 +152,7 @@ public final class CorruptionChecks {
             var checked = own.leading().getAsBoolean() ? check.get() : CompletableFuture.<Void>completedFuture(null);
             var unused = checked.whenComplete((done, failure) -> {
                 if (failure != null) {
-                    LOG.atWarn().addKeyValue("error", failure.toString()).log("failed to check the hashes of members");
+                    log.atWarn().addKeyValue("error", failure.toString()).log("failed to check the hashes of members");
                 }
                 repeat(loop, interval, check);
             });
@@ -166,7 +174,7 @@ public final class CorruptionChecks {
         if (after.hash() != before.hash()
                 && after.hashRevision() == before.hashRevision()
                 && after.compactRevision() == before.compactRevision()) {
-            LOG.atWarn()
+            log.atWarn()
                     .addKeyValue("revision", before.hashRevision())
                     .addKeyValue("compact-revision", before.compactRevision())
                     .log("found hash mismatch");
@@ -209,7 +217,7 @@ public final class CorruptionChecks {
     /** Compares one compaction after the other, until one has a result. */
     private CompletableFuture<Void> compareCompactions(List<KvHash.Value> newestFirst, int index) {
         if (index == newestFirst.size()) {
-            LOG.atInfo().addKeyValue("number-of-hashes-checked", index).log("finished compaction hash check");
+            log.atInfo().addKeyValue("number-of-hashes-checked", index).log("finished compaction hash check");
             return CompletableFuture.completedFuture(null);
         }
         var local = newestFirst.get(index);
@@ -229,7 +237,7 @@ public final class CorruptionChecks {
                 return false;
             }
             comparedCompaction = local.hashRevision();
-            LOG.atInfo()
+            log.atInfo()
                     .addKeyValue("revision", local.hashRevision())
                     .addKeyValue("number-of-peers-checked", compared)
                     .log("successfully checked hash on whole cluster");
@@ -240,7 +248,7 @@ public final class CorruptionChecks {
         boolean decided = group.size() >= quorum;
         var corrupt =
                 decided ? comparable.stream().filter(id -> !group.contains(id)).toList() : List.of(0L);
-        LOG.atError()
+        log.atError()
                 .addKeyValue("revision", local.hashRevision())
                 .addKeyValue("compact-revision", local.compactRevision())
                 .addKeyValue(
@@ -277,7 +285,9 @@ public final class CorruptionChecks {
             if (member.id() != own.id()) {
                 answers.add(client.get()
                         .hashKv(member.peerUrls(), own.clusterId(), revision, TIMEOUT)
-                        .handle((hash, failure) -> new Answer(member.id(), failure == null ? hash : null))
+                        .handle((hash, failure) -> failure == null
+                                ? new Answer(member.id(), hash, "")
+                                : new Answer(member.id(), null, text(Futures.unwrap(failure))))
                         .toCompletableFuture());
             }
         }
@@ -286,7 +296,7 @@ public final class CorruptionChecks {
     }
 
     private void report(Answer response, KvHash.Value local, String message) {
-        var line = LOG.atWarn()
+        var line = log.atWarn()
                 .addKeyValue("local-member-id", hex(own.id()))
                 .addKeyValue("local-member-revision", local.hashRevision())
                 .addKeyValue("local-member-compact-revision", local.compactRevision())
@@ -297,8 +307,14 @@ public final class CorruptionChecks {
             line = line.addKeyValue("remote-peer-revision", remote.currentRevision())
                     .addKeyValue("remote-peer-compact-revision", remote.compactRevision())
                     .addKeyValue("remote-peer-hash", Integer.toUnsignedLong(remote.hash()));
+        } else if (response.hash() == null) {
+            line = line.addKeyValue("error", response.error());
         }
         line.log(message);
+    }
+
+    private static String text(Throwable failure) {
+        return Objects.requireNonNullElseGet(failure.getMessage(), failure::toString);
     }
 
     private static String hex(long id) {

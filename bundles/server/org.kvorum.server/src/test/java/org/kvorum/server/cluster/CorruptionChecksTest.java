@@ -6,20 +6,30 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.kvorum.server.LocalCluster.get;
 import static org.kvorum.server.LocalCluster.put;
 
+import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.kvorum.api.auth.Caller;
+import org.kvorum.api.cluster.Membership;
+import org.kvorum.api.kv.KvHash;
+import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.StartException;
 import org.kvorum.api.storage.DatabaseEngine;
+import org.kvorum.api.transport.PeerClient;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.AlarmRequest;
 import org.kvorum.command.CompactionRequest;
 import org.kvorum.env.system.SystemEnvironment;
 import org.kvorum.server.LocalCluster;
 import org.kvorum.server.RealParts;
+import org.kvorum.server.RecordedLog;
+import org.kvorum.server.Stub;
 import org.kvorum.spi.storage.Bucket;
 import org.kvorum.spi.storage.StorageEngine;
 import org.kvorum.spi.storage.StoreOptions;
@@ -60,6 +70,42 @@ class CorruptionChecksTest {
             cluster.stop("b");
             assertThat(cluster.restart("b").keys().revision()).isEqualTo(11);
         }
+    }
+
+    @Test
+    void initialCheckPassesOnlyAfterAComparison() {
+        assertThat(initialCheck(CompletableFuture.completedFuture(new KvHash.Value(7, -1, 5, 5))))
+                .contains("passed");
+        Map.<String, CompletableFuture<KvHash>>of(
+                        "error=i/o timeout", CompletableFuture.failedFuture(new IOException("i/o timeout")),
+                        "slow remote peer", CompletableFuture.completedFuture(new KvHash.FutureRevision()),
+                        "local member is behind", CompletableFuture.completedFuture(new KvHash.Compacted()),
+                        "different compact revision", CompletableFuture.completedFuture(new KvHash.Value(8, 2, 5, 5)))
+                .forEach((reason, response) -> assertThat(initialCheck(response))
+                        .contains(reason, "has no result")
+                        .doesNotContain("passed"));
+    }
+
+    /** Returns the log output of a member with one peer. */
+    private static String initialCheck(CompletableFuture<KvHash> response) {
+        var log = new RecordedLog();
+        var own = new CorruptionChecks.LocalMember(
+                1,
+                1,
+                revision -> CompletableFuture.completedFuture(new KvHash.Value(7, -1, 5, 5)),
+                List::of,
+                CompletableFuture::new,
+                () -> false,
+                () -> false);
+        var peers = List.of(new MemberInfo(2, "b", List.of("http://b:2380"), List.of(), false));
+        new CorruptionChecks(
+                        log.logger(),
+                        own,
+                        Stub.of(Membership.class, Map.of("members", peers)),
+                        () -> Stub.of(PeerClient.class, Map.of("hashKv", response)),
+                        member -> {})
+                .checkBeforeStart();
+        return log.lines().toString();
     }
 
     /** Bootstraps a cluster in which the member {@code c} has another value than the others. */
