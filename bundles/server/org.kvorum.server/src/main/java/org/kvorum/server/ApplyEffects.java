@@ -50,9 +50,8 @@ record ApplyEffects(
     public void install(Snapshot snapshot, Runnable installed) {
         runtime.loops().raft().execute(proposals::unbindAll);
         var before = state.membership().members();
-        persistence.install(snapshot, () -> {
+        persistence.install(snapshot, hub::accessChanged, () -> {
             peers.replaced(before);
-            hub.accessChanged();
             revisionClock.fellBehind();
             installed.run();
             joining.snapshotInstalled();

@@ -75,7 +75,14 @@ public record KeyRequests(
     @Override
     public <T> CompletableFuture<T> browse(AdmissionRequest request, Caller caller, Function<KeyIndex, T> job) {
         return dispatcher.admit(
-                request, caller, () -> runtime.offload(() -> job.apply(new AdmittedKeys(store, request.touches()))));
+                request,
+                caller,
+                () -> runtime.offload(() -> {
+                    var result = job.apply(new AdmittedKeys(store, request.touches()));
+                    // The job may have read a later state than the admission.
+                    Reads.require(reads.permissions().check(request.touches(), caller.lasting()));
+                    return result;
+                }));
     }
 
     @Override

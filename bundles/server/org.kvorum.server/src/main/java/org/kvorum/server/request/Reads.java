@@ -94,7 +94,10 @@ public record Reads(
     private <T> T permitted(Command request, Caller caller, Supplier<T> read) {
         var auth = permissions.auth();
         if (!auth.isEnabled() || caller.kind() == Caller.Kind.PROCESS) {
-            return read.get();
+            var result = read.get();
+            // The result may be from a state in which authentication is enabled.
+            require(auth.isEnabled() ? permissions.check(request.touches(), caller) : null);
+            return result;
         }
         long revision = auth.revision();
         // The admission may be long ago. Identify the user again, as etcd does after the wait for the leader.

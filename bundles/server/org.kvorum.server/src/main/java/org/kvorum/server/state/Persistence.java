@@ -29,10 +29,10 @@ public record Persistence(
     }
 
     /** Replaces the state with that of the snapshot, then runs the task on the apply loop. */
-    public void install(Snapshot snapshot, Runnable installed) {
+    public void install(Snapshot snapshot, Runnable accessChanged, Runnable installed) {
         v2Keys.refuseIn(snapshot.data());
         engineSwitch.installBegins();
-        installer.install(snapshot, gone -> {
+        installer.install(snapshot, accessChanged, gone -> {
             engineSwitch.installed(gone);
             snapshots.installed(snapshot.index(), snapshot.term());
             installed.run();

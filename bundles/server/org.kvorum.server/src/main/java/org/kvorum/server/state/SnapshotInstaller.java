@@ -55,24 +55,26 @@ public final class SnapshotInstaller {
     /**
      * Installs the database that was received for the snapshot.
      *
+     * @param accessChanged called on the apply loop when the new users are in use, before the new keys are visible
      * @param installed called on the apply loop when the new state is in use; no entries may be applied before that.
      *     The future completes when the last reader has released the old state
      */
-    public void install(Snapshot snapshot, Consumer<CompletableFuture<Void>> installed) {
+    public void install(Snapshot snapshot, Runnable accessChanged, Consumer<CompletableFuture<Void>> installed) {
         LOG.atInfo()
                 .addKeyValue("incoming-leader-snapshot-index", snapshot.index())
                 .log("applying snapshot");
         inProgress.set(1);
         loops.blocking().execute(() -> {
             try {
-                prepare(snapshot, installed);
+                prepare(snapshot, accessChanged, installed);
             } catch (IOException e) {
                 failure.accept(e);
             }
         });
     }
 
-    private void prepare(Snapshot snapshot, Consumer<CompletableFuture<Void>> installed) throws IOException {
+    private void prepare(Snapshot snapshot, Runnable accessChanged, Consumer<CompletableFuture<Void>> installed)
+            throws IOException {
         failPoints.reach(FailPoint.APPLY_BEFORE_OPEN_SNAPSHOT);
         var store = load(snapshot);
         failPoints.reach(FailPoint.APPLY_AFTER_OPEN_SNAPSHOT);
@@ -87,7 +89,7 @@ public final class SnapshotInstaller {
         synchronized (this) {
             if (!closed) {
                 filled = successor;
-                loops.apply().execute(() -> cutOver(snapshot, successor, index, installed));
+                loops.apply().execute(() -> cutOver(snapshot, successor, index, accessChanged, installed));
                 return;
             }
         }
@@ -123,6 +125,7 @@ public final class SnapshotInstaller {
             Snapshot snapshot,
             Backend.Successor successor,
             KvStore.Successor index,
+            Runnable accessChanged,
             Consumer<CompletableFuture<Void>> installed) {
         synchronized (this) {
             filled = null;
@@ -130,6 +133,8 @@ public final class SnapshotInstaller {
         var gone = new CompletableFuture<Void>();
         state.store().replaceBy(index, () -> {
             var closed = state.backend().replaceBy(successor);
+            state.auth().restore();
+            accessChanged.run();
             state.lessor().restore();
             var unused = closed.thenRun(() -> {
                 loops.blocking().execute(() -> cleanUp(snapshot));
@@ -139,7 +144,6 @@ public final class SnapshotInstaller {
         state.membership().restore();
         state.membership().restoreLegacy(snapshot.data());
         state.alarms().restore();
-        state.auth().restore();
         // The membership was just written without a log entry: assign these writes to the snapshot's index.
         state.backend().applied(snapshot.index(), snapshot.term());
         LOG.atInfo()

@@ -259,7 +259,7 @@ class SnapshotInstallerTest {
         try (var state = new State("memory")) {
             receive(20, 0, leader -> leader.put(Bucket.META, Bytes.utf8("storageVersion"), Bytes.utf8("3.6.0")));
             Files.move(directory.resolve(name(20)), directory.resolve(name(21)));
-            state.installer.install(new Snapshot(21, 1, ConfState.EMPTY, Bytes.EMPTY), gone -> {});
+            state.installer.install(new Snapshot(21, 1, ConfState.EMPTY, Bytes.EMPTY), () -> {}, gone -> {});
             assertThat(failed.get()).hasMessageContaining("holds the state at log index 20, not at 21");
         }
     }
@@ -269,7 +269,7 @@ class SnapshotInstallerTest {
         try (var state = new State("memory")) {
             receive(20, 0);
             Files.move(directory.resolve(name(20)), directory.resolve(name(19)));
-            state.installer.install(new Snapshot(19, 1, ConfState.EMPTY, Bytes.EMPTY), gone -> {});
+            state.installer.install(new Snapshot(19, 1, ConfState.EMPTY, Bytes.EMPTY), () -> {}, gone -> {});
             assertThat(failed.get()).hasMessageContaining("holds the state at log index 20, not at 19");
         }
     }
@@ -284,7 +284,7 @@ class SnapshotInstallerTest {
         if (!filledFirst) {
             state.installer.close();
         }
-        state.installer.install(new Snapshot(20, 1, ConfState.EMPTY, Bytes.EMPTY), gone -> {});
+        state.installer.install(new Snapshot(20, 1, ConfState.EMPTY, Bytes.EMPTY), () -> {}, gone -> {});
         background.close();
         if (filledFirst) {
             state.installer.close();
@@ -323,7 +323,7 @@ class SnapshotInstallerTest {
         var engine = new CountingEngine().allow();
         var state = new State(engine);
         receive(20, 0, leader -> leader.put(Bucket.KEY, Bytes.utf8("no revision"), Bytes.EMPTY));
-        state.installer.install(new Snapshot(20, 1, ConfState.EMPTY, Bytes.EMPTY), gone -> {});
+        state.installer.install(new Snapshot(20, 1, ConfState.EMPTY, Bytes.EMPTY), () -> {}, gone -> {});
         assertThat(failed).succeedsWithin(Duration.ofMinutes(1));
         applyLoop.close();
         background.close();
@@ -478,12 +478,15 @@ class SnapshotInstallerTest {
 
         void install(long index) throws Exception {
             var done = new CompletableFuture<Void>();
-            installer.install(new Snapshot(index, 1, ConfState.EMPTY, Bytes.EMPTY), gone -> {
+            var revisionAtNewUsers = new CompletableFuture<Long>();
+            Runnable accessChanged = () -> revisionAtNewUsers.complete(store.revision());
+            installer.install(new Snapshot(index, 1, ConfState.EMPTY, Bytes.EMPTY), accessChanged, gone -> {
                 engineSwitch.installed(gone);
                 done.complete(null);
             });
             CompletableFuture.anyOf(done, failed).get();
             assertThat(failed).isNotDone();
+            assertThat(revisionAtNewUsers).isCompletedWithValueMatching(revision -> revision <= index);
             assertThat(backend.consistentIndex()).isEqualTo(index);
             assertThat(store.revision()).isEqualTo(index + 1);
             assertThat(store.hashKv(0)).isInstanceOf(KvHash.Value.class);
