@@ -305,7 +305,9 @@ final class Watching {
             if (message.created()) {
                 var wish = asked.remove(0);
                 if (message.canceled() && isOfUser(wish)) {
-                    checkPermission(wish, ErrorCode.PERMISSION_DENIED);
+                    if (!message.cancelReason().contains(ErrorCode.NOT_CAPABLE.text())) {
+                        checkPermission(wish, ErrorCode.PERMISSION_DENIED);
+                    }
                     return;
                 }
                 if (message.canceled()) {

@@ -71,6 +71,18 @@ final class ScriptedCluster {
         await(() -> members().size() == size && members().stream().anyMatch(KvorumMember::isLeader));
     }
 
+    /** Runs {@code member add --learner}, and returns the new machine, which is not started. */
+    Machine addLearner() {
+        int number = machines.size() + 1;
+        assertThat(succeeds(leader().cluster().addMember(List.of(World.peerUrl(number)), true, Caller.process())))
+                .isTrue();
+        runFor(Duration.ofSeconds(1));
+        var machine = new Machine(run, network, number, false, () -> arguments);
+        machine.setOwnFlags("--initial-cluster=" + World.initialMembers(number), "--initial-cluster-state=existing");
+        machines.add(machine);
+        return machine;
+    }
+
     /** Returns a new machine that only restores. */
     Machine spare() {
         return Machine.spare(run, network);

@@ -111,7 +111,7 @@ final class Console implements WebPages, AutoCloseable {
     }
 
     private boolean isRoot(Query query) {
-        return member.users().auth().checkRoot(query.caller()) == null;
+        return member.joined().isDone() && member.users().auth().checkRoot(query.caller()) == null;
     }
 
     @Override

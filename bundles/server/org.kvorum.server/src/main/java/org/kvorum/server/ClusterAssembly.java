@@ -10,6 +10,7 @@ import org.kvorum.api.kv.KvStore;
 import org.kvorum.api.member.ApplyResult;
 import org.kvorum.command.AlarmRequest;
 import org.kvorum.command.ClusterMemberAttrSet;
+import org.kvorum.server.admission.AuthFreshness;
 import org.kvorum.server.cluster.ClusterVersions;
 import org.kvorum.server.cluster.CorruptionChecks;
 import org.kvorum.server.cluster.Downgrades;
@@ -48,6 +49,7 @@ final class ClusterAssembly {
     final Downgrades downgrades;
     final CorruptionChecks corruptionChecks;
     final Joining joining;
+    final Supplier<AuthFreshness> authFreshness;
 
     ClusterAssembly(
             MemberRuntime runtime,
@@ -135,6 +137,17 @@ final class ClusterAssembly {
         };
         joining =
                 new Joining(id, options, membership, leader, peers, consensus::campaignSoon, publication, loop, ticker);
+        long committedAtStart = data.log().hardState().commit();
+        authFreshness = () -> {
+            if (joining.hasJoined()) {
+                return AuthFreshness.CURRENT;
+            }
+            // A member has client URLs from its first publication on.
+            boolean restarted = committedAtStart <= raft.applied.get()
+                    && membership.member(id).stream()
+                            .anyMatch(self -> !self.clientUrls().isEmpty());
+            return restarted ? AuthFreshness.STALE : AuthFreshness.UNKNOWN;
+        };
     }
 
     /**

@@ -145,7 +145,8 @@ final class MemberAssembly {
                 runtime, machine.auth(), raft.ids, raft.consensus, raft.proposals, state.times, extensions.followLog());
         cluster = new ClusterAssembly(runtime, parts, data, machine.store(), raft, proposer);
 
-        var admission = new Admission(state.permissions, state.policy, raft.barrier::linearizable);
+        var admission =
+                new Admission(state.permissions, state.policy, cluster.authFreshness, raft.barrier::linearizable);
         var writes = new Writes(runtime, data.memberId(), machine, state.quota, proposer, raft.applied::get);
         dispatcher = new Dispatcher(admission, writes, lifecycle);
         logins = new Logins(

@@ -52,6 +52,7 @@ public final class ConsoleException extends RuntimeException {
     private static int status(ErrorCode error) {
         return switch (error) {
             case USER_EMPTY, USER_NOT_FOUND, AUTH_OLD_REVISION, INVALID_AUTH_TOKEN -> UNAUTHORIZED;
+            case NOT_CAPABLE -> UNAVAILABLE;
             default -> error.status().httpStatus();
         };
     }
@@ -65,6 +66,9 @@ public final class ConsoleException extends RuntimeException {
             case NOT_LEADER, LEADER_CHANGED -> "The leader changed during the request. Try again.";
             case TIMEOUT, TIMEOUT_LEADER_FAILURE, TIMEOUT_CONNECTION_LOST, TIMEOUT_WAIT_APPLIED ->
                 "The request timed out. Check whether it took effect before you retry it.";
+            case NOT_CAPABLE ->
+                "This member has not joined its cluster yet, so it cannot check permissions. Use the console of"
+                        + " another member, or run 'kvorumctl doctor'.";
             case STOPPED -> "The member is shutting down. Use the console of another member.";
             case MEMBER_NOT_FOUND -> "The cluster has no such member.";
             case BAD_LEADER_TRANSFEREE -> "A learner cannot be the leader. Choose a voting member.";

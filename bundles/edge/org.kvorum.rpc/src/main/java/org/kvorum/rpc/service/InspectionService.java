@@ -66,7 +66,7 @@ public final class InspectionService extends MemberRpcService {
     private void inspect(RpcContext context, Bytes message, UnaryReply reply) {
         WireReader.check(message);
         var fault = member.fault();
-        boolean root = member.users().auth().checkRoot(context.caller()) == null;
+        boolean root = member.joined().isDone() && member.users().auth().checkRoot(context.caller()) == null;
         // The raft loop of a member with a fault may never respond.
         CompletableFuture<Long> lastIndex = fault.isPresent()
                 ? CompletableFuture.completedFuture(0L)

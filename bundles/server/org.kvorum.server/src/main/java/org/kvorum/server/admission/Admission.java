@@ -28,7 +28,10 @@ import org.kvorum.server.auth.PermissionChecker;
  * @param catchUp completes when this member has applied everything that was acknowledged before
  */
 public record Admission(
-        PermissionChecker permissions, RequestPolicy policy, Supplier<CompletableFuture<Void>> catchUp) {
+        PermissionChecker permissions,
+        RequestPolicy policy,
+        Supplier<AuthFreshness> freshness,
+        Supplier<CompletableFuture<Void>> catchUp) {
 
     /**
      * Admits a request and runs it.
@@ -44,9 +47,15 @@ public record Admission(
             boolean linearizable,
             Function<Caller, CompletableFuture<T>> action) {
         var entry = policy.audit(request, caller);
+        // Before the permissions: otherwise the member could join after an outdated check has passed.
+        boolean decidable =
+                caller.kind() == Caller.Kind.PROCESS || freshness.get().sufficesFor(request);
         var refusal = permissions.check(request, caller);
         CompletableFuture<T> response;
-        if (refusal == null) {
+        if (!decidable) {
+            response = CompletableFuture.failedFuture(
+                    new RequestException(ErrorCode.NOT_CAPABLE, "this member has not joined its cluster yet"));
+        } else if (refusal == null) {
             response = withinLimits(request, caller, action);
         } else if (linearizable && refusal != ErrorCode.INVALID_AUTH_TOKEN) {
             response = catchUp.get().thenCompose(done -> secondAttempt(request, caller, action));

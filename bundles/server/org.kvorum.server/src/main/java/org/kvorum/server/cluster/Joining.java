@@ -116,6 +116,11 @@ public final class Joining {
         return joined.copy();
     }
 
+    /** Returns whether {@link #joined} is complete. True before any of its dependent actions runs. */
+    public boolean hasJoined() {
+        return joined.isDone();
+    }
+
     /** Publishes again if necessary: a snapshot may include the entry, which this member then never applies. */
     public void snapshotInstalled() {
         tryToPublish();

@@ -25,6 +25,7 @@ import org.kvorum.api.transport.PromoteReply;
 import org.kvorum.bytes.Bytes;
 import org.kvorum.command.RequestText;
 import org.kvorum.server.admission.Admission;
+import org.kvorum.server.admission.AuthFreshness;
 import org.kvorum.server.cluster.ClusterVersions;
 import org.kvorum.server.cluster.MemberQueries;
 import org.kvorum.server.cluster.Promotion;
@@ -91,7 +92,7 @@ public record PeerRequests(
     @Override
     public CompletionStage<PromoteReply> promote(long memberId, String token) {
         var auth = state.auth();
-        if (!auth.isEnabled()) {
+        if (admission.freshness().get() == AuthFreshness.CURRENT && !auth.isEnabled()) {
             return promotion.promoteForPeer(memberId);
         }
         // This member may not have applied the login yet.

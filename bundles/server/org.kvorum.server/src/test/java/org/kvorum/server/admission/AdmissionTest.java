@@ -74,7 +74,7 @@ final class AdmissionTest extends Guarded {
                         cluster.config("m", "new"),
                         new SystemEnvironment(),
                         Metrics.none())) {
-            var admission = new Admission(permissions, policy, () -> caughtUp);
+            var admission = new Admission(permissions, policy, () -> AuthFreshness.CURRENT, () -> caughtUp);
             var response = admission.run(
                     AdmissionRequest.of(put("/a", 1)), as("eve"), true, CompletableFuture::completedFuture);
             change(new AuthCommand.UserGrantRole("eve", "all"));
