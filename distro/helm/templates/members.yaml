@@ -37,3 +37,5 @@ metadata:
   {{- include "kvorum.metadata" (dict "root" $) | nindent 2 }}
 data:
   members: {{ join "," $members | quote }}
+  # The same list for --members-file, which must end with a line break.
+  members.txt: {{ join "," $members | printf "%s\n" | quote }}

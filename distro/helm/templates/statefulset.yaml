@@ -70,7 +70,7 @@ spec:
             - --data-dir=/var/lib/kvorum/data
             - --auto-repair
             - --replace-if-empty
-            - --members-file=/etc/kvorum/cluster/members
+            - --members-file=/etc/kvorum/cluster/members.txt
             - --initial-cluster=$(MEMBERS)
             - --initial-cluster-token={{ include "kvorum.host" . }}
             - --listen-client-urls={{ $client }}://0.0.0.0:2379

@@ -209,7 +209,7 @@ final class OperatorSimTest {
     void membersFileRemovesOnlyAMemberThatItOnceListed() {
         IntConsumer list = size -> List.of(m1, m2).forEach(machine -> {
             var files = stop(machine);
-            files.put(Path.of("/members"), Bytes.utf8(World.initialMembers(size)));
+            files.put(Path.of("/members"), Bytes.utf8(World.initialMembers(size) + "\n"));
             machine.setOwnFlags("--members-file=/members");
             restart(machine, files);
             run(LONG);
@@ -224,7 +224,7 @@ final class OperatorSimTest {
         // Its old data is intact, so it does not rejoin by itself.
         list.accept(3);
         var files = m3.files();
-        files.put(Path.of("/members"), Bytes.utf8(World.initialMembers(3)));
+        files.put(Path.of("/members"), Bytes.utf8(World.initialMembers(3) + "\n"));
         m3.setOwnFlags("--members-file=/members");
         m3.setCorrupt(true);
         restart(m3, files);
@@ -450,7 +450,7 @@ final class OperatorSimTest {
         m1.setOwnFlags("--force-new-cluster");
         assertThat(m1.start()).isEmpty();
         write("later", 1);
-        volume.put(Path.of("/members"), Bytes.utf8("m1=" + World.peerUrl(1) + ",m3=" + World.peerUrl(3)));
+        volume.put(Path.of("/members"), Bytes.utf8("m1=" + World.peerUrl(1) + ",m3=" + World.peerUrl(3) + "\n"));
         m3.setOwnFlags("--members-file=/members");
         m3.setCorrupt(true);
 

@@ -60,7 +60,7 @@ final class RepairSimTest {
     @Test
     void firstMemberOfAGrownClusterFindsItsPendingReplacement() {
         var cluster = new ScriptedCluster(SCENARIO, Sabotage.NONE, machine -> {
-            machine.setFiles(Map.of(Path.of("/members"), Bytes.utf8(World.initialMembers(3))));
+            machine.setFiles(Map.of(Path.of("/members"), Bytes.utf8(World.initialMembers(3) + "\n")));
             machine.setOwnFlags(
                     machine.name().equals("m1")
                             ? "--initial-cluster=m1=" + World.peerUrl(1)

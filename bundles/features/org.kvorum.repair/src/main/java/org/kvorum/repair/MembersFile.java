@@ -33,6 +33,9 @@ final class MembersFile {
         }
         try {
             var text = SmallFiles.read(context.environment().disk(), Path.of(path));
+            if (!text.endsWith("\n")) {
+                throw new IOException("the file may be truncated: it must end with a line break");
+            }
             var members = memberships
                     .initial(text.strip().replaceAll("[\\s,]+", ","), "")
                     .members();
