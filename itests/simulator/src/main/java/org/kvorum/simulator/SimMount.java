@@ -17,6 +17,7 @@ import java.util.TreeMap;
 import org.kvorum.api.assembly.PartSource;
 import org.kvorum.api.backup.BackupFactory;
 import org.kvorum.api.backup.BackupRepository;
+import org.kvorum.api.cluster.MembershipFactory;
 import org.kvorum.api.env.Disk;
 import org.kvorum.api.env.Environment;
 import org.kvorum.backup.file.FileTarget;
@@ -94,7 +95,8 @@ final class SimMount implements Sabotage {
         return wrap(BackupFactory.class, backups, (method, arguments, call) -> {
             for (int i = 0; i < arguments.length; i++) {
                 if (arguments[i] instanceof PartSource parts) {
-                    arguments[i] = new PartList(List.of(parts.part(Environment.class), target));
+                    arguments[i] = new PartList(
+                            List.of(parts.part(Environment.class), parts.part(MembershipFactory.class), target));
                 }
             }
             return call.with(arguments);

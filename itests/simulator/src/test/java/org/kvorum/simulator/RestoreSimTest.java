@@ -106,6 +106,31 @@ final class RestoreSimTest {
         assertNobodyRuns();
     }
 
+    /** As after a migration, neither the cluster ID nor a member ID can be derived from the flags. */
+    @Test
+    void clusterWithOtherIdsRestoresOnlyItsOwnBackup() {
+        cluster.target().objects().clear();
+        List.of("--initial-cluster-token=old", "--restore-if-empty=false", "--backup-to=")
+                .forEach(cluster::setFlag);
+        start(first, second, third);
+        write("account");
+        cluster.machines().forEach(cluster::kill);
+        List.of("--initial-cluster-token=new", "--restore-if-empty", "--backup-to=" + SimTarget.URL)
+                .forEach(cluster::setFlag);
+        start(first, second, third);
+        write("later");
+
+        cluster.machines().forEach(this::wipe);
+        cluster.setFlag("--initial-cluster-token=staging");
+        start(first, second, third);
+        assertNobodyRuns();
+
+        cluster.machines().forEach(this::wipe);
+        cluster.setFlag("--initial-cluster-token=new");
+        start(first, second, third);
+        awaitRestored("account", "later");
+    }
+
     @Test
     void overlappingHistoriesAreNotRestored() {
         var objects = cluster.target().objects();

@@ -77,7 +77,7 @@ public interface BackupRepository extends AutoCloseable {
      * @param recoveryTarget a revision or a log index; never a time, and never the latest point in time
      * @param timeline the id of their timeline
      * @param clusterId the cluster that has written that timeline; 0 if that is unknown
-     * @param writers the members that have written its snapshots
+     * @param writers the IDs that the writers of its snapshots would have as initial members, by their flags
      * @param snapshot where the restore begins
      * @param chunks how many log chunks follow
      * @param end the position that will be restored

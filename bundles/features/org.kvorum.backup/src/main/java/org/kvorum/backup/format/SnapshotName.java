@@ -13,7 +13,8 @@ import org.kvorum.api.backup.Position;
  * @param made when it was made; an idle cluster has several snapshots of one position
  * @param hash the HashKV of the member at that position, if it could be computed
  * @param plainBytes the size of the database file
- * @param writer the id of the member that has written it
+ * @param writer the ID that the peer URLs and the cluster token of its writer give an initial member. A member that was
+ *     added later has another ID, which flags cannot identify
  * @param recipients the {@link EncryptionKeys#fingerprint} with which it was written
  */
 public record SnapshotName(

@@ -15,10 +15,12 @@ import org.kvorum.settings.MemberSettings;
 /**
  * All that the parts of one member's backup share.
  *
+ * @param initialId the ID that the flags of this member would give it as an initial member
  * @param written counts the bytes that go to the target, by their kind
  */
 record BackupContext(
         MemberSettings settings,
+        long initialId,
         BackupOptions options,
         Environment environment,
         SteadyClock clock,

@@ -16,6 +16,7 @@ import org.kvorum.api.backup.RecoveryTarget;
 import org.kvorum.api.backup.Timeline;
 import org.kvorum.api.backup.TimelineLister;
 import org.kvorum.api.client.ErrorCode;
+import org.kvorum.api.cluster.MembershipFactory;
 import org.kvorum.api.env.Environment;
 import org.kvorum.api.env.MemoryBudget;
 import org.kvorum.api.env.MemoryBudget.Share;
@@ -53,6 +54,7 @@ public final class MemberBackup implements MemberExtension {
     private static final long CUT_OFF_NANOS = Duration.ofSeconds(5).toNanos();
 
     private final MemberSettings settings;
+    private final long initialId;
     private final BackupOptions options;
     private final Environment environment;
     private final Metrics metrics;
@@ -82,6 +84,7 @@ public final class MemberBackup implements MemberExtension {
         var url = settings.get(Setting.BACKUP_TO);
         this.settings = settings;
         this.metrics = metrics;
+        initialId = initialId(settings, parts.part(MembershipFactory.class));
         options = BackupOptions.of(settings);
         environment = parts.part(Environment.class);
         keys = new EncryptionKeys(
@@ -98,6 +101,13 @@ public final class MemberBackup implements MemberExtension {
         problems = new ProblemReporter(url, environment.ticker(), metrics);
     }
 
+    private static long initialId(MemberSettings settings, MembershipFactory memberships) {
+        var self = "self=" + String.join(",self=", settings.get(Setting.INITIAL_ADVERTISE_PEER_URLS));
+        var discovery = settings.get(Setting.DISCOVERY_TOKEN);
+        var token = discovery.isEmpty() ? settings.get(Setting.INITIAL_CLUSTER_TOKEN) : discovery;
+        return memberships.initial(self, token).members().get(0).id();
+    }
+
     /** The backlog borrows what the data does not use, so that it never makes the member reject a write. */
     private static long backlogBytesMax(MemoryBudget memory) {
         long free = (memory.bytes(Share.DATA) - memory.dataBytes()) / 2;
@@ -108,8 +118,8 @@ public final class MemberBackup implements MemberExtension {
     public void start(SupervisedMember source) {
         var written = metrics.counter(
                 "kvorum_backup_written_bytes_total", "Total number of bytes written to the backup.", "kind");
-        var context =
-                new BackupContext(settings, options, environment, clock, keys, backlog, problems, written, source);
+        var context = new BackupContext(
+                settings, initialId, options, environment, clock, keys, backlog, problems, written, source);
         var logLoop = newLoop("kvorum-backup-log");
         var guard = newLoop("kvorum-backup-guard");
         var snapshotWriter = new SnapshotWriter(context, snapshots, newLoop("kvorum-backup-snapshot"), guard);

@@ -107,7 +107,7 @@ final class SnapshotWriter {
                 context.now(),
                 snapshot.hash(),
                 snapshot.sizeBytes(),
-                context.member().memberId(),
+                context.initialId(),
                 context.keys().encrypts(),
                 context.keys().fingerprint());
         long size = SnapshotCodec.write(catalog, name.in(timeline), snapshot, context.keys());

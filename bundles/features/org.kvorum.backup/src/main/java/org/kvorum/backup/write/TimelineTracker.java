@@ -120,6 +120,8 @@ final class TimelineTracker {
                                 .anyMatch(grown -> context.nanos() - grown
                                         < context.options().checkNanos()),
                         each.name.clusterId() == context.member().clusterId()
+                                // Only a chunk names the member ID of its writer.
+                                && each.head.isPresent()
                                 && context.source().isRemoved(each.writer)))
                 .toList();
     }
