@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.cli;
 
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
 import java.util.Optional;
@@ -37,6 +38,11 @@ public interface CommandHost {
     /** Returns whether an operator reads standard error at a terminal, so that log lines are written as plain text. */
     default boolean isErrorTerminal() {
         return false;
+    }
+
+    /** Returns why a member on this host has not opened this client endpoint; empty if there is no such member. */
+    default Optional<String> waitReason(String endpoint, Duration timeout) {
+        return Optional.empty();
     }
 
     /** Returns the width that tables must fit; 0 for any, as in etcdctl. */

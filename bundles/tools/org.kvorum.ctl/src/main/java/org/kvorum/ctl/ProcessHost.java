@@ -4,6 +4,7 @@ package org.kvorum.ctl;
 import java.io.Console;
 import java.io.File;
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -51,6 +52,11 @@ final class ProcessHost implements CommandHost {
                 .redirectError(ProcessBuilder.Redirect.INHERIT);
         builder.environment().putAll(variables);
         return builder.start().waitFor();
+    }
+
+    @Override
+    public Optional<String> waitReason(String endpoint, Duration timeout) {
+        return LocalMember.at(endpoint).map(member -> member.waitReason(timeout));
     }
 
     @Override

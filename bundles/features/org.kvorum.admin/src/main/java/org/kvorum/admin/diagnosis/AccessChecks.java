@@ -17,15 +17,20 @@ final class AccessChecks {
     static List<Finding> of(ClusterObservations facts, ClusterMembers roster) {
         var findings = new ArrayList<Finding>();
         // An endpoint that fails is most often a member, which has its own finding.
-        if (roster.withPending().allMatch(member -> member.observation().isPresent())) {
-            facts.failures()
-                    .forEach((endpoint, failure) -> findings.add(new Finding(
-                            roster.members().isEmpty() ? CRITICAL : WARNING,
-                            Topic.ACCESS,
-                            endpoint,
-                            FindingFormat.because("Unreachable", failure.reason()),
-                            "Check --endpoints, the TLS flags, and that the member is running.")));
-        }
+        boolean allSeen =
+                roster.withPending().allMatch(member -> member.observation().isPresent());
+        facts.failures().forEach((endpoint, failure) -> {
+            boolean ofMember = roster.withPending()
+                    .anyMatch(member -> member.info().clientUrls().contains(endpoint));
+            if (allSeen || (failure.waiting() && !ofMember)) {
+                findings.add(new Finding(
+                        roster.members().isEmpty() ? CRITICAL : WARNING,
+                        Topic.ACCESS,
+                        endpoint,
+                        FindingFormat.because(failure.statement(), failure.reason()),
+                        failure.advice().orElse("Check --endpoints, the TLS flags, and that the member is running.")));
+            }
+        });
         var observations = roster.members().isEmpty() ? facts.observations() : roster.observations();
         // Alarms are the same on all members, so one status is enough for them.
         boolean blind = observations.stream().noneMatch(seen -> seen.refusal().isEmpty());

@@ -26,8 +26,29 @@ public record ClusterObservations(
      * Why an endpoint has not responded.
      *
      * @param queried false if the observer cannot query it, which does not indicate a failure
+     * @param waiting whether its member runs, but has not opened the client port; the reason is then the member's
      */
-    public record Failure(String reason, boolean queried) {}
+    public record Failure(String reason, boolean queried, boolean waiting) {
+        /** Creates the failure of a member that is not known to run. */
+        public Failure(String reason, boolean queried) {
+            this(reason, queried, false);
+        }
+
+        String statement() {
+            return waiting ? "It is running, but does not serve clients yet" : "Unreachable";
+        }
+
+        /** Returns the advice if the cause is known. */
+        Optional<String> advice() {
+            if (reason.matches("(?s).*\\blookup \\S+: .*")) {
+                return Optional.of(
+                        "A DNS lookup failed. Check the host name and the DNS server; in Kubernetes, also the"
+                                + " cluster domain, the network policies, and that the named pod exists."
+                                + (waiting ? "" : " On the host of a member, use localhost in --endpoints."));
+            }
+            return waiting ? Optional.of("Fix what it is waiting for; see its log output.") : Optional.empty();
+        }
+    }
 
     /** Copies the collections. */
     public ClusterObservations {

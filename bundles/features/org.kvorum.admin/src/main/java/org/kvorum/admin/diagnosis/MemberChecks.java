@@ -87,6 +87,7 @@ final class MemberChecks {
                 || (member.works() && roster.hasFaultyLink(member.id()))) {
             return Optional.empty();
         }
+        var failure = facts.failureOf(member.info());
         return switch (member.condition()) {
             case HEALTHY, CUT_OFF -> Optional.empty();
             case LAGGING ->
@@ -176,10 +177,10 @@ final class MemberChecks {
                         member,
                         WARNING,
                         Topic.MEMBER,
-                        "Unreachable",
-                        roster.hasQuorum()
-                                ? "Start it, or check its log output. " + afterLoss(roster, member)
-                                : "Start it, or check its log output.");
+                        failure.map(ClusterObservations.Failure::statement).orElse("Unreachable"),
+                        failure.flatMap(ClusterObservations.Failure::advice)
+                                        .orElse("Start it, or check its log output.")
+                                + (roster.hasQuorum() ? " " + afterLoss(roster, member) : ""));
         };
     }
 

@@ -58,6 +58,11 @@ public final class Doctor implements AutoCloseable {
             return false;
         }
 
+        /** Returns why a running member has not opened this endpoint; empty if no such member is known. */
+        default Optional<String> waitReason(String endpoint) {
+            return Optional.empty();
+        }
+
         /** Waits for a time. Returns true immediately if the check is stopped, or the thread is interrupted. */
         default boolean awaitStop(Duration time) {
             try {

@@ -56,8 +56,11 @@ record EndpointProbe(
 
         var scraped = ProbeResult.of(page);
         // A call waits for a connection until its deadline; the page fails immediately. A shell needs no connection.
-        if (scraped.refusedConnection() && !requests.isLocal(endpoint)) {
-            return new EndpointProbe(endpoint, Optional.empty(), Optional.empty(), scraped.failure());
+        if (scraped.cannotConnect() && !requests.isLocal(endpoint)) {
+            var failure = requests.waitReason(endpoint)
+                    .map(reason -> new ClusterObservations.Failure(reason, true, true))
+                    .or(scraped::failure);
+            return new EndpointProbe(endpoint, Optional.empty(), Optional.empty(), failure);
         }
         var told = ProbeResult.of(status);
         // Behind a balancer, another member may have served the page.

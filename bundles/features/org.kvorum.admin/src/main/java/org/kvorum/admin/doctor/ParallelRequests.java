@@ -4,6 +4,7 @@ package org.kvorum.admin.doctor;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -42,6 +43,10 @@ final class ParallelRequests implements AutoCloseable {
     /** Returns whether the endpoint is the member in whose shell the command runs. */
     boolean isLocal(String endpoint) {
         return members.isLocal(endpoint);
+    }
+
+    Optional<String> waitReason(String endpoint) {
+        return members.waitReason(endpoint);
     }
 
     <T> CompletableFuture<T> ask(String endpoint, ApiMethod method, Bytes request, Function<Bytes, T> decoder) {

@@ -3,6 +3,7 @@ package org.kvorum.admin.doctor;
 
 import java.io.IOException;
 import java.net.ConnectException;
+import java.net.UnknownHostException;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -47,9 +48,10 @@ record ProbeResult<T>(Optional<T> value, Optional<Throwable> cause) {
                 thrown -> new ClusterObservations.Failure(text(thrown), !(thrown instanceof Doctor.NotAskedException)));
     }
 
-    /** Returns whether nothing listens on the endpoint. */
-    boolean refusedConnection() {
-        return cause.filter(thrown -> thrown.getCause() instanceof ConnectException)
+    /** Returns whether nothing listens on the endpoint, or its name does not resolve. */
+    boolean cannotConnect() {
+        return cause.filter(thrown -> thrown.getCause() instanceof ConnectException
+                        || thrown.getCause() instanceof UnknownHostException)
                 .isPresent();
     }
 

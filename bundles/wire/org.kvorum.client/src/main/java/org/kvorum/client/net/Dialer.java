@@ -11,6 +11,7 @@ import java.net.SocketAddress;
 import java.net.SocketException;
 import java.net.UnixDomainSocketAddress;
 import java.net.UnknownHostException;
+import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
@@ -195,6 +196,11 @@ public final class Dialer implements MemberConnector {
      * @throws IOException if the endpoint cannot be reached, or does not respond with status 200
      */
     public HttpGetResponse page(String endpoint, String path, Duration timeout) throws IOException {
+        return page(endpoint, path, timeout, StandardCharsets.UTF_8);
+    }
+
+    /** Like {@link #page(String, String, Duration)}. ISO 8859-1 preserves a binary body. */
+    public HttpGetResponse page(String endpoint, String path, Duration timeout, Charset charset) throws IOException {
         var parsed = Endpoint.parse(endpoint);
         var request = "GET " + path + " HTTP/1.0\r\nHost: " + parsed.hostHeader() + "\r\n\r\n";
         var response =
@@ -203,8 +209,7 @@ public final class Dialer implements MemberConnector {
                         var certificateEnd = HttpGetResponse.certificateEndOf(socket);
                         socket.getOutputStream().write(request.getBytes(StandardCharsets.UTF_8));
                         return new Response(
-                                new String(socket.getInputStream().readAllBytes(), StandardCharsets.UTF_8),
-                                certificateEnd);
+                                new String(socket.getInputStream().readAllBytes(), charset), certificateEnd);
                     }
                 });
         var text = response.text();

@@ -3,6 +3,7 @@ package org.kvorum.cli.subcommand.doctor;
 
 import java.io.IOException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import org.kvorum.admin.AdminException;
@@ -115,6 +116,11 @@ public final class DoctorCommand {
         @Override
         public boolean isLocal(String endpoint) {
             return call.isInShell() && client.endpoints().contains(endpoint);
+        }
+
+        @Override
+        public Optional<String> waitReason(String endpoint) {
+            return call.execution().host().waitReason(endpoint, client.timeout());
         }
 
         @Override
