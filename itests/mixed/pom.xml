@@ -37,6 +37,19 @@
     </dependency>
     <dependency>
       <groupId>org.kvorum</groupId>
+      <artifactId>org.kvorum.simulator</artifactId>
+      <version>${project.version}</version>
+      <scope>test</scope>
+      <!-- Only the actions of the operator search. -->
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.kvorum</groupId>
       <artifactId>org.kvorum.tls</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>

@@ -33,7 +33,7 @@ public final class OperatorSearch implements Search {
     private static final Set<String> POWER =
             Set.of("stop", "start", "earlier", "empty", "other", "original", "auto-repair");
 
-    /** etcd serves after each of these. It may not if the leftover member has the IDs of a listed one. */
+    /** etcd serves after each of these. Where the cluster ID is reused, it may also merge the two histories. */
     private static final List<String> RECOVERIES = List.of(
             "force m1",
             "force m2",

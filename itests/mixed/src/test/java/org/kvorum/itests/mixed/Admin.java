@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.itests.mixed;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
+
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
@@ -11,6 +13,7 @@ import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Base64;
 import java.util.List;
 
 /** The requests of an operator to one member, over the JSON gateway that both kinds have. */
@@ -87,6 +90,25 @@ final class Admin {
                 status.has("isLearner") && status.get("isLearner").getAsBoolean());
     }
 
+    /** Returns whether a put was acknowledged. Its timeout is short, for a member that may have no quorum. */
+    boolean put(String key) throws IOException, InterruptedException {
+        var request = new JsonObject();
+        request.addProperty("key", Base64.getEncoder().encodeToString(key.getBytes(UTF_8)));
+        return post("kv/put", request, Duration.ofSeconds(2)).has("header");
+    }
+
+    /** Returns all keys, by a linearizable read. */
+    List<String> keys() throws IOException, InterruptedException {
+        var request = new JsonObject();
+        request.addProperty("key", "AA==");
+        request.addProperty("range_end", "AA==");
+        var keys = new ArrayList<String>();
+        for (var pair : array(post("kv/range", request), "kvs")) {
+            keys.add(new String(Base64.getDecoder().decode(text(pair.getAsJsonObject(), "key")), UTF_8));
+        }
+        return keys;
+    }
+
     /** Returns the number of alarms. */
     int alarms() throws IOException, InterruptedException {
         return array(post("maintenance/alarm", new JsonObject()), "alarms").size();
@@ -127,8 +149,12 @@ final class Admin {
     }
 
     JsonObject post(String path, JsonObject body) throws IOException, InterruptedException {
+        return post(path, body, TIMEOUT);
+    }
+
+    private JsonObject post(String path, JsonObject body, Duration timeout) throws IOException, InterruptedException {
         return respond(HttpRequest.newBuilder(URI.create(url + "/v3/" + path))
-                .timeout(TIMEOUT)
+                .timeout(timeout)
                 .POST(HttpRequest.BodyPublishers.ofString(body.toString()))
                 .build());
     }

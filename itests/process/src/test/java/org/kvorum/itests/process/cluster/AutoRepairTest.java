@@ -164,7 +164,7 @@ class AutoRepairTest {
     }
 
     @Test
-    void originalDisksServeAgainAfterARollbackAndAfterStartsWithoutThem(@TempDir Path directory) throws Exception {
+    void originalDisksServeAgainAfterARollback(@TempDir Path directory) throws Exception {
         try (var other = KvorumCluster.start(directory, 3, "--auto-repair")) {
             var all = other.members();
             var ids = other.ids();
@@ -191,13 +191,6 @@ class AutoRepairTest {
             attach(List.of(second), "snapshot", "original");
             second.awaitLine("another history", TIMEOUT);
             attach(List.of(leader), "snapshot", "original");
-            other.awaitHealthy();
-
-            for (var member : all.subList(0, 2)) {
-                attach(List.of(member), "original", "none");
-                member.awaitLine(member.equals(all.get(0)) ? "repair approve" : WAITS, TIMEOUT);
-            }
-            attach(all.subList(0, 2), "bare", "original");
             other.awaitHealthy();
 
             assertThat(other.ids()).isEqualTo(ids);

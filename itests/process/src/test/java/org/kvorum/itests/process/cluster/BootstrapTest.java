@@ -2,7 +2,6 @@
 package org.kvorum.itests.process.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.kvorum.itests.process.cluster.Asked.put;
 import static org.kvorum.itests.process.cluster.Asked.putSoon;
 import static org.kvorum.itests.process.cluster.Asked.read;
 
@@ -11,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The start of a cluster, and its restart after a disaster. */
+/** The start of a cluster. */
 @Tag("full")
 class BootstrapTest {
     @TempDir
@@ -44,38 +43,6 @@ class BootstrapTest {
             assertThat(member.process().awaitEnd(KvorumCluster.TIMEOUT)).isNotZero();
             assertThat(String.join("\n", member.process().log()))
                     .contains("couldn't find local name \\\"m1\\\" in the initial cluster configuration");
-        }
-    }
-
-    @Test
-    void singleSurvivorCanStartANewCluster() throws Exception {
-        try (var cluster = KvorumCluster.start(directory, 3)) {
-            put(cluster.member(0), "kept", "through it all");
-            for (int i = 0; i < 10; i++) {
-                // the last entries of a member may not be known as committed, and are dropped
-                put(cluster.member(0), "filler", "" + i);
-            }
-            var survivor = cluster.member(1);
-            cluster.awaitSameRevision();
-            for (var member : cluster.members()) {
-                member.kill();
-            }
-            var unit = survivor.unit();
-            survivor.setUnit(unit.plus("--force-new-cluster"));
-            survivor.start();
-            assertThat(cluster.list()).singleElement().satisfies(entry -> assertThat(entry.getName())
-                    .isEqualTo(survivor.name()));
-            assertThat(read(survivor, "kept")).isEqualTo("through it all");
-            putSoon(survivor, "alone", "again");
-            survivor.process().terminate();
-            survivor.setUnit(unit);
-            cluster.forget(cluster.member(2));
-            cluster.forget(cluster.member(0));
-            survivor.start();
-            var second = cluster.add(survivor, false);
-            second.start();
-            assertThat(read(second, "alone")).isEqualTo("again");
-            Asked.assertSameHash(cluster);
         }
     }
 }

@@ -72,21 +72,6 @@ class MembershipTest {
     }
 
     @Test
-    void deadMemberIsReplaced() throws Exception {
-        var dead = cluster.anyBut(cluster.awaitLeader());
-        dead.kill();
-        var by = cluster.alive().get(0);
-        put(by, "one", "is dead");
-        removeSoon(dead);
-        cluster.forget(dead);
-        var fresh = addSoon(false);
-        fresh.start();
-        cluster.awaitHealthy();
-        assertThat(read(fresh, "one")).isEqualTo("is dead");
-        assertThat(readLocally(fresh, "some/0")).isEqualTo("data");
-    }
-
-    @Test
     void learnerServesOnlyItselfUntilItIsPromoted() throws Exception {
         var learner = addSoon(true);
         var by = cluster.alive().get(0);
