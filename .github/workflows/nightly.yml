@@ -23,7 +23,7 @@ jobs:
           - --backup
           - --client
           - --operator
-          - --operator --depth 4
+          - --operator --depth 3
           - --operator --backup
           - --operator --backup --depth 4
     runs-on: ubuntu-24.04

@@ -434,9 +434,10 @@ final class BackupWriterSimTest {
         }
         pass(20);
 
+        cluster.machines().get(2).setCorrupt(true);
         assertThat(cluster.machines().get(2).start()).isEmpty();
         pass(90);
-        assertThat(cluster.members().subList(0, 2)).allSatisfy(member -> {
+        assertThat(cluster.members()).hasSize(2).allSatisfy(member -> {
             assertThat(member.clusterId()).isNotEqualTo(clusterId);
             assertThat(member.keys().revision()).isLessThan(accident);
             assertThat(problems(member)).isEmpty();

@@ -147,6 +147,7 @@ final class EngineSwitchSimTest {
 
         private void start() {
             assertThat(machine.start()).isEmpty();
+            await(machine::hasNewMember);
             await(() -> machine.member().isPresent());
         }
 

@@ -35,11 +35,23 @@ final class OperatorSearchTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"force m1", "restore m1", "rebuild m1", "stop m3,rebuild m1 new-token"})
+    @ValueSource(
+            strings = {"force m1", "restore m1", "rebuild m2+m3", "stop m3,rebuild m1", "stop m3,rebuild m1 new-token"})
     void leftoverMemberDoesNotStopARecoveredCluster(String recovery) {
         assertThat(failures(Stream.of("bootstrap grown,", "bootstrap grown manual,")
                         .map(first -> List.of((first + recovery).split(",", -1)))))
                 .isEmpty();
+    }
+
+    /** With unchanged flags, m1 may only have lost its volume. compatibility.md lists this wait. */
+    @Test
+    void onlyAMemberWithAutoRepairWaitsForALeftoverOfTheSameBootstrap() {
+        assertThat(search.check(List.of("bootstrap grown manual", "rebuild m1")))
+                .isEmpty();
+        assertThat(search.check(List.of("bootstrap grown", "rebuild m1")))
+                .get()
+                .asString()
+                .startsWith("members do not serve");
     }
 
     @Test

@@ -34,7 +34,7 @@ final class HistoryPolicy {
         for (var peer : facts.peers()) {
             // A store also differs from the majority if it is the correct result of another log.
             boolean isSource = self.is(Part.STORE) && peer.current() && peer.clusterId() == own.clusterId();
-            var diverged = hasDiverged(own, facts.logs().get(peer.urls()));
+            var diverged = hasDiverged(own, facts.logs().get(peer.urls()), peer.current());
             var address = String.join(",", peer.urls());
             if (diverged.kind() == CheckResult.Kind.YES && (isSource || self.is(Part.ROLLBACK))) {
                 return Optional.of(new RecoveryStep.SetFinding(new Corruption(
@@ -50,8 +50,12 @@ final class HistoryPolicy {
                 : Optional.empty();
     }
 
-    private static CheckResult hasDiverged(LogDigest own, @Nullable LogDigest other) {
-        return other == null ? CheckResult.unknown("no response") : CheckResult.of(own.hasDivergedFrom(other));
+    /** A peer with a quorum has all committed entries of its history. That also decides logs without an overlap. */
+    private static CheckResult hasDiverged(LogDigest own, @Nullable LogDigest other, boolean current) {
+        return other == null
+                ? CheckResult.unknown("no response")
+                : CheckResult.of(own.hasDivergedFrom(other)
+                        || (current && other.clusterId() == own.clusterId() && other.lastIndex() < own.commit()));
     }
 
     /**

@@ -131,6 +131,8 @@ final class IdentityCheck {
         var member = supervised.member();
         IdentityPolicy.displacedBy(peers, member.clusterId(), member.memberId(), members(), urls())
                 .filter(peer -> member.leader() == 0)
+                // A removed member that cannot rejoin exits when a peer rejects it, as in etcd.
+                .filter(peer -> flags.mayRepair() || peer.clusterId() != member.clusterId())
                 .map(peer -> new Corruption(
                         Corruption.Part.IDENTITY,
                         "the member in this data directory is not part of the cluster at "

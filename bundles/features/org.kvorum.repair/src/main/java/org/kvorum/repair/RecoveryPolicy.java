@@ -34,6 +34,9 @@ final class RecoveryPolicy {
     /** After this many new stores that did not let the member start, it is replaced instead. */
     private static final int VAIN_REBUILDS_MAX = 2;
 
+    private static final String REPLACE = "stop it, move its data directory elsewhere, run 'member remove' and"
+            + " 'member add', and start it with the settings that 'member add' prints";
+
     private final RecoveryInput facts;
     private final RecoveryInput.Self self;
     private final PeerObservation source;
@@ -79,9 +82,8 @@ final class RecoveryPolicy {
             return new RecoveryStep.Start(new RecoveryOutcome.Restart());
         }
         if (!facts.self().flags().mayRepair()) {
-            return blocked(
-                    "nothing was changed. Check the volumes of all members. To replace this member, move its data"
-                            + " directory elsewhere, and run 'member remove' and 'member add'");
+            return blocked("this member is blocked, and keeps its data. It starts when all members have the right"
+                    + " volumes. To replace it instead, " + REPLACE);
         }
         var conflict = IdentityPolicy.conflict(facts);
         if (conflict.isPresent()) {
@@ -171,7 +173,7 @@ final class RecoveryPolicy {
         boolean empty = self.data().files() == RecoveryInput.Files.NONE;
         var command = facts.views(clusterId).findAny().isPresent()
                 ? "run 'kvorumctl repair approve " + self.name() + "'"
-                : "move its data directory elsewhere, and run 'member remove' and 'member add'";
+                : REPLACE;
         return IdentityPolicy.needsApproval(facts, source, expected, removes)
                 .filter(reason -> !isApproved(expected))
                 .map(reason -> reason + "; nothing was changed. Check the volumes of all members")

@@ -222,7 +222,7 @@ final class RecoveryPolicyTest {
         peers.clear();
         peers.put(1, () -> idle(1, State.EMPTY));
         assertWaits("waiting for m2 (http://m2)");
-members.replaceAll(each -> new MemberInfo(each.id(), each.name(), each.peerUrls(), List.of(), false));
+        members.replaceAll(each -> new MemberInfo(each.id(), each.name(), each.peerUrls(), List.of(), false));
         var blank = new RepairReport(
                 2,
                 State.HEALTHY,
@@ -414,7 +414,8 @@ members.replaceAll(each -> new MemberInfo(each.id(), each.name(), each.peerUrls(
                                 List.of())),
                 new RecoveryInput.Progress(phase, 0, 1, 9, agreeing, RecoveryInput.Backup.NONE),
                 // The discovery runs only while no cluster is seen.
-callers.isEmpty() ? flags.initial() : null, calls,
+                callers.isEmpty() ? flags.initial() : null,
+                calls,
                 peers.values().stream().map(Supplier::get).toList(),
                 Map.of(),
                 Map.of(),

@@ -259,8 +259,10 @@ public final class LocalCluster implements AutoCloseable {
                     .handle((none, failure) -> Futures.unwrap(failure))
                     .join();
             start.abort();
-            if (refusal instanceof Error error) { throw error; }
-return (RuntimeException) refusal;
+            if (refusal instanceof Error error) {
+                throw error;
+            }
+            return (RuntimeException) refusal;
         });
         nodes.put(name, new Node(member, member.ready(), ended, start::stepDown, start::close, start::abort));
     }

@@ -10,6 +10,8 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
 import org.junit.jupiter.api.io.TempDir;
@@ -18,9 +20,31 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.kvorum.itests.support.FreePorts;
 import org.kvorum.tls.TestCertificates;
 
-/** {@code doctor} beside a member that waits at startup, because the name of its peer does not resolve. */
+/** An empty member, and a peer whose name does not resolve. */
 @EnabledOnOs(OS.LINUX)
 class WaitingMemberTest {
+    /** The JDK reads its hosts file at each lookup, and nothing is written to this one. */
+    @Test
+    @Tag("full")
+    void lookupWithoutAnAnswerDoesNotPreventTheBootstrap(@TempDir Path directory) throws Exception {
+        int[] ports = FreePorts.of(2);
+        var client = "http://127.0.0.1:" + ports[0];
+        var peer = "http://127.0.0.1:" + ports[1];
+        var flags = List.of(
+                "--name=m1",
+                "--listen-client-urls=" + client,
+                "--advertise-client-urls=" + client,
+                "--listen-peer-urls=" + peer,
+                "--initial-advertise-peer-urls=" + peer,
+                "--initial-cluster=m1=" + peer + ",m2=http://m2.pods.invalid:2380");
+        try (var member = new MemberProcess(directory, flags)) {
+            member.setVariables(Map.of("JDK_JAVA_OPTIONS", "-Djdk.net.hosts.file=/dev/stdin"));
+            member.spawn();
+            member.awaitLine("starting raft member", Duration.ofMinutes(2));
+            assertThat(member.log()).anyMatch(line -> line.contains("lookup m2.pods.invalid: i/o timeout"));
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"http", "https"})
     void doctorShowsTheReason(String scheme, @TempDir Path directory) throws Exception {

@@ -210,7 +210,7 @@ final class MemberChecks {
 
     private static String replacement(MemberState member) {
         return "run 'member remove " + Long.toHexString(member.id())
-                + "' and 'member add', and start it with an empty data directory.";
+                + "' and 'member add', and start it with an empty data directory and the printed settings.";
     }
 
     private static Optional<Finding> about(

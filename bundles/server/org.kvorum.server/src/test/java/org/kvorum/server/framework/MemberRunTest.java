@@ -1,14 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server.framework;
 
-import org.kvorum.repair.AutoRepairFactory;
-import org.kvorum.api.extension.MemberExtensionFactory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.kvorum.server.LocalCluster.await;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -19,7 +16,9 @@ import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.kvorum.api.extension.MemberExtensionFactory;
 import org.kvorum.api.member.KvorumMember;
+import org.kvorum.repair.AutoRepairFactory;
 import org.kvorum.server.LocalCluster;
 import org.kvorum.server.RealParts;
 import org.kvorum.settings.MemberSettings;
@@ -50,7 +49,7 @@ final class MemberRunTest {
             settings = cluster.config("m", "new");
         }
         framework.add(Discovery.class, mode, Map.of(Discovery.MODE, "static"));
-framework.add(MemberExtensionFactory.class, new AutoRepairFactory(), Map.of());
+        framework.add(MemberExtensionFactory.class, new AutoRepairFactory(), Map.of());
     }
 
     private MemberRun begin() {
@@ -80,11 +79,11 @@ framework.add(MemberExtensionFactory.class, new AutoRepairFactory(), Map.of());
     void theAnswerOfAClosedSearchStartsNoMember() {
         try (var run = begin()) {
             var engine = addEngine();
-var closed = mode.answer(0);
-framework.remove(engine);
-addEngine();
+            var closed = mode.answer(0);
+            framework.remove(engine);
+            addEngine();
 
-closed.complete(new DiscoveredCluster("other=http://127.0.0.1:1", "t"));
+            closed.complete(new DiscoveredCluster("other=http://127.0.0.1:1", "t"));
             assertThat(exits).isEmpty();
 
             mode.answer(1).complete(initialMembers);
@@ -167,10 +166,10 @@ closed.complete(new DiscoveredCluster("other=http://127.0.0.1:1", "t"));
     private static final class Mode implements Discovery {
         private final List<CompletableFuture<DiscoveredCluster>> answers = new CopyOnWriteArrayList<>();
 
-CompletableFuture<DiscoveredCluster> answer(int number) {
- await(() -> number < answers.size());
- return answers.get(number);
-}
+        CompletableFuture<DiscoveredCluster> answer(int number) {
+            await(() -> number < answers.size());
+            return answers.get(number);
+        }
 
         @Override
         public CompletableFuture<DiscoveredCluster> discover(DiscoveryRequest request) {

@@ -112,7 +112,10 @@ public final class RepairCommand {
                             .filter(status -> status.leader() != 0 && !status.learner())
                             .isPresent();
             if (!cluster.repairs().enabled() || !healthy) {
-                reasons.add(endpoint + " is not a healthy voting member with a leader and --auto-repair");
+                reasons.add(endpoint
+                        + (cluster.repairs().enabled()
+                                ? " is not a healthy voting member with a leader"
+                                : " runs without --auto-repair"));
             } else if (named.size() == 1) {
                 return new Found(endpoint, cluster, named.get(0));
             } else {
