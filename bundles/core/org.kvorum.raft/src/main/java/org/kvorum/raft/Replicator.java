@@ -63,10 +63,9 @@ final class Replicator {
         if (!log.hasTerm(previous)) {
             return sendSnapshot(id, member);
         }
-        boolean windowFull = member.state() == ProgressState.REPLICATE && member.isWindowFull();
-        List<Entry> entries = windowFull
-                ? List.of()
-                : log.entriesFrom(member.next(), consensus.config().flow().maxMessageBytes());
+        List<Entry> entries = member.takesEntries()
+                ? log.entriesFrom(member.next(), consensus.config().flow().maxMessageBytes())
+                : List.of();
         if (entries.isEmpty() && !alsoEmpty) {
             return false;
         }
@@ -75,7 +74,9 @@ final class Replicator {
                 .send(new Message.Append(
                         id, consensus.id(), consensus.term(), previous, log.term(previous), entries, log.committed()));
         member.sentEntries(entries.size(), RaftLog.payloadOf(entries));
-        member.sentCommit(log.committed());
+        // An empty probe commits nothing beyond its position.
+        boolean emptyProbe = entries.isEmpty() && member.state() == ProgressState.PROBE;
+        member.sentCommit(emptyProbe ? Math.min(previous, log.committed()) : log.committed());
         return true;
     }
 

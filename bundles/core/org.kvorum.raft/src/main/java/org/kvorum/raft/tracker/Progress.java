@@ -29,6 +29,7 @@ public final class Progress {
     private ProgressState state = ProgressState.PROBE;
     private boolean recentlyActive;
     private boolean paused;
+    private boolean probed;
 
     /** Creates the progress of a member about which nothing is known yet; sending starts at {@code next}. */
     public Progress(long next, boolean learner, Inflights inflights) {
@@ -62,6 +63,7 @@ public final class Progress {
         state = newState;
         next = newNext;
         pendingSnapshot = 0;
+        probed = false;
         paused = false;
         inflights.reset();
     }
@@ -77,7 +79,10 @@ public final class Progress {
                 // If the window is full, the next append waits for a response to this one or to a heartbeat.
                 paused = inflights.isFull();
             }
-            case PROBE -> paused |= 0 < count;
+            case PROBE -> {
+                probed |= 0 < count;
+                paused |= probed;
+            }
             case SNAPSHOT -> throw new AssertionError("appends do not go to a member that waits for a snapshot");
         }
     }
@@ -121,6 +126,7 @@ public final class Progress {
                 return false;
             }
             next = Math.max(Math.min(index, hint + 1), match + 1);
+            probed = false;
         }
         sentCommit = Math.min(sentCommit, next - 1);
         paused = false;
@@ -152,9 +158,12 @@ public final class Progress {
         paused = false;
     }
 
-    /** Returns whether the window has no space for entries. */
-    public boolean isWindowFull() {
-        return inflights.isFull();
+    /**
+     * Returns whether an append may have entries. Own rule: a repeated probe has none. Each round of reads repeats it,
+     * and the first one may only be slow; the response to an empty one tells as much.
+     */
+    public boolean takesEntries() {
+        return state == ProgressState.REPLICATE ? !inflights.isFull() : !probed;
     }
 
     /** Returns the number of unanswered appends. */
@@ -201,6 +210,7 @@ public final class Progress {
         changed.state = state;
         changed.recentlyActive = recentlyActive;
         changed.paused = paused;
+        changed.probed = probed;
         return changed;
     }
 
