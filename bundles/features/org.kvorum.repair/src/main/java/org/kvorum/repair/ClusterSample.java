@@ -4,6 +4,7 @@ package org.kvorum.repair;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import org.kvorum.api.member.ClusterHealth;
 import org.kvorum.api.member.MemberInfo;
 import org.kvorum.api.member.MemberStatus;
 import org.kvorum.api.member.RepairReport;
@@ -17,13 +18,15 @@ import org.kvorum.api.member.RepairStatus;
  * @param members the member list, as it has applied it
  * @param reports the fresh reports by the id in that list, its own included; see {@link RepairStatus#reports}
  * @param connected itself, and the members to which its connection works
+ * @param working those of them that {@linkplain ClusterHealth#works work}
  */
 record ClusterSample(
         long nanos,
         MemberStatus status,
         List<MemberInfo> members,
         Map<Long, RepairReport> reports,
-        Set<Long> connected) {
+        Set<Long> connected,
+        Set<Long> working) {
     long ownId() {
         return status.memberId();
     }
@@ -41,8 +44,13 @@ record ClusterSample(
         return voters().size() / 2 + 1;
     }
 
-    /** Returns whether a member is connected and reports no fault. A member without a report counts as healthy. */
+    /** Returns whether a member works, and is not being repaired. */
     boolean isHealthy(long id) {
+        return working.contains(id) && isIntact(id);
+    }
+
+    /** Returns whether a member is connected and reports no fault. It may lag, or have an alarm. */
+    boolean isIntact(long id) {
         var report = reports.get(id);
         return connected.contains(id) && (report == null || report.state() == RepairReport.State.HEALTHY);
     }

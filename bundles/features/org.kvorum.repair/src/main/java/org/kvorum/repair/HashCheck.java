@@ -153,7 +153,7 @@ final class HashCheck implements MaintenanceTask {
     private void compare(ClusterSample now) {
         comparing = true;
         var asked = now.members().stream()
-                .filter(each -> each.id() == now.ownId() || (!each.learner() && now.isHealthy(each.id())))
+                .filter(each -> each.id() == now.ownId() || (!each.learner() && now.isIntact(each.id())))
                 .toList();
         long revision = revisionOf(asked, now);
         var timeout = TIMEOUT.plusSeconds(now.status().dbSizeBytes() / BYTES_PER_SECOND_MIN);

@@ -16,6 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.extension.SupervisedMember;
 import org.kvorum.api.member.Inspection;
@@ -217,7 +218,9 @@ final class Supervisor {
         show(reports, 0, all);
         show(all, 1, reports);
         reports = all;
-        var now = new ClusterSample(context.nanos(), status, members, known, connected);
+        var working =
+                connected.stream().filter(member.diagnostics().health()::works).collect(Collectors.toSet());
+        var now = new ClusterSample(context.nanos(), status, members, known, connected, working);
         // A new member first applies old lists, which say nothing about the cluster as it is.
         if (members.stream().anyMatch(each -> each.id() == status.memberId())) {
             tasks.forEach(task -> task.round(now));

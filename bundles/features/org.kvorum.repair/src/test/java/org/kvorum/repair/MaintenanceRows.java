@@ -52,7 +52,7 @@ final class MaintenanceRows {
         }
         var status = new MemberStatus(
                 own, 1, 1, leader, false, 100, 100, 1, "", "", 0, 0, 0, alarms, MemberStatus.DEFAULT_PRIORITY);
-        return new ClusterSample(0, status, members, reports, connected);
+        return new ClusterSample(0, status, members, reports, connected, connected);
     }
 
     private static RepairReport report(long id, Set<String> words) {
