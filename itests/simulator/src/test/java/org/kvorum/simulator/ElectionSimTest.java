@@ -63,16 +63,32 @@ final class ElectionSimTest {
     }
 
     @ParameterizedTest
-    @ValueSource(booleans = {false, true})
-    void aLostWriteReturnsOnlyWhileItsClientWaits(boolean canceled) {
+    @ValueSource(ints = {0, 500, 1500, 3000})
+    void aWriteAtAnIsolatedMemberIsProposedOnlyWhileItsClientWaits(int isolatedMillis) {
+        for (int bits = 0; bits < 4; bits++) {
+            writeWhileIsolated(Duration.ofMillis(isolatedMillis), (bits & 1) != 0, (bits & 2) != 0);
+        }
+    }
+
+    private static void writeWhileIsolated(Duration before, boolean atLeader, boolean canceled) {
         var cluster = new ScriptedCluster(1, 0, false);
-        var former = cluster.leader();
+        var former = cluster.members().stream()
+                .filter(member -> member.isLeader() == atLeader)
+                .findFirst()
+                .orElseThrow();
         var name = cluster.machineOf(former).name();
         cluster.machines().forEach(peer -> cluster.network().cut(name, peer.name()));
+        cluster.machines().forEach(peer -> cluster.network().cut(peer.name(), name));
+        cluster.runFor(before);
+        if (!canceled && !atLeader && former.leader() != 0) {
+            // It is sent and lost, and returns only if there is an election.
+            return;
+        }
         var call = new ClientCall("test/Put", false, "", () -> "");
         var put = former.propose(
                 new PutRequest(Bytes.utf8("key"), Bytes.EMPTY, 0, false, false, false),
                 Caller.process().in(call));
+        cluster.runFor(Duration.ofMillis(100));
         if (canceled) {
             call.cancel();
         }

@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.server.log;
 
-import java.util.function.BooleanSupplier;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.api.auth.ClientCall;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.bytes.Bytes;
 
@@ -10,7 +11,7 @@ public interface Proposal {
     /** Returns the entry's data. */
     Bytes data();
 
-    /** Returns whether its response is still pending; called before it is proposed late. */
+    /** Returns whether anyone still waits for its response; called each time before it is passed to Raft. */
     boolean isWanted();
 
     /**
@@ -26,12 +27,18 @@ public interface Proposal {
     /**
      * A proposal with a pending response on this member.
      *
-     * @param repeatable returns whether to propose it again after an election has lost it
+     * @param call the RPC whose cancellation withdraws it
+     * @param repeatable whether to propose it again after an election has lost it
      */
-    record Tracked(Bytes data, long requestId, Proposals<?> proposals, BooleanSupplier repeatable) implements Proposal {
+    record Tracked(
+            Bytes data,
+            long requestId,
+            Proposals<?> proposals,
+            @Nullable ClientCall call,
+            boolean repeatable) implements Proposal {
         @Override
         public boolean isWanted() {
-            return proposals.isWaiting(requestId);
+            return (call == null || !call.isCanceled()) && proposals.isWaiting(requestId);
         }
 
         @Override

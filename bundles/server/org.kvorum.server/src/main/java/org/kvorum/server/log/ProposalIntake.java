@@ -107,7 +107,16 @@ final class ProposalIntake {
 
     /** Drops the waiting proposals that have timed out: the memory budget no longer counts them. */
     void dropUnwanted() {
-        incoming.removeIf(proposal -> proposal instanceof Proposal.Tracked && !proposal.isWanted());
+        incoming.removeIf(proposal -> proposal instanceof Proposal.Tracked && dropIfUnwanted(proposal));
+    }
+
+    /** A write must not take effect after its client has given up, and may have written something newer. */
+    private static boolean dropIfUnwanted(Proposal proposal) {
+        boolean unwanted = !proposal.isWanted();
+        if (unwanted) {
+            proposal.dropped(ErrorCode.TIMEOUT);
+        }
+        return unwanted;
     }
 
     /** Returns whether new proposals have arrived since the last {@link #give}. */
@@ -133,13 +142,12 @@ final class ProposalIntake {
         long term = raft.hardState().term();
         var own = new ArrayList<Proposal>();
         for (var proposal = stranded.poll(); proposal != null; proposal = stranded.poll()) {
-            if (proposal.isWanted()) {
-                own.add(proposal);
-            }
+            own.add(proposal);
         }
         for (var proposal = incoming.poll(); proposal != null; proposal = incoming.poll()) {
             own.add(proposal);
         }
+        own.removeIf(ProposalIntake::dropIfUnwanted);
         holdBack(own, term);
         var others = takePassedOn(term);
         long leader = raft.softState().leader();

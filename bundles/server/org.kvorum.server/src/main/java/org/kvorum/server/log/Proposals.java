@@ -33,6 +33,7 @@ public final class Proposals<T> {
     private final long timeoutNanos;
     private final LongFunction<ErrorCode> timeoutReason;
     private final CounterSeries failures;
+    private final CounterSeries repeated;
     /** The error of every later proposal after {@link #end}, {@code null} before. */
     private volatile @Nullable ErrorCode end;
 
@@ -48,6 +49,9 @@ public final class Proposals<T> {
 
         /** The term in which it was sent to the leader; 0 while it waits for that. */
         private long term;
+
+        /** Whether an election has lost it. */
+        private boolean lost;
 
         /** The proposal, if it can only be an entry of {@link #term}, and this member would see that entry. */
         private Proposal.@Nullable Tracked bound;
@@ -71,6 +75,9 @@ public final class Proposals<T> {
         this.failures = metrics.counter(
                         "etcd_server_proposals_failed_total", "The total number of failed proposals seen.")
                 .with();
+        this.repeated = metrics.counter(
+                        "kvorum_proposals_repeated_total", "Proposals that were made again after an election.")
+                .with();
         loop.schedule(SWEEP_INTERVAL, this::sweep);
     }
 
@@ -92,6 +99,9 @@ public final class Proposals<T> {
         var entry = waiting.get(proposal.requestId());
         if (entry != null) {
             entry.term = term;
+            if (entry.lost) {
+                repeated.increment();
+            }
             if (bound) {
                 entry.bound = proposal;
                 lastBoundId = proposal.requestId();
@@ -116,8 +126,9 @@ public final class Proposals<T> {
         var lost = new ArrayList<Proposal.Tracked>();
         for (var entry : waiting.values()) {
             if (entry.bound != null && entry.term < appliedTerm) {
-                if (entry.bound.repeatable().getAsBoolean()) {
+                if (entry.bound.repeatable()) {
                     lost.add(entry.bound);
+                    entry.lost = true;
                 } else {
                     entry.bound.dropped(ErrorCode.TIMEOUT_LEADER_FAILURE);
                 }

@@ -2,7 +2,6 @@
 package org.kvorum.server.request;
 
 import java.util.concurrent.CompletableFuture;
-import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.AuthStore;
 import org.kvorum.api.auth.Caller;
@@ -66,19 +65,15 @@ public record Proposer(
                 span.end(failure == null ? "" : String.valueOf(failure.getMessage()));
             }
         });
-        consensus.propose(new Proposal.Tracked(data, requestId, proposals, repeatable(command, caller.call())));
+        // A leader's decision must not return after its term.
+        boolean repeatable = !(command instanceof ClusterVersionSet);
+        consensus.propose(new Proposal.Tracked(data, requestId, proposals, unlessCleanup(caller.call()), repeatable));
         return future;
     }
 
-    /**
-     * A write must not return after its client has given up and written something newer, nor a leader's decision after
-     * its term. What a canceled call still proposes is its cleanup, such as the release of a lock.
-     */
-    private static BooleanSupplier repeatable(Command command, @Nullable ClientCall call) {
-        if (command instanceof ClusterVersionSet) {
-            return () -> false;
-        }
-        return call == null || call.isCanceled() ? () -> true : () -> !call.isCanceled();
+    /** What a canceled call still proposes is its cleanup, such as the release of a lock. Basic RPCs have none. */
+    private static @Nullable ClientCall unlessCleanup(@Nullable ClientCall call) {
+        return call != null && call.isCanceled() && !call.method().contains("etcdserverpb.") ? null : call;
     }
 
     private Tracer.@Nullable Span span(Caller caller) {
