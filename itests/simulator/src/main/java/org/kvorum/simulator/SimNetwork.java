@@ -44,6 +44,10 @@ final class SimNetwork {
     private final Map<Wire, Double> packetLoss = new HashMap<>();
     private final Map<Connection, Long> blockedUntil = new HashMap<>();
     private final Map<Connection, Long> delayedUntil = new HashMap<>();
+    private final Map<String, Long> uplinkBusyUntil = new HashMap<>();
+    private final Map<String, Long> bytesTo = new HashMap<>();
+    private long uplinkBytesPerSecond;
+    private Duration uplinkQueue = Duration.ZERO;
     private Consumer<String> electionWatcher = machine -> {};
     private double loss;
     private double duplication;
@@ -196,6 +200,41 @@ final class SimNetwork {
         packetLoss.put(new Wire(from, to), probability);
     }
 
+    /** Gives the uplink of each machine a bandwidth, and a queue that holds packets for up to this time. */
+    void limitUplinks(long bytesPerSecond, Duration queue) {
+        uplinkBytesPerSecond = bytesPerSecond;
+        uplinkQueue = queue;
+    }
+
+    /** Returns how long the uplink of a machine needs for what it has to send. */
+    Duration backlog(String machine) {
+        return Duration.ofNanos(Math.max(0, uplinkBusyUntil.getOrDefault(machine, 0L) - nanos.getAsLong()));
+    }
+
+    /** Returns the bytes of the Raft messages, snapshots and probes that were sent to a machine. */
+    long bytesTo(String machine) {
+        return bytesTo.getOrDefault(machine, 0L);
+    }
+
+    /**
+     * Bulk data waits for all before it. A small message waits only in the queue, which drops packets when it is full.
+     */
+    private long uplinkNanos(String from, int bytes) {
+        if (uplinkBytesPerSecond == 0) {
+            return 0;
+        }
+        long backlog = backlog(from).toNanos();
+        if (bytes < 10 * PACKET_BYTES) {
+            long queue = uplinkQueue.toNanos();
+            return backlog <= queue
+                    ? backlog
+                    : dice.between(queue / 4, queue) + (dice.chance(0.1) ? queue + RETRANSMIT_NANOS : 0);
+        }
+        backlog += bytes * 1_000_000_000L / uplinkBytesPerSecond;
+        uplinkBusyUntil.put(from, nanos.getAsLong() + backlog);
+        return backlog;
+    }
+
     void lose(double probability) {
         trace.add(() -> "messages are lost: " + probability);
         loss = probability;
@@ -222,6 +261,7 @@ final class SimNetwork {
         sizeLimits.clear();
         packetLoss.clear();
         blockedUntil.clear();
+        uplinkBytesPerSecond = 0;
         loss = 0;
         duplication = 0;
         reordering = false;
@@ -257,7 +297,8 @@ final class SimNetwork {
             blockedUntil.put(connection, stream.isEmpty() ? now : now + READ_TIMEOUT_NANOS);
             return;
         }
-        long until = delayedUntil.getOrDefault(connection, now);
+        bytesTo.merge(to, (long) bytes, Long::sum);
+        long until = Math.max(delayedUntil.getOrDefault(connection, now), now + uplinkNanos(from, bytes));
         var probability = packetLoss.get(connection.wire);
         for (int sent = 0; probability != null && sent <= bytes; sent += PACKET_BYTES) {
             for (long wait = RETRANSMIT_NANOS; dice.chance(probability); wait = 2 * wait + RETRANSMIT_NANOS) {

@@ -306,12 +306,12 @@ final class SimTransport implements Transport {
         network.trace()
                 .add(() -> machine + " > " + target.machine() + " " + Describe.message(message) + " of "
                         + content.length() + " bytes");
-        loop.schedule(SNAPSHOT_TIMEOUT, () -> outcome.is(false));
         network.carry(
                 machine,
                 target.machine(),
                 content.length(),
                 () -> target.loop.execute(() -> target.takeSnapshot(this, encoded, content, outcome)));
+        loop.schedule(SNAPSHOT_TIMEOUT.plus(network.backlog(machine)), () -> outcome.is(false));
     }
 
     private static Bytes read(DatabaseSource database) throws IOException {

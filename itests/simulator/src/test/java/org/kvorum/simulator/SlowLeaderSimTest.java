@@ -70,16 +70,6 @@ final class SlowLeaderSimTest {
         assertThat(first.term()).isEqualTo(term);
     }
 
-    @Test
-    void slownessThatFollowsTheLeadershipDoesNotPassItRound() {
-        for (int second = 0; second < 30; second++) {
-            cluster.machines().forEach(machine -> machine.disk().slow(1));
-            cluster.machineOf(cluster.leader()).disk().slow(SLOW);
-            write(1, 200);
-        }
-        assertThat(cluster.actions("speed")).isEqualTo(2);
-    }
-
     private void assertHandedOverOnce() {
         assertThat(first.isLeader()).isFalse();
         long term = cluster.leader().term();

@@ -96,7 +96,9 @@ final class InspectionCodec {
                 .forEach((id, link) -> out.message(
                         16, entry -> entry.varint(1, id).message(2, body -> body.varint(1, number(link.quality()))
                                 .varint(2, link.roundTripMillis()))));
-        return out.bytes(17, Bytes.wrap(new byte[paddingBytes])).toBytes();
+        return out.bytes(17, Bytes.wrap(new byte[paddingBytes]))
+                .varint(18, health.transfers())
+                .toBytes();
     }
 
     private static void write(WireWriter out, MemberInfo member) {
@@ -257,6 +259,7 @@ final class InspectionCodec {
                 findNumber(6, in) != 0,
                 findNumber(7, in) != 0,
                 findNumber(8, in),
+                findNumber(18, in),
                 new MemberHealth.Progress(
                         findNumber(9, in),
                         findNumber(10, in),

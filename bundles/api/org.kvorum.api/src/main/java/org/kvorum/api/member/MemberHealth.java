@@ -14,6 +14,7 @@ import org.kvorum.bytes.Bytes;
  *     or is defragmenting or being repaired
  * @param busy whether its Raft loop has just been late, so that a late probe says nothing about the network
  * @param elections the leaders that it has seen in the last minute, without its first one and those of transfers
+ * @param transfers the leadership transfers for links or speed that it has begun in the last day, while it could commit
  * @param links by the ID of the peer
  */
 public record MemberHealth(
@@ -25,6 +26,7 @@ public record MemberHealth(
         boolean deferring,
         boolean busy,
         long elections,
+        long transfers,
         Progress progress,
         Map<Long, Link> links) {
     /** Copies the map. */
@@ -101,7 +103,7 @@ public record MemberHealth(
 
     /** Returns the report for a running member that measures nothing, such as an etcd member. */
     public static MemberHealth unmeasured(long memberId, long clusterId, long priority) {
-        return new MemberHealth(memberId, clusterId, 0, 0, priority, false, false, 0, Progress.UNKNOWN, Map.of());
+        return new MemberHealth(memberId, clusterId, 0, 0, priority, false, false, 0, 0, Progress.UNKNOWN, Map.of());
     }
 
     /** Returns whether it is more than {@link #unmeasured}. */

@@ -311,6 +311,7 @@ final class Scene {
                 false,
                 false,
                 actor.elections,
+                0,
                 progress,
                 links);
     }

@@ -243,6 +243,7 @@ public final class HealthTracker {
                 placement.isDeferring(),
                 isBusy(),
                 meter.elections(),
+                placement.transfers(),
                 new MemberHealth.Progress(
                         raft.lastIndex(),
                         raft.hardState().commit(),

@@ -44,10 +44,7 @@ public final class LeaderPlacement {
     private static final Duration DELAY_MAX = Duration.ofMinutes(1);
     private static final Duration LONG_AGO = Duration.ofHours(4);
 
-    /** So many recent transfers because of links cause no backoff. */
-    private static final int FREE_TRANSFERS = 4;
-
-    /** A load that slows down every leader must not rotate the leadership forever. */
+    /** A slow member must not take the leadership back at once for its priority. */
     private static final Backoff COOLDOWN = new Backoff(Duration.ofSeconds(30), Duration.ofMinutes(32));
 
     private final MemberRuntime runtime;
@@ -58,6 +55,8 @@ public final class LeaderPlacement {
 
     /** Since when the policy has advised each transfer, without interruption, in this term. */
     private final Map<Transfer, Long> advised = new HashMap<>();
+
+    private final TransferBudget budget = new TransferBudget();
 
     private long term;
     private int attempts;
@@ -95,12 +94,18 @@ public final class LeaderPlacement {
         return deferring;
     }
 
+    /** See {@link MemberHealth#transfers}. */
+    long transfers() {
+        return budget.spentHere();
+    }
+
     /** Acts on a new view. The time does not include pauses of this member. */
     void round(ClusterHealth view, MemberHealth own, RaftStatus raft, long millis) {
         deferring = millis < cooldownUntilMillis
                 || repairs.get().map(all -> all.reports().get(own.memberId())).stream()
                         .anyMatch(report -> report.state() != RepairReport.State.HEALTHY
                                 || report.maintenance().defragmentation() == Defragmentation.ACTIVE);
+        budget.observe(view, own, raft, millis);
         var leader = view.reports().get(own.leader());
         boolean leads = own.leader() == own.memberId();
         if (term != own.term()) {
@@ -131,7 +136,9 @@ public final class LeaderPlacement {
             return;
         }
         var best = transfers.get(attempts % transfers.size());
-        if (delay(best.reason(), view, own).toMillis() <= millis - advised.getOrDefault(best, millis)) {
+        boolean optional = !view.cannotCommit(own.leader());
+        if (delay(best.reason(), view, own).toMillis() <= millis - advised.getOrDefault(best, millis)
+                && (!optional || budget.take(best.reason()))) {
             attempts++;
             attemptMillis = millis;
             if (best.reason() == Reason.SPEED) {
@@ -159,14 +166,11 @@ public final class LeaderPlacement {
                 .toList();
     }
 
-    /** A snapshot can congest the leader's links, and would begin again with the next leader. */
     private boolean isReady(Transfer transfer, RaftStatus raft) {
         var peer = raft.peers().get(transfer.to());
         return peer != null
                 && switch (transfer.reason()) {
-                    case CONNECTIVITY -> peer.mode() != PeerStatus.Mode.SNAPSHOT;
-                    case LOSS ->
-                        raft.peers().values().stream().noneMatch(each -> each.mode() == PeerStatus.Mode.SNAPSHOT);
+                    case CONNECTIVITY, LOSS -> peer.mode() != PeerStatus.Mode.SNAPSHOT;
                     case SPEED, PRIORITY -> peer.mode() == PeerStatus.Mode.REPLICATE && previousCommit <= peer.match();
                 };
     }
@@ -183,13 +187,8 @@ public final class LeaderPlacement {
         if (view.cannotCommit(own.memberId())) {
             return Duration.ofMillis(timeout / 5);
         }
-        int doublings =
-                switch (reason) {
-                    case CONNECTIVITY -> recent(reason, Duration.ofMinutes(2)) - FREE_TRANSFERS;
-                    case LOSS -> recent(reason, LONG_AGO) - FREE_TRANSFERS;
-                    case SPEED, PRIORITY -> recent(reason, RECENT);
-                };
-        return new Backoff(Duration.ofMillis(timeout), reason == Reason.LOSS ? RECENT : DELAY_MAX).delay(doublings);
+        return new Backoff(Duration.ofMillis(timeout), DELAY_MAX)
+                .delay(reason == Reason.PRIORITY ? recent(reason, RECENT) : 0);
     }
 
     private int recent(Reason reason, Duration period) {

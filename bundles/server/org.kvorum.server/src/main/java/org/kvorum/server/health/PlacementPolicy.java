@@ -20,11 +20,10 @@ record PlacementPolicy(ClusterHealth view, MemberHealth leader) {
     private static final long SLOW_MILLIS = 100;
     private static final int TIMES_FASTER = 4;
 
-    /** The costs of faulty links. Each outweighs any number of the next. */
-    private static final long BROKEN = 1 << 20;
+    /** The costs of faulty links to voters. A broken one outweighs any number of lossy ones. */
+    private static final long BROKEN = 1 << 10;
 
-    private static final long LOSSY = 1 << 10;
-    private static final long BROKEN_TO_LEARNER = 1;
+    private static final long LOSSY = 1;
 
     enum Reason {
         CONNECTIVITY,
@@ -88,11 +87,11 @@ record PlacementPolicy(ClusterHealth view, MemberHealth leader) {
                         ? Set.of(Quality.UNKNOWN, Quality.UNSTABLE, Quality.LOSSY)
                         : Set.of(Quality.UNKNOWN, Quality.UNSTABLE));
         boolean measured = leader.isMeasured() && candidate.isMeasured();
-        if (measured && atWorst / LOSSY < ofLeader / LOSSY) {
+        if (measured && atWorst < ofLeader) {
             return Optional.of(atWorst / BROKEN < ofLeader / BROKEN ? Reason.CONNECTIVITY : Reason.LOSS);
         }
         long ofCandidate = cost(candidate, leader, candidate.isMeasured() ? Set.of(Quality.UNKNOWN) : Set.of());
-        if (ofLeader / LOSSY < ofCandidate / LOSSY
+        if (ofLeader < ofCandidate
                 || candidate.deferring()
                 || quality(leader, candidate.memberId()).isFaulty()) {
             return Optional.empty();
@@ -100,14 +99,9 @@ record PlacementPolicy(ClusterHealth view, MemberHealth leader) {
         if (measured && isMuchSlower(sustainedLatencyMillis(), latencyMillis(candidate))) {
             return Optional.of(Reason.SPEED);
         }
-        if (ofLeader < ofCandidate || isNearlySlow(candidate)) {
-            return Optional.empty();
-        }
-        if (measured && ofCandidate < ofLeader && ofCandidate / LOSSY == ofLeader / LOSSY) {
-            // A link to a learner counts less than the speed of all writes.
-            return Optional.of(Reason.CONNECTIVITY);
-        }
-        return leader.priority() < candidate.priority() ? Optional.of(Reason.PRIORITY) : Optional.empty();
+        return leader.priority() < candidate.priority() && !isNearlySlow(candidate)
+                ? Optional.of(Reason.PRIORITY)
+                : Optional.empty();
     }
 
     /** Has a margin, so that a member near the limit does not take and lose the leadership in turn. */
@@ -129,12 +123,12 @@ record PlacementPolicy(ClusterHealth view, MemberHealth leader) {
     private long cost(MemberHealth member, MemberHealth rival, Set<Quality> doubted) {
         long cost = 0;
         for (var other : view.members()) {
-            if (other.id() != member.memberId() && other.id() != rival.memberId()) {
+            if (!other.learner() && other.id() != member.memberId() && other.id() != rival.memberId()) {
                 var quality = quality(member, other.id());
                 if (quality.isBroken() || (doubted.contains(quality) && quality != Quality.UNSTABLE)) {
-                    cost += other.learner() ? BROKEN_TO_LEARNER : BROKEN;
+                    cost += BROKEN;
                 } else if (quality == Quality.LOSSY || doubted.contains(quality)) {
-                    cost += other.learner() ? 0 : LOSSY;
+                    cost += LOSSY;
                 }
             }
         }

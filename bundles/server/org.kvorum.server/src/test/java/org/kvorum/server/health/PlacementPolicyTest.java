@@ -54,7 +54,8 @@ final class PlacementPolicyTest {
                     id,
                     random.nextInt(10) == 0
                             ? MemberHealth.unmeasured(id, 1, 1)
-                            : new MemberHealth(id, 1, 1, leader, random.nextInt(4), false, false, 0, progress, links));
+                            : new MemberHealth(
+                                    id, 1, 1, leader, random.nextInt(4), false, false, 0, 0, progress, links));
         }
         return new ClusterHealth(members, reports);
     }

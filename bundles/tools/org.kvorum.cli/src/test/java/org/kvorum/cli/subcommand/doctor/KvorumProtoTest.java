@@ -148,9 +148,10 @@ final class KvorumProtoTest {
                                 true,
                                 false,
                                 8,
+                                18,
                                 new MemberHealth.Progress(9, 10, 11, 12, 13, 14, 15),
                                 Map.of(16L, new MemberHealth.Link(MemberHealth.Quality.LOSSY, 17))),
-                        new MemberHealth(0, 0, 0, 0, 0, false, true, 0, MemberHealth.Progress.UNKNOWN, Map.of())));
+                        new MemberHealth(0, 0, 0, 0, 0, false, true, 0, 0, MemberHealth.Progress.UNKNOWN, Map.of())));
 
         assertSame(inspection, """
                 time_ms: 1 joined: true fault {corrupt: true reason: 'r'} last_index: 17 members %s max_learners: 4
