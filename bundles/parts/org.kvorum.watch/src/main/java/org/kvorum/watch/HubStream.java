@@ -2,19 +2,15 @@
 package org.kvorum.watch;
 
 import java.time.Duration;
-import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Queue;
 import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.auth.Caller;
-import org.kvorum.api.client.StatusCode;
-import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.api.kv.CompactedException;
 import org.kvorum.api.watch.WatchCreate;
 import org.kvorum.api.watch.WatchMessage;
@@ -30,13 +26,13 @@ final class HubStream implements WatchStream {
     private static final long ROUND_BYTES_MAX = 4L << 20;
 
     /** The estimated size of a response's fields other than its events. */
-    private static final int MESSAGE_OVERHEAD_BYTES = 64;
+    static final int MESSAGE_OVERHEAD_BYTES = 64;
 
     /** The objects of a watcher and of its place in the index, approximately. */
     private static final int WATCHER_BYTES = 320;
 
     /** The objects of a request that waits for the loop, approximately. */
-    private static final int REQUEST_BYTES = 192;
+    static final int REQUEST_BYTES = 192;
 
     /** So many waiting requests are not counted, so that a stream can cancel its watchers when memory is short. */
     private static final int FREE_REQUESTS = 8;
@@ -49,6 +45,7 @@ final class HubStream implements WatchStream {
 
     private final LoopWatchHub hub;
     private final WatchSink sink;
+    private final LargeDeliveries large;
     private final Map<Long, Watcher> watchers = new LinkedHashMap<>();
     private final List<Watcher> lagging = new ArrayList<>();
     private final Duration progressInterval;
@@ -59,20 +56,6 @@ final class HubStream implements WatchStream {
 
     /** The number of watchers that have ended at a compaction, and are not cancelled yet. */
     private int compactedCount;
-
-    /**
-     * At most one for each watcher, which is lagging meanwhile. The stream takes no other events until all are sent.
-     */
-    private final Map<Watcher, LargeDelivery> large = new LinkedHashMap<>();
-
-    /** The control messages that wait for the end of the first large delivery. */
-    private final Queue<WatchMessage> deferred = new ArrayDeque<>(0);
-
-    /** Whether the first large delivery waits until the sink is ready, or for memory. */
-    private boolean largePaused;
-
-    /** Whether the sink has stored events that it has not released. */
-    private boolean sinkReading;
 
     /** Whether the hub has delayed a watcher since all were last synced. */
     private boolean delayed;
@@ -91,6 +74,7 @@ final class HubStream implements WatchStream {
     HubStream(LoopWatchHub hub, WatchSink sink, Duration progressInterval) {
         this.hub = hub;
         this.sink = sink;
+        this.large = new LargeDeliveries(hub, this, sink);
         this.progressInterval = progressInterval;
     }
 
@@ -129,7 +113,7 @@ final class HubStream implements WatchStream {
         });
     }
 
-    private static long bytes(KeyRange range) {
+    static long bytes(KeyRange range) {
         return (long) WATCHER_BYTES + range.key().length() + range.rangeEnd().length();
     }
 
@@ -229,30 +213,17 @@ final class HubStream implements WatchStream {
         cancelNow(watchId, "");
     }
 
-    private void cancelNow(long watchId, String reason) {
+    void cancelNow(long watchId, String reason) {
         var watcher = closed ? null : watchers.remove(watchId);
         if (watcher != null) {
             compactedCount -= watcher.state == Watcher.State.ENDED ? 1 : 0;
             starts.computeIfPresent(watcher.startRevision, (revision, count) -> count == 1 ? null : count - 1);
-            release(watcher);
+            large.release(watcher);
             hub.dismiss(watcher);
             hub.watcherGone();
             send(new WatchMessage(
                     hub.currentRevision(), watchId, false, true, 0, reason, false, List.of(), Bytes.EMPTY));
         }
-    }
-
-    /** Releases the memory of a canceled watcher. If its delivery is the first one, {@link #endLarge} does that. */
-    private void release(Watcher watcher) {
-        if (!large.isEmpty() && firstLarge().watcher == watcher) {
-            resumeLarge();
-            return;
-        }
-        var delivery = large.remove(watcher);
-        if (delivery != null) {
-            delivery.close();
-        }
-        sink.hold(-bytes(watcher.range));
     }
 
     /** Ends the watchers whose callers have lost their permission. */
@@ -320,30 +291,17 @@ final class HubStream implements WatchStream {
         return new WatchMessage(revision, watchId, false, false, 0, "", false, List.of(), Bytes.EMPTY);
     }
 
-    private void readyNow() {
+    void readyNow() {
         if (closed) {
             return;
         }
-        hub.loaded().releaseIfConsumed(this);
-        resumeLarge();
+        large.ready();
         if (progressOwed) {
             hub.progressRequested(this);
         }
         if (!lagging.isEmpty()) {
             hub.scheduleCatchUp();
         }
-    }
-
-    private void resumeLarge() {
-        if (largePaused) {
-            largePaused = false;
-            hub.run(this::continueLarge);
-        }
-    }
-
-    /** Returns whether the sink needs no memory for earlier large messages any more. */
-    boolean hasConsumed() {
-        return !sinkReading && (closed || sink.isReady());
     }
 
     private void closeNow() {
@@ -355,11 +313,7 @@ final class HubStream implements WatchStream {
             hub.watcherGone();
         }
         watchers.clear();
-        hub.loaded().stopWaiting(this);
-        hub.loaded().releaseIfConsumed(this);
-        large.values().forEach(LargeDelivery::close);
-        large.clear();
-        deferred.clear();
+        large.close();
         hub.streamGone(this);
     }
 
@@ -371,6 +325,15 @@ final class HubStream implements WatchStream {
             accepting = isReady();
         }
         return accepting;
+    }
+
+    boolean isClosed() {
+        return closed;
+    }
+
+    /** Returns whether the sink needs no memory for earlier large messages any more. */
+    boolean hasConsumed() {
+        return !large.isSinkReading() && (closed || sink.isReady());
     }
 
     boolean isReady() {
@@ -387,119 +350,7 @@ final class HubStream implements WatchStream {
     /** Sends the events of a revision from the store, after this round. The watcher is lagging until they are sent. */
     void sendLarge(Watcher watcher, OpenRevisions.Shared shared, long headerRevision, Span span) {
         delay(watcher, shared.revision);
-        long fragmentBytes = watcher.fragment ? hub.messageBytesMax() - MESSAGE_OVERHEAD_BYTES : Long.MAX_VALUE;
-        large.put(watcher, new LargeDelivery(watcher, shared, headerRevision, span, fragmentBytes));
-        if (large.size() == 1) {
-            hub.run(this::continueLarge);
-        }
-    }
-
-    private LargeDelivery firstLarge() {
-        return large.values().iterator().next();
-    }
-
-    /** Does one step of the first large delivery. Each step causes the next one, so only one is pending at a time. */
-    private void continueLarge() {
-        if (closed) {
-            return;
-        }
-        var delivery = firstLarge();
-        if (delivery.isDone()) {
-            delivery.watcher.nextRevision = delivery.revision + 1;
-            endLarge();
-        } else if (delivery.watcher.state == Watcher.State.ENDED && !delivery.isBegun()) {
-            endLarge();
-        } else if (sink.isReady()) {
-            measureAndSend(delivery);
-        } else {
-            hub.loaded().stopWaiting(this);
-            largePaused = true;
-        }
-    }
-
-    private void measureAndSend(LargeDelivery delivery) {
-        boolean measured;
-        try {
-            measured = delivery.measure();
-        } catch (CompactedException e) {
-            // The watcher is still lagging, so CatchUp finds out what is left for it.
-            abandonLarge(
-                    StatusCode.UNAVAILABLE,
-                    "revision " + delivery.revision + " was compacted while it was sent: resume the watch");
-            return;
-        }
-        if (delivery.length() + MESSAGE_OVERHEAD_BYTES > sink.messageBytesMax()) {
-            var reason = "etcdserver: the events of revision " + delivery.revision + " exceed the message limit of "
-                    + sink.messageBytesMax() + " bytes: watch fewer keys, without prev_kv, or with fragment";
-            if (!delivery.isBegun()) {
-                cancelNow(delivery.watcher.id, reason);
-            }
-            abandonLarge(StatusCode.RESOURCE_EXHAUSTED, reason);
-            return;
-        }
-        if (measured) {
-            if (!reserve(delivery)) {
-                largePaused = true;
-                return;
-            }
-            delivery.watcher.idle = false;
-            hub.sent(delivery.count(), 0);
-            // After an incomplete message, the sink ends its stream. No later event may get there first.
-            var message = delivery.take(complete -> hub.run(() -> released(complete)));
-            sinkReading = message.storedEvents() != null;
-            sendNow(message);
-            if (sinkReading) {
-                return;
-            }
-        }
-        hub.run(this::continueLarge);
-    }
-
-    /** Returns whether there is memory for the next message; see {@link WatchSink#messageBytesMax}. */
-    private boolean reserve(LargeDelivery delivery) {
-        long bytesMax = sink.messageBytesMax();
-        return bytesMax >= Integer.MAX_VALUE
-                || delivery.isSmall()
-                || hub.loaded().reserve(this, delivery.length(), bytesMax);
-    }
-
-    private void released(boolean complete) {
-        sinkReading = false;
-        hub.loaded().releaseIfConsumed(this);
-        if (complete) {
-            continueLarge();
-        } else {
-            close();
-        }
-    }
-
-    /** Ends the stream after a fragment, because a client would take any further message for the last one. */
-    private void abandonLarge(StatusCode code, String reason) {
-        if (firstLarge().isBegun()) {
-            close();
-            sink.failed(new RpcException(code, reason));
-        } else {
-            endLarge();
-        }
-    }
-
-    private void endLarge() {
-        var delivery = firstLarge();
-        large.remove(delivery.watcher);
-        delivery.close();
-        hub.loaded().stopWaiting(this);
-        if (delivery.watcher.state == Watcher.State.ENDED) {
-            sink.hold(-bytes(delivery.watcher.range));
-        }
-        while (!deferred.isEmpty()) {
-            sink.hold(-REQUEST_BYTES);
-            sendNow(deferred.remove());
-        }
-        if (large.isEmpty()) {
-            readyNow();
-        } else {
-            hub.run(this::continueLarge);
-        }
+        large.add(watcher, shared, headerRevision, span);
     }
 
     /**
@@ -558,17 +409,14 @@ final class HubStream implements WatchStream {
     }
 
     private void send(WatchMessage message) {
-        if (closed || large.isEmpty() || !firstLarge().isBegun()) {
+        if (closed || !large.isBegun()) {
             sendNow(message);
-        } else if (sink.hold(REQUEST_BYTES)) {
-            deferred.add(message);
         } else {
-            close();
-            sink.ended();
+            large.defer(message);
         }
     }
 
-    private void sendNow(WatchMessage message) {
+    void sendNow(WatchMessage message) {
         if (closed) {
             return;
         }
