@@ -43,8 +43,8 @@ public interface MemberKeys {
     CompletableFuture<WriteResult> txn(TxnRequest request, Caller caller);
 
     /**
-     * Reads a page of keys from the continuous backup. Needs the same permission as a range of these keys. The first
-     * read of a point in time restores it in a temporary directory, which may take minutes.
+     * Reads a page of keys from the continuous backup. Needs the role {@code root}. The first read of a point in time
+     * restores it in a temporary directory, which may take minutes.
      *
      * @return a few megabytes at most, all in memory; their revision is that of the point in time. Fails with
      *     {@link ErrorCode#NO_BACKUP} or {@link ErrorCode#BACKUP_UNREADABLE}

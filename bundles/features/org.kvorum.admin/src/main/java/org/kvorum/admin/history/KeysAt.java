@@ -6,6 +6,8 @@ import java.util.Iterator;
 import java.util.NoSuchElementException;
 import org.kvorum.admin.AdminException;
 import org.kvorum.api.backup.RecoveryTarget;
+import org.kvorum.api.client.ErrorCode;
+import org.kvorum.api.client.KvorumException;
 import org.kvorum.proto.etcdserverpb.RangeResponse;
 import org.kvorum.proto.mvccpb.KeyValue;
 
@@ -97,9 +99,19 @@ final class KeysAt implements Iterable<KeyValue> {
             source = Source.BACKUP;
             past.announceBackup("Revision " + revision + " is compacted.");
         }
-        return past.inBackup(new RecoveryTarget.Revision(revision), from, limit)
-                .orElseThrow(() -> new AdminException("revision " + revision
-                        + " is compacted, and this member has no backup (--backup-to); the oldest revision available"
-                        + " is " + past.compactRevision()));
+        var obstacle = "this member has no backup (--backup-to)";
+        try {
+            var page = past.inBackup(new RecoveryTarget.Revision(revision), from, limit);
+            if (page.isPresent()) {
+                return page.get();
+            }
+        } catch (KvorumException refusal) {
+            if (refusal.code() != ErrorCode.PERMISSION_DENIED) {
+                throw refusal;
+            }
+            obstacle = "reading a backup needs the root role";
+        }
+        throw new AdminException("revision " + revision + " is compacted, and " + obstacle
+                + "; the oldest revision available is " + past.compactRevision());
     }
 }

@@ -74,6 +74,10 @@ record TimeSearch(HistoryReader past, RevisionTimes times, Consumer<String> say)
                     .map(page -> page.getHeader().getRevision())
                     .orElse(0L);
         } catch (KvorumException refusal) {
+            if (refusal.code() == ErrorCode.PERMISSION_DENIED) {
+                say.accept("The backup cannot be used (reading it needs the root role).");
+                return 0;
+            }
             if (!optional || refusal.code() != ErrorCode.BACKUP_UNREADABLE) {
                 throw refusal;
             }

@@ -49,7 +49,7 @@ public record HistoricalReads(
         }
         return lifecycle.track(reading.get().thenApply(rows -> {
             // The restore may have taken minutes.
-            Reads.require(permissions.check(page.touches(), permissions.renewed(caller)));
+            Reads.require(permissions.auth().checkRoot(permissions.renewed(caller)));
             return rows;
         }));
     }

@@ -109,7 +109,7 @@ public record ApiMethod(String path, boolean writes, MethodAccess access, int fi
     public static final ApiMethod HEALTH_WATCH = row("grpc.health.v1.Health/Watch", READS, EVERYBODY, 0);
     public static final ApiMethod INSPECT = row("kvorum.Member/Inspect", READS, USERS, 0);
     public static final ApiMethod REVISION_TIMES = row("kvorum.Member/RevisionTimes", READS, USERS, 0);
-    public static final ApiMethod RANGE_BACKUP = row("kvorum.Member/RangeBackup", READS, BY_KEYS, 0);
+    public static final ApiMethod RANGE_BACKUP = row("kvorum.Member/RangeBackup", READS, ROOT, 0);
     public static final ApiMethod APPROVE_REPAIR = row("kvorum.Member/ApproveRepair", WRITES, ROOT, 0);
     // These are only for code in the same process. The last one stands for all commands that no other method proposes.
     public static final ApiMethod SWITCH_ENGINE = row("kvorum.Member/SwitchEngine", WRITES, ROOT, 0);

@@ -170,7 +170,7 @@ final class HistoryOfMemberTest extends HistoryContract {
     }
 
     @Test
-    void aUserNeedsOnlyThePermissionsForTheKeys(@TempDir Path directory) {
+    void aUserNeedsThePermissionsForTheKeysAndRootForTheBackup(@TempDir Path directory) {
         try (var own = KvorumServer.start(config(directory))) {
             ctl(own, Credentials.NONE)
                     .ok(
@@ -197,11 +197,11 @@ final class HistoryOfMemberTest extends HistoryContract {
             }
 
             root.ok("compaction 5");
-            assertThat(eve.fails(1, "diff 4 --prefix read/")).contains("available is 5");
-            var secret = new BackupRange(KeyRange.prefix(Bytes.utf8("secret/")), 0, new RecoveryTarget.Revision(4));
+            assertThat(eve.fails(1, "diff 4 --prefix read/")).contains("needs the root role", "available is 5");
+            var readable = new BackupRange(KeyRange.prefix(Bytes.utf8("read/")), 0, new RecoveryTarget.Revision(4));
             var caller = Caller.user("eve", member(own).users().auth().revision(), "");
-            assertThatThrownBy(
-                            () -> member(own).keys().rangeBackup(secret, caller).get())
+            assertThatThrownBy(() ->
+                            member(own).keys().rangeBackup(readable, caller).get())
                     .hasMessageContaining("permission denied");
             assertThatThrownBy(() ->
                             member(own).keys().revisionTimes(Caller.unknown()).get())
