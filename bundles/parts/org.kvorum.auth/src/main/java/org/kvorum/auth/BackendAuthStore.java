@@ -106,6 +106,15 @@ final class BackendAuthStore implements AuthStore {
     }
 
     @Override
+    public @Nullable Bytes nextToCheck(Caller caller, Bytes key, boolean write) {
+        var its = state.rightsOf(caller.username());
+        if (its == null) {
+            return KeySet.of(List.of()).endAfter(key);
+        }
+        return (write ? its.writable() : its.readable()).endAfter(key);
+    }
+
+    @Override
     public List<KeyRange> readable(Caller caller) {
         var its = caller.kind() == Caller.Kind.USER ? state.rightsOf(caller.username()) : null;
         if (!state.isEnabled() || caller.kind() == Caller.Kind.PROCESS || (its != null && its.root())) {

@@ -70,22 +70,33 @@ final class KeySet {
      * key; etcd sometimes rejects it then.
      */
     boolean covers(KeyRange range) {
+        var candidate = containing(range.key());
+        return candidate != null
+                && (range.isSingle() || range.isEmpty() || candidate.reaches(range.isOpen() ? null : range.rangeEnd()));
+    }
+
+    /** Returns the end of the interval with the key, {@code null} if it is open. Without one, returns the next key. */
+    @Nullable
+    Bytes endAfter(Bytes key) {
+        var interval = containing(key);
+        return interval == null ? key.concat(ZERO) : interval.end;
+    }
+
+    private @Nullable Interval containing(Bytes key) {
         int low = 0;
         int high = intervals.size();
         while (low < high) {
             int middle = (low + high) >>> 1;
-            if (intervals.get(middle).begin.compareTo(range.key()) <= 0) {
+            if (intervals.get(middle).begin.compareTo(key) <= 0) {
                 low = middle + 1;
             } else {
                 high = middle;
             }
         }
         if (low == 0) {
-            return false;
+            return null;
         }
         var candidate = intervals.get(low - 1);
-        boolean containsKey = candidate.end == null || range.key().compareTo(candidate.end) < 0;
-        return containsKey
-                && (range.isSingle() || range.isEmpty() || candidate.reaches(range.isOpen() ? null : range.rangeEnd()));
+        return candidate.end == null || key.compareTo(candidate.end) < 0 ? candidate : null;
     }
 }

@@ -5,7 +5,6 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -147,7 +146,6 @@ final class HeapLessor implements Lessor {
             keys.forEach(attachments::remove);
         }
         backend.delete(Bucket.LEASE, Bytes.bigEndian(id));
-        Collections.sort(keys);
         return keys;
     }
 
@@ -261,6 +259,12 @@ final class HeapLessor implements Lessor {
         }
         long left = primary ? (lease.deadlineNanos - ticker.nanos()) / SECOND_NANOS : FOREVER_SECONDS;
         return Optional.of(new LeaseInfo(id, lease.ttlSeconds, left, withKeys ? lease.keys() : List.of()));
+    }
+
+    @Override
+    public synchronized @Nullable Bytes firstKey(long id, Bytes from) {
+        var lease = leases.get(id);
+        return lease == null ? null : lease.firstKey(from);
     }
 
     @Override

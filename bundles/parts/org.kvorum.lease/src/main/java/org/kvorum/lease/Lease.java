@@ -33,7 +33,7 @@ final class Lease {
     private int keyCount;
 
     @Nullable
-    private Attachment first;
+    private Attachment root;
 
     Lease(long id, long ttlSeconds, long checkpointSeconds) {
         this.id = id;
@@ -50,33 +50,25 @@ final class Lease {
     }
 
     void add(Attachment attachment) {
-        attachment.next = first;
-        if (first != null) {
-            first.previous = attachment;
-        }
-        first = attachment;
+        root = attachment.addTo(root);
         keyCount++;
     }
 
     void remove(Attachment attachment) {
-        var previous = attachment.previous;
-        var next = attachment.next;
-        if (previous == null) {
-            first = next;
-        } else {
-            previous.next = next;
-        }
-        if (next != null) {
-            next.previous = previous;
-        }
+        root = attachment.removeFrom(root);
         keyCount--;
     }
 
+    @Nullable
+    Bytes firstKey(Bytes from) {
+        var found = Attachment.ceiling(root, from);
+        return found == null ? null : found.key;
+    }
+
+    /** Returns the keys, sorted. */
     List<Bytes> keys() {
         var keys = new ArrayList<Bytes>(keyCount);
-        for (var each = first; each != null; each = each.next) {
-            keys.add(each.key);
-        }
+        Attachment.collect(root, keys);
         return keys;
     }
 }

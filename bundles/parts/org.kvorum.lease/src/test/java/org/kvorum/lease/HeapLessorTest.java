@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.client.ErrorCode;
 import org.kvorum.api.lease.Lessor;
@@ -65,6 +66,28 @@ final class HeapLessorTest {
         assertThat(lessor.grant(2, 1)).isEqualTo(new Granted(2, 2));
         assertThat(lessor.grant(3, -5)).isEqualTo(new Granted(3, 2));
         assertThat(lessor.size()).isEqualTo(3);
+    }
+
+    @Test
+    void keepsTheKeysOfALeaseSorted() {
+        var lessor = primary();
+        lessor.grant(1, 10);
+        lessor.grant(2, 10);
+        var model = new TreeSet<Bytes>();
+        var random = new Random(1);
+        for (int i = 0; i < 20_000; i++) {
+            var key = key("k" + random.nextInt(300));
+            assertThat(lessor.firstKey(1, key)).isEqualTo(model.ceiling(key));
+            int lease = random.nextInt(3);
+            lessor.attach(key, lease);
+            if (lease == 1) {
+                model.add(key);
+            } else {
+                model.remove(key);
+            }
+        }
+        assertThat(lessor.revoke(1)).containsExactlyElementsOf(model);
+        assertThat(lessor.firstKey(1, Bytes.EMPTY)).isNull();
     }
 
     @Test

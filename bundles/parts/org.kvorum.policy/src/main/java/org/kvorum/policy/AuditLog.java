@@ -4,6 +4,7 @@ package org.kvorum.policy;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.InstantSource;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -28,6 +29,7 @@ import org.kvorum.api.member.RequestException;
 import org.kvorum.api.policy.RequestPolicy;
 import org.kvorum.api.telemetry.Metrics;
 import org.kvorum.api.telemetry.Metrics.Counter.CounterSeries;
+import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.KeyRange;
 import org.kvorum.command.KeyAccess;
 import org.kvorum.command.RequestOp;
@@ -145,9 +147,20 @@ final class AuditLog implements AutoCloseable {
             return any;
         }
 
+        /** Of a lease's keys that have the same prefixes of the policy, returns only the first. */
         private List<KeyRange> keys(KeyAccess touch) {
-            boolean worthwhile = touch.lease() == 0 || (policy.hasPrefixes() && auth.checkUser(caller) == null);
-            return worthwhile ? lessor.keysOf(touch) : List.of();
+            if (touch.lease() == 0) {
+                return List.of(touch.keys());
+            }
+            var keys = new ArrayList<KeyRange>();
+            boolean worthwhile = policy.hasPrefixes() && auth.checkUser(caller) == null;
+            var key = worthwhile ? lessor.firstKey(touch.lease(), Bytes.EMPTY) : null;
+            while (key != null) {
+                keys.add(KeyRange.single(key));
+                var next = policy.boundAfter(key);
+                key = next == null ? null : lessor.firstKey(touch.lease(), next);
+            }
+            return keys;
         }
 
         /** Writes the line, if the policy includes it or the request was denied. */

@@ -103,6 +103,17 @@ record AuditPolicy(List<Rule> rules, boolean blocks, int fileMegabytes, int file
         return rules.stream().anyMatch(rule -> !rule.prefixes().isEmpty());
     }
 
+    /** Returns the first later key at which a prefix begins or ends; {@code null} if there is none. */
+    @Nullable
+    Bytes boundAfter(Bytes key) {
+        return rules.stream()
+                .flatMap(rule -> rule.prefixes().stream())
+                .flatMap(prefix -> Stream.of(prefix.key(), prefix.rangeEnd()))
+                .filter(bound -> bound.compareTo(key) > 0)
+                .min(Bytes::compareTo)
+                .orElse(null);
+    }
+
     /** Returns whether a request without keys is included. */
     boolean includes(String user, boolean write) {
         return rules.stream()

@@ -329,7 +329,7 @@ final class MemberAssembly {
                         machine.store(),
                         dispatcher.admission().guard(state.hub),
                         runtime),
-                new LeaseRequests(dispatcher, leases, machine.lessor(), state.permissions),
+                new LeaseRequests(dispatcher, leases, machine.lessor(), state.permissions, largeReads),
                 new ClusterRequests(
                         dispatcher,
                         data.membership(),

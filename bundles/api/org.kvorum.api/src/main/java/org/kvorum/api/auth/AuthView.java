@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.client.ErrorCode;
+import org.kvorum.bytes.Bytes;
 import org.kvorum.bytes.KeyRange;
 import org.kvorum.command.KeyPermission;
 import org.osgi.annotation.versioning.ProviderType;
@@ -46,6 +47,13 @@ public interface AuthView {
     /** Checks that the caller may write all keys in the range. */
     @Nullable
     ErrorCode checkWrite(Caller caller, KeyRange keys);
+
+    /**
+     * Returns the first key after this one that needs a check of its own: the caller's roles grant all keys between
+     * them. Returns {@code null} if they grant all later keys.
+     */
+    @Nullable
+    Bytes nextToCheck(Caller caller, Bytes key, boolean write);
 
     /**
      * Returns the key ranges that the caller may read, sorted, with a gap between any two. None is in the form of a

@@ -3,8 +3,8 @@ package org.kvorum.api.lease;
 
 import java.util.List;
 import java.util.Optional;
-import org.kvorum.bytes.KeyRange;
-import org.kvorum.command.KeyAccess;
+import org.jspecify.annotations.Nullable;
+import org.kvorum.bytes.Bytes;
 import org.osgi.annotation.versioning.ProviderType;
 
 /** Read-only access to the leases as they are applied on this member. Thread-safe; never blocks. */
@@ -20,15 +20,9 @@ public interface LeaseView {
     /** Returns all ids, the next lease to expire first. */
     List<Long> leases();
 
-    /** Returns the keys of a key access; for a lease, those that are attached now. */
-    default List<KeyRange> keysOf(KeyAccess touch) {
-        return touch.lease() == 0
-                ? List.of(touch.keys())
-                : lookup(touch.lease(), true).stream()
-                        .flatMap(lease -> lease.keys().stream())
-                        .map(KeyRange::single)
-                        .toList();
-    }
+    /** Returns the first key of the lease that is not less than {@code from}, if any, in logarithmic time. */
+    @Nullable
+    Bytes firstKey(long id, Bytes from);
 
     /** Returns how many leases there are. */
     int size();

@@ -58,9 +58,9 @@ public record PermissionChecker(AuthView auth, LeaseView lessor) {
             if (touch.lease() == 0) {
                 refusal = check(touch.kind(), touch.keys(), caller);
             } else if (auth.checkRoot(caller) != null) {
-                // A transaction may name the same lease, with its many keys, in many puts.
+                // A transaction may name the same lease in many puts.
                 leases = leases == null ? new HashSet<>() : leases;
-                refusal = leases.add(touch) ? checkAll(touch.kind(), lessor.keysOf(touch), caller) : null;
+                refusal = leases.add(touch) ? checkLease(touch, caller) : null;
             }
             if (refusal != null) {
                 return refusal;
@@ -69,17 +69,27 @@ public record PermissionChecker(AuthView auth, LeaseView lessor) {
         return null;
     }
 
-    /** Checks that the caller may read all these keys. */
-    public @Nullable ErrorCode checkReads(List<Bytes> keys, Caller caller) {
-        return auth.checkRoot(caller) == null
-                ? null
-                : checkAll(
-                        KeyAccess.Kind.READ, keys.stream().map(KeyRange::single).toList(), caller);
+    /** Checks one key in each granted range, so the number of the lease's keys hardly matters. */
+    private @Nullable ErrorCode checkLease(KeyAccess touch, Caller caller) {
+        var key = lessor.firstKey(touch.lease(), Bytes.EMPTY);
+        while (key != null) {
+            var refusal = check(touch.kind(), KeyRange.single(key), caller);
+            if (refusal != null) {
+                return refusal;
+            }
+            var next = auth.nextToCheck(caller, key, touch.kind() != KeyAccess.Kind.READ);
+            key = next == null ? null : lessor.firstKey(touch.lease(), next);
+        }
+        return null;
     }
 
-    private @Nullable ErrorCode checkAll(KeyAccess.Kind kind, List<KeyRange> ranges, Caller caller) {
-        for (var keys : ranges) {
-            var refusal = check(kind, keys, caller);
+    /** Checks that the caller may read all these keys. */
+    public @Nullable ErrorCode checkReads(List<Bytes> keys, Caller caller) {
+        if (auth.checkRoot(caller) == null) {
+            return null;
+        }
+        for (var key : keys) {
+            var refusal = auth.checkRead(caller, KeyRange.single(key));
             if (refusal != null) {
                 return refusal;
             }

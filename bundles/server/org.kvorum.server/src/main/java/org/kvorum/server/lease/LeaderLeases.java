@@ -42,7 +42,7 @@ public final class LeaderLeases {
     /** For the last leader. Requests that hang at an earlier one do not delay those to the next. */
     private @Nullable LeaseForwarder forwarder;
 
-    /** Creates the object; {@code loop} forwards and retries, and {@code reads} copies the keys of a lease. */
+    /** Creates the object; {@code loop} forwards and retries, and {@code reads} handles the keys of a lease. */
     public LeaderLeases(
             Cluster cluster,
             EventLoop loop,
@@ -93,7 +93,9 @@ public final class LeaderLeases {
     /** Looks up a lease; completes with TTL -1 if there is no such lease. */
     public CompletableFuture<Lessor.LeaseInfo> timeToLive(long id, boolean withKeys) {
         failPoints.reach(FailPoint.BEFORE_LOOKUP_WHEN_LEASE_TIME_TO_LIVE);
-        return ask(() -> timeToLiveHere(id, withKeys), leader -> leader.timeToLive(id, withKeys))
+        return ask(
+                        () -> timeToLiveHere(id, withKeys),
+                        leader -> leader.timeToLive(id, withKeys, withKeys ? reads : loop))
                 .thenApply(reply -> reply instanceof PeerLeaseResponse.Alive alive
                         ? new Lessor.LeaseInfo(id, alive.grantedSeconds(), alive.remainingSeconds(), alive.keys())
                         : new Lessor.LeaseInfo(id, 0, -1, List.of()));

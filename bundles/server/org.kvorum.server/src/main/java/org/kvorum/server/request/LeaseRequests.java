@@ -12,10 +12,15 @@ import org.kvorum.command.KeyAccess;
 import org.kvorum.command.RequestText;
 import org.kvorum.server.auth.PermissionChecker;
 import org.kvorum.server.lease.LeaderLeases;
+import org.kvorum.server.runtime.FairExecutor;
 
 /** The requests for leases. */
 public record LeaseRequests(
-        Dispatcher dispatcher, LeaderLeases leaderLeases, Lessor lessor, PermissionChecker permissions)
+        Dispatcher dispatcher,
+        LeaderLeases leaderLeases,
+        Lessor lessor,
+        PermissionChecker permissions,
+        FairExecutor largeReads)
         implements MemberLeases {
     @Override
     public CompletableFuture<Long> renewLease(long id, Caller caller) {
@@ -36,7 +41,12 @@ public record LeaseRequests(
     @Override
     public CompletableFuture<List<Long>> leaseIds(Caller caller) {
         return dispatcher.admit(
-                ApiMethod.LEASE_LEASES, "", caller, () -> dispatcher.unlessStopped(() -> readableIds(caller)));
+                ApiMethod.LEASE_LEASES,
+                "",
+                caller,
+                () -> dispatcher.unlessStopped(() -> CompletableFuture.supplyAsync(
+                        () -> readableIds(permissions.renewed(caller)),
+                        task -> largeReads.execute(caller.username(), task))));
     }
 
     /** Checks the permissions again: the leader may know keys that the admission has not seen. */
@@ -47,12 +57,12 @@ public record LeaseRequests(
         });
     }
 
-    private CompletableFuture<List<Long>> readableIds(Caller caller) {
+    private List<Long> readableIds(Caller caller) {
         var ids = lessor.leases();
         if (permissions.auth().checkRoot(caller) != null) {
             var touches = ids.stream().flatMap(id -> KeyAccess.ofLease(KeyAccess.Kind.READ, id).stream());
             Reads.require(permissions.check(touches.toList(), caller));
         }
-        return CompletableFuture.completedFuture(ids);
+        return ids;
     }
 }

@@ -65,7 +65,7 @@ public record Reads(
                 runtime.lifecycle()
                         .track(read(
                                 request.serializable(),
-                                store.estimateKeys(request),
+                                Transactions.estimateKeys(store, request),
                                 Owner.of(request, caller),
                                 caller,
                                 () -> permitted(request, caller, () -> times.range(() -> store.range(request))))));

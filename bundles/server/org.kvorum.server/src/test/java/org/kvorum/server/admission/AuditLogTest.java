@@ -85,6 +85,9 @@ final class AuditLogTest extends Guarded {
                 new PutRequest(Bytes.utf8("/secret/a"), Bytes.EMPTY, 7, false, false, false),
                 new LeaseRevokeRequest(7));
         send("alice", new LeaseGrantRequest(600, 7));
+        for (var key : List.of("/a", "/quiet/a", "/r", "/z")) {
+            send("alice", new PutRequest(Bytes.utf8(key), Bytes.EMPTY, 7, false, false, false));
+        }
         for (var write : writes) {
             assertThat(send("alice", write)).isEmpty();
         }
