@@ -274,7 +274,7 @@ record AuthChanges(AuthState state, SelectedTokens tokens, Passwords passwords) 
         }
     }
 
-    private void forgetLogins() {
+    void forgetLogins() {
         var selected = tokens.find();
         if (selected != null) {
             selected.forgetAll();

@@ -46,11 +46,13 @@ final class AuthState {
 
     AuthState(Backend backend) {
         this.backend = backend;
-        restore();
+        restore(() -> {});
     }
 
-    /** Reads everything from the backend again. */
-    void restore() {
+    /**
+     * Reads everything from the backend again. If that has another revision, runs the action before it takes effect.
+     */
+    void restore(Runnable beforeChange) {
         var storedUsers = new HashMap<String, User>();
         var storedRoles = new HashMap<String, Role>();
         try (var view = backend.view()) {
@@ -66,11 +68,15 @@ final class AuthState {
                     storedRoles.put(role.name(), role);
                 }
             }
+            var storedRevision = view.get(Bucket.AUTH, REVISION_KEY);
+            long next = storedRevision == null ? FIRST_REVISION : storedRevision.longAt(0);
+            if (next != revision) {
+                beforeChange.run();
+            }
             // Requests are checked meanwhile: never remove entries that remain valid.
             replace(users, storedUsers);
             replace(roles, storedRoles);
-            var storedRevision = view.get(Bucket.AUTH, REVISION_KEY);
-            revision = storedRevision == null ? FIRST_REVISION : storedRevision.longAt(0);
+            revision = next;
             restoredRevision = revision;
             passwordRevisions.clear();
             enabled = YES.equals(view.get(Bucket.AUTH, ENABLED_KEY));

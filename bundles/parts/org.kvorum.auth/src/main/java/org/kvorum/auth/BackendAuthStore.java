@@ -40,7 +40,8 @@ final class BackendAuthStore implements AuthStore {
 
     @Override
     public void restore() {
-        state.restore();
+        // A snapshot does not show which logins the skipped entries have ended.
+        state.restore(changes::forgetLogins);
     }
 
     @Override

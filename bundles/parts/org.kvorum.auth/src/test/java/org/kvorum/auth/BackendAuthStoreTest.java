@@ -298,4 +298,25 @@ final class BackendAuthStoreTest {
         assertThat(store.checkPassword("alice", "alice's")).isEqualTo(ErrorCode.TOKENS_MISSING);
         assertThat(store.identify("x", "").kind()).isEqualTo(Caller.Kind.REJECTED);
     }
+
+    @Test
+    void aSnapshotEndsTheLoginsThatItsEntriesWouldHaveEnded() {
+        alice();
+        var hash = store.hash("new");
+        List<List<AuthCommand>> missed = List.of(
+                List.of(new AuthCommand.UserChangePassword("alice", hash)),
+                List.of(new AuthCommand.UserDelete("alice"), new AuthCommand.UserAdd("alice", false, hash)),
+                List.of(new AuthCommand.Disable(), new AuthCommand.Enable()));
+        for (var commands : missed) {
+            var token = logIn("alice");
+            store.restore();
+            assertThat(userOf(token)).as("without a change").contains("alice");
+
+            var leader = open("simple");
+            commands.forEach(
+                    command -> assertThat(leader.apply(command, ++index)).isNull());
+            store.restore();
+            assertThat(userOf(token)).as("after %s", commands).isEmpty();
+        }
+    }
 }
