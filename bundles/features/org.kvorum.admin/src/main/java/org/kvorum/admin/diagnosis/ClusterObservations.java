@@ -58,6 +58,17 @@ public record ClusterObservations(
         hashes = Map.copyOf(hashes);
     }
 
+    /** Returns whether a member serves only its own host, at loopback URLs that another member advertises too. */
+    boolean isHostLocal(MemberInfo member) {
+        return !member.clientUrls().isEmpty()
+                && member.clientUrls().stream()
+                        .allMatch(url -> url.matches("https?://(localhost|127[.\\d]+|\\[::1]):\\d+"))
+                && observations.stream()
+                        .flatMap(seen -> seen.members().stream())
+                        .anyMatch(other ->
+                                other.id() != member.id() && other.clientUrls().equals(member.clientUrls()));
+    }
+
     /** Returns the failure at the first client URL of a member. */
     Optional<Failure> failureOf(MemberInfo member) {
         return member.clientUrls().stream().findFirst().map(failures::get);

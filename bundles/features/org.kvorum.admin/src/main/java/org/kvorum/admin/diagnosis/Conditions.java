@@ -180,12 +180,15 @@ record Conditions(ClusterObservations facts, List<Observation> observations, Clu
         boolean connected = observations.stream()
                 .anyMatch(seen -> seen.reaches(member.id())
                         && health.link(seen.id(), member.id()).quality() != MemberHealth.Quality.DOWN);
-        return new Reason(connected ? Condition.CONNECTED : Condition.DOWN, whySilent(member));
+        return new Reason(connected ? Condition.CONNECTED : Condition.DOWN, whySilent(member, connected));
     }
 
-    private String whySilent(MemberInfo member) {
+    private String whySilent(MemberInfo member, boolean connected) {
         if (member.clientUrls().isEmpty()) {
             return member.peerUrls().isEmpty() ? "its address is unknown" : "it has never started";
+        }
+        if (facts.isHostLocal(member)) {
+            return connected ? "it advertises only a loopback address" : "no peer connection to it was seen";
         }
         return facts.failureOf(member)
                 .map(ClusterObservations.Failure::reason)

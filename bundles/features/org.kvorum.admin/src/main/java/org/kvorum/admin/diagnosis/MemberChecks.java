@@ -97,7 +97,7 @@ final class MemberChecks {
                         Topic.LAG,
                         "Replication lag of more than a second",
                         "This is normal after a restart. Otherwise check its disk, CPU and network.");
-            case CONNECTED -> connected(facts, member);
+            case CONNECTED -> connected(facts, roster, member);
             case LEADERLESS ->
                 roster.hasLeader()
                         ? about(
@@ -184,7 +184,15 @@ final class MemberChecks {
         };
     }
 
-    private static Optional<Finding> connected(ClusterObservations facts, MemberState member) {
+    private static Optional<Finding> connected(ClusterObservations facts, ClusterMembers roster, MemberState member) {
+        // Its report to a peer shows that it works, but has no hash to compare.
+        var report = roster.health().reports().get(member.id());
+        if (facts.isHostLocal(member.info())
+                && report != null
+                && report.leader() != 0
+                && facts.hashes().isEmpty()) {
+            return Optional.empty();
+        }
         return facts.failureOf(member.info())
                         .filter(failure -> !failure.queried())
                         .isPresent()

@@ -58,6 +58,10 @@ final class DiagnosisTest {
                         2, m -> m.space = new SpaceStatus(List.of(new Forecast(Limit.DISK, 0, 0)), List.of(), usage));
     }
 
+    private static Scene loopback() {
+        return three().advertising("https://127.0.0.1:2379");
+    }
+
     static Stream<Arguments> members() {
         return Stream.of(
                 row("three", three(), "HEALTHY 1", "Failure tolerance: 1 ("),
@@ -73,6 +77,34 @@ final class DiagnosisTest {
                         three().hidden(1),
                         "DEGRADED 1; WARNING ACCESS m1",
                         "Its peers can reach it"),
+                row("loopback", loopback(), "HEALTHY 1", "3 of 3 voters available"),
+                row("loopback, IPv6", three().advertising("https://[::1]:2379"), "HEALTHY 1", "is healthy"),
+                row("loopback, one down", loopback().down(3), "DEGRADED 0; WARNING MEMBER m3", "no peer connection"),
+                row(
+                        "loopback, one lags",
+                        loopback().with(3, m -> m.lagMillis = 5000),
+                        "DEGRADED 0; WARNING LAG m3",
+                        "lag"),
+                row(
+                        "loopback, no report",
+                        loopback().with(3, m -> m.kvorum = false),
+                        "DEGRADED 1; WARNING ACCESS m3",
+                        "loopback"),
+                row(
+                        "loopback, no leader",
+                        loopback().with(3, m -> m.leader = 0),
+                        "DEGRADED 1; WARNING ACCESS m3",
+                        "loopback"),
+                row(
+                        "loopback, hashes",
+                        loopback().hash(1, 7, 0),
+                        "DEGRADED 1; WARNING ACCESS m2; WARNING ACCESS m3",
+                        "loopback"),
+                row(
+                        "one URL for all",
+                        three().advertising("http://m1"),
+                        "DEGRADED 1; WARNING ACCESS m2; WARNING ACCESS m3",
+                        "a different server"),
                 row("not asked", three().unasked(2), "HEALTHY 1; NOTE ACCESS m2", "cannot be examined from here"),
                 row(
                         "a leader proves a majority",

@@ -65,6 +65,7 @@ final class Scene {
         long inUse = 1_000_000;
         String version = "3.7.5";
         String refusal = "";
+        Optional<String> clientUrl = Optional.empty();
         Optional<MemberFault> fault = Optional.empty();
         Duration clock = Duration.ZERO;
         Duration sync = Duration.ofMillis(8);
@@ -113,6 +114,13 @@ final class Scene {
     Scene unasked(long id) {
         failures.put(url(id), new ClusterObservations.Failure("it runs etcd", false));
         return with(id, member -> member.answers = false);
+    }
+
+    /** Lets all members advertise one client URL, at which the observer reaches the first. */
+    Scene advertising(String url) {
+        return all(member -> member.clientUrl = Optional.of(url))
+                .all(member -> member.answers = false)
+                .with(1, member -> member.answers = true);
     }
 
     Scene down(long... ids) {
@@ -224,7 +232,7 @@ final class Scene {
                         each.getKey(),
                         "m" + each.getKey(),
                         List.of("peer"),
-                        List.of(url(each.getKey())),
+                        List.of(each.getValue().clientUrl.orElse(url(each.getKey()))),
                         each.getValue().learner))
                 .toList();
         var connected = actors.keySet().stream()
