@@ -94,6 +94,22 @@ public record Envelope(long requestId, String username, long authRevision, Comma
         return 0;
     }
 
+    /**
+     * Returns an encoded envelope without the token of a login. A login stores nothing, so it becomes one that fails,
+     * with the same request id.
+     */
+    public static Bytes withoutToken(Bytes message) {
+        var nobody = new AuthCommand.Authenticate("", "");
+        for (var in = new WireReader(message); in.next(); in.skip()) {
+            if (in.tag() == BYTES + nobody.field()) {
+                var envelope = decode(message);
+                var command = envelope.command instanceof AuthCommand.Authenticate ? nobody : envelope.command;
+                return new Envelope(envelope.requestId, envelope.username, envelope.authRevision, command).encode();
+            }
+        }
+        return message;
+    }
+
     /** Returns the context of the trace of an encoded envelope; empty if it has none. */
     public static Bytes trace(Bytes message) {
         int at = message.length() - TRACE_BYTES;

@@ -6,6 +6,7 @@ import java.time.Instant;
 import java.util.List;
 import org.kvorum.api.backup.Position;
 import org.kvorum.bytes.Bytes;
+import org.kvorum.command.Envelope;
 import org.kvorum.raft.Entry;
 import org.kvorum.raft.EntryType;
 
@@ -34,6 +35,9 @@ public record BackupEntry(Entry entry, long revision, long millis, long earliest
         long revision = in.getLong();
         long millis = in.getLong();
         long earliestMillis = (flags & LATE) == 0 ? millis : in.getLong();
+        if (term < 0 || index < 0) {
+            throw new IllegalArgumentException("term " + term + ", index " + index);
+        }
         int start = in.position();
         in.position(start + length);
         return new BackupEntry(
@@ -54,6 +58,13 @@ public record BackupEntry(Entry entry, long revision, long millis, long earliest
             out.putLong(earliestMillis);
         }
         out.put(data.backingArray(), data.backingOffset(), data.length());
+    }
+
+    /** A reader of the backup must not be able to log in to the running cluster. */
+    BackupEntry withoutToken() {
+        var data = entry.type() == EntryType.NORMAL ? Envelope.withoutToken(entry.data()) : entry.data();
+        return new BackupEntry(
+                new Entry(entry.term(), entry.index(), entry.type(), data), revision, millis, earliestMillis);
     }
 
     private boolean isLate() {

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.kvorum.api.assembly.PartSource;
 import org.kvorum.api.backup.BackupException;
 import org.kvorum.api.env.Environment;
+import org.kvorum.api.env.MemoryBudget;
 import org.kvorum.spi.backup.BackupTarget;
 import org.kvorum.spi.backup.ObjectStore;
 import org.kvorum.spi.backup.StoredObject;
@@ -40,6 +41,7 @@ public final class Catalog implements AutoCloseable {
 
     private final String url;
     private final PartSource parts;
+    private final MemoryBudget memory;
     private final AtomicReference<@Nullable ObjectStore> store = new AtomicReference<>();
     private volatile boolean closed;
 
@@ -51,6 +53,7 @@ public final class Catalog implements AutoCloseable {
     public Catalog(String url, PartSource parts) throws BackupException {
         this.url = url;
         this.parts = parts;
+        this.memory = parts.part(Environment.class).memory();
         store.set(open());
     }
 
@@ -82,6 +85,10 @@ public final class Catalog implements AutoCloseable {
             }
         }
         return current;
+    }
+
+    MemoryBudget memory() {
+        return memory;
     }
 
     public String url() {

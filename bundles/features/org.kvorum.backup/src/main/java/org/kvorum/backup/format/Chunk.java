@@ -19,21 +19,28 @@ import org.kvorum.text.Digests;
  * @param records at least one
  */
 public record Chunk(Anchor previous, List<BackupEntry> records) {
+    /** A chunk ends with the first request that reaches this size. */
+    public static final int FULL_BYTES = 4 << 20;
+
+    /** More than a full chunk can have. A small record takes several times its size on the heap. */
+    private static final int RECORDS_MAX = 200_000;
+
     private static final long MAGIC = 0x4b56_4c4f_4730_3031L;
     private static final int HEADER_BYTES = 4 * Long.BYTES;
     private static final int DIGEST_BYTES = 16;
 
-    /** Writes the chunk to a target, and returns its name. */
+    /** Writes the chunk to a target, without the tokens of logins, and returns its name. */
     public ChunkName write(Catalog catalog, TimelineName timeline, EncryptionKeys keys, long writer)
             throws IOException {
+        var written = records.stream().map(BackupEntry::withoutToken).toList();
         int plainBytes =
-                HEADER_BYTES + records.stream().mapToInt(BackupEntry::sizeBytes).sum();
+                HEADER_BYTES + written.stream().mapToInt(BackupEntry::sizeBytes).sum();
         var plain = ByteBuffer.allocate(plainBytes)
                 .putLong(MAGIC)
                 .putLong(previous.index())
                 .putLong(previous.term())
                 .putLong(previous.requestId());
-        records.forEach(each -> each.writeTo(plain));
+        written.forEach(each -> each.writeTo(plain));
         var packed = new ByteArrayOutputStream(plainBytes / 4);
         ObjectCodec.pack(out -> out.write(plain.array()), keys, packed);
         var stored = packed.toByteArray();
@@ -58,6 +65,12 @@ public record Chunk(Anchor previous, List<BackupEntry> records) {
      * @throws CorruptObjectException if it is missing or corrupt
      */
     public static byte[] fetch(Catalog catalog, TimelineName timeline, ChunkName name) throws IOException {
+        long bytesMax = 2L * FULL_BYTES + catalog.memory().wholeResponseBytes();
+        if (bytesMax < name.bufferBytes()) {
+            throw new BackupException("the object " + name.in(timeline) + " is too large: its name indicates "
+                    + name.bufferBytes() + " bytes, and this heap allows " + bytesMax
+                    + ". If the cluster accepts such requests, raise -Xmx; otherwise move it out of the backup");
+        }
         try (var in = catalog.get(name.in(timeline))) {
             var stored = in.readNBytes(Math.toIntExact(name.sizeBytes() + 1));
             if (!digest(stored).equals(name.digest())) {
@@ -104,6 +117,9 @@ public record Chunk(Anchor previous, List<BackupEntry> records) {
         var previous = new Anchor(in.getLong(), in.getLong(), in.getLong());
         var records = new ArrayList<BackupEntry>();
         while (in.hasRemaining()) {
+            if (records.size() == RECORDS_MAX) {
+                throw new IllegalArgumentException("too many entries");
+            }
             records.add(BackupEntry.read(in, previous.index() + 1 + records.size()));
         }
         return new Chunk(previous, records);

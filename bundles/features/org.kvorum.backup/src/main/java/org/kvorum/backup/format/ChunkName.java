@@ -31,19 +31,24 @@ public record ChunkName(
 
     static Optional<ChunkName> parse(String name) {
         return ObjectNames.parse(name, ENDING, 10, field -> {
-            long index = Long.parseLong(field.get(0));
+            long index = ObjectNames.number(field.get(0));
             var unused = HexFormat.of().parseHex(field.get(9));
             return new ChunkName(
-                    Long.parseLong(field.get(3)),
-                    new Anchor(index, Long.parseLong(field.get(4)), ObjectNames.hex(field.get(5))),
-                    new Position(index, Long.parseLong(field.get(2)), ObjectNames.time(field.get(1))),
+                    ObjectNames.number(field.get(3)),
+                    new Anchor(index, ObjectNames.number(field.get(4)), ObjectNames.hex(field.get(5))),
+                    new Position(index, ObjectNames.number(field.get(2)), ObjectNames.time(field.get(1))),
                     ObjectNames.hex(field.get(6)),
-                    Integer.parseInt(field.get(7)),
-                    Long.parseLong(field.get(8)),
+                    (int) ObjectNames.number(field.get(7), Integer.MAX_VALUE),
+                    ObjectNames.number(field.get(8), Integer.MAX_VALUE),
                     field.get(9),
                     ObjectNames.isEncrypted(name),
                     ObjectNames.recipients(name, field, 10));
         });
+    }
+
+    /** Returns the size of the largest buffer that reading it takes. */
+    public long bufferBytes() {
+        return Math.max(plainBytes, sizeBytes);
     }
 
     /** Returns the whole name of the object. */

@@ -19,6 +19,9 @@ final class ObjectCodec {
     /** The fastest usual level: a higher one takes twice the processor time and saves a few percent. */
     private static final int LEVEL = 1;
 
+    /** An object chooses the size of its window, which is native memory. 8 MiB is enough up to level 19. */
+    private static final int WINDOW_LOG_MAX = 23;
+
     private ObjectCodec() {}
 
     /** Writes the packed content to a stream, and leaves that open. */
@@ -69,7 +72,8 @@ final class ObjectCodec {
             try {
                 if (plain == null) {
                     plain = new ZstdInputStreamNoFinalizer(
-                            ObjectNames.isEncrypted(object) ? keys.decrypt(source, object) : source);
+                                    ObjectNames.isEncrypted(object) ? keys.decrypt(source, object) : source)
+                            .setLongMax(WINDOW_LOG_MAX);
                 }
                 return plain.readNBytes(target, 0, length);
             } catch (BackupException | UnreadableObjectException e) {

@@ -32,7 +32,23 @@ final class ObjectNames {
     }
 
     static Instant time(String text) {
+        // A year with a sign can overflow a time in milliseconds.
+        if (text.startsWith("+") || text.startsWith("-")) {
+            throw new IllegalArgumentException(text);
+        }
         return TIME.parse(text, Instant::from);
+    }
+
+    static long number(String text) {
+        return number(text, Long.MAX_VALUE - 1);
+    }
+
+    static long number(String text, long max) {
+        long number = Long.parseLong(text);
+        if (number < 0 || max < number) {
+            throw new IllegalArgumentException(text);
+        }
+        return number;
     }
 
     static long hex(String text) {

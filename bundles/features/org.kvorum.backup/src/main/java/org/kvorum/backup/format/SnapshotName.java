@@ -28,6 +28,9 @@ public record SnapshotName(
     static final String ENDING = ".db.zst";
     private static final String NO_HASH = "-";
 
+    /** The limit of bbolt. The free space that a restore needs is computed from the size, and must not overflow. */
+    private static final long PLAIN_BYTES_MAX = 1L << 48;
+
     static Optional<SnapshotName> parse(String name) {
         return ObjectNames.parse(
                 name,
@@ -35,14 +38,14 @@ public record SnapshotName(
                 7,
                 field -> new SnapshotName(
                         new Position(
-                                Long.parseLong(field.get(0)),
-                                Long.parseLong(field.get(2)),
+                                ObjectNames.number(field.get(0)),
+                                ObjectNames.number(field.get(2)),
                                 ObjectNames.time(field.get(1))),
                         ObjectNames.time(field.get(3)),
                         field.get(4).equals(NO_HASH)
                                 ? OptionalInt.empty()
                                 : OptionalInt.of(Integer.parseUnsignedInt(field.get(4))),
-                        Long.parseLong(field.get(5)),
+                        ObjectNames.number(field.get(5), PLAIN_BYTES_MAX),
                         ObjectNames.hex(field.get(6)),
                         ObjectNames.isEncrypted(name),
                         ObjectNames.recipients(name, field, 7)));

@@ -43,6 +43,8 @@ record BackupVerifier(Repository.Means means, Contents contents, TemporaryDataba
         if (before.isEmpty()) {
             return verification;
         }
+        // It replaces the file of the first restore.
+        scratch.requireSpace(means.room(before.get()) - snapshot.name().plainBytes());
         try (var replay = new RestoreReplay(means, before.get(), scratch.file(), progress)) {
             replay.openSnapshot();
             replay.applyLog(index);

@@ -230,7 +230,7 @@ public final class MemberReader {
             result.complete(job.call());
         } catch (BackupException | CorruptObjectException e) {
             result.completeExceptionally(e);
-        } catch (Exception | LinkageError e) {
+        } catch (Exception | LinkageError | AssertionError e) {
             repository.means().catalog().reset();
             result.completeExceptionally(new BackupException("cannot read the backup: " + FailureMessages.text(e), e));
         }

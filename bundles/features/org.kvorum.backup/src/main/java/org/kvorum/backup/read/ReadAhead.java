@@ -52,10 +52,10 @@ final class ReadAhead implements AutoCloseable {
             }
             loops.get(i % THREADS).execute(task);
             ahead.add(task);
-            bytesAhead += name.plainBytes();
+            bytesAhead += name.bufferBytes();
         }
         var task = ahead.remove();
-        bytesAhead -= names.get(taken++).plainBytes();
+        bytesAhead -= names.get(taken++).bufferBytes();
         task.run();
         try {
             return task.get();

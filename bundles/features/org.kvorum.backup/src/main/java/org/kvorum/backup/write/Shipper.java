@@ -10,6 +10,7 @@ import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import org.kvorum.api.backup.Timeline.Origin;
 import org.kvorum.backup.format.Catalog;
+import org.kvorum.backup.format.Chunk;
 import org.kvorum.backup.format.Contents;
 import org.kvorum.backup.read.MemberReader;
 import org.kvorum.backup.write.LogMatcher.Match;
@@ -26,7 +27,7 @@ import org.slf4j.LoggerFactory;
 final class Shipper {
     private static final Logger LOG = LoggerFactory.getLogger(Shipper.class);
     private static final long LATE_NANOS = Duration.ofMinutes(1).toNanos();
-    private static final long CHUNK_BYTES = 4 << 20;
+
     private static final String NOT_FOUND = "the backup does not contain the data of this member yet";
 
     /**
@@ -357,7 +358,7 @@ final class Shipper {
             return false;
         }
         long start = context.nanos();
-        var records = backlog.from(timeline.head().index() + 1, CHUNK_BYTES);
+        var records = backlog.from(timeline.head().index() + 1, Chunk.FULL_BYTES);
         // A chunk ends with an entry that identifies it, and an election alone writes nothing.
         int count = records.size();
         while (count > 0 && records.get(count - 1).entry().data().isEmpty()) {

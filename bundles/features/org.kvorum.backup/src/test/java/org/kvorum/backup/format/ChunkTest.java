@@ -5,14 +5,22 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.exceptionfactory.jagged.x25519.X25519KeyPairGenerator;
+import com.github.luben.zstd.Zstd;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyPair;
+import java.security.MessageDigest;
 import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HexFormat;
 import java.util.List;
+import java.util.OptionalInt;
 import java.util.Random;
+import java.util.regex.Pattern;
 import org.junit.jupiter.api.Test;
 import org.kvorum.api.assembly.PartSource;
 import org.kvorum.api.backup.Timeline;
@@ -31,9 +39,11 @@ final class ChunkTest {
 
     private final SimEnvironment environment = new Simulation(1).newEnvironment("machine");
     private final Chunk chunk = new Chunk(new Anchor(4, 1, 40), List.of(record(5, 50), record(6, 60)));
+    private final EncryptionKeys noKeys = new EncryptionKeys(List.of(), "", environment.disk());
     private final Catalog catalog;
 
     ChunkTest() throws IOException {
+        environment.setHeap(64 << 20);
         var all = List.of(environment, new FileTarget());
         catalog = new Catalog("file:///backup", new PartSource() {
             @Override
@@ -125,5 +135,101 @@ final class ChunkTest {
 
         environment.disk().setContent(log.resolve("README"), new byte[1]);
         assertThatThrownBy(() -> catalog.contents(TIMELINE)).hasMessageContaining("unknown object");
+    }
+
+    /** Returns the name with each of its numbers replaced by each extreme value. */
+    private static List<String> falsified(String object) {
+        var names = new ArrayList<String>();
+        var name = object.substring(object.lastIndexOf('/') + 1);
+        var number = Pattern.compile("(?<![^_])(\\d+(?=_)|1970)").matcher(name);
+        while (number.find()) {
+            for (var value :
+                    List.of("-1", "0", "+999999999", "2147483647", "4611686018427387904", "9223372036854775807")) {
+                names.add(name.substring(0, number.start()) + value + name.substring(number.end()));
+            }
+        }
+        return names;
+    }
+
+    /** Any other exception or error, such as a full heap, fails the test. */
+    private boolean isReadable(ChunkName name, byte[] stored) {
+        environment.disk().setContent(Path.of("/backup", name.in(TIMELINE)), stored);
+        try {
+            return !Chunk.read(catalog, TIMELINE, name, noKeys).records().isEmpty();
+        } catch (IOException refused) {
+            assertThat(refused).hasMessageContaining(name.in(TIMELINE));
+            return false;
+        }
+    }
+
+    @Test
+    void noNumberInTheNameOfAChunkIsTrusted() throws IOException {
+        var real = chunk.write(catalog, TIMELINE, noKeys, 0xa);
+        var stored = Chunk.fetch(catalog, TIMELINE, real);
+        assertThat(falsified(real.in(TIMELINE)).stream().flatMap(name -> ChunkName.parse(name).stream()))
+                .isNotEmpty()
+                .allSatisfy(name -> assertThat(isReadable(name, stored)).isFalse());
+    }
+
+    @Test
+    void noNumberInTheNameOfASnapshotOverflows() {
+        var real = new SnapshotName(record(5, 50).position(), Instant.EPOCH, OptionalInt.of(1), 4096, 7, false, "");
+        assertThat(falsified(real.in(TIMELINE)).stream().flatMap(name -> SnapshotName.parse(name).stream()))
+                .isNotEmpty()
+                .allSatisfy(name -> assertThat(List.of(
+                                name.at().index(),
+                                name.at().revision(),
+                                name.at().time().toEpochMilli(),
+                                name.made().toEpochMilli(),
+                                2 * name.plainBytes()))
+                        .allMatch(number -> 0 <= number));
+    }
+
+    /** A writer of the target can also compute the checksums. */
+    private boolean isReadableForged(ChunkName real, byte[] stored) throws GeneralSecurityException {
+        var digest =
+                HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(stored), 0, 16);
+        return isReadable(
+                new ChunkName(
+                        real.first(), real.last(), real.end(), 7, real.plainBytes(), stored.length, digest, false, ""),
+                stored);
+    }
+
+    @Test
+    void noLengthInAChunkIsTrusted() throws Exception {
+        var real = chunk.write(catalog, TIMELINE, noKeys, 7);
+        var stored = Chunk.fetch(catalog, TIMELINE, real);
+        var plain = Zstd.decompress(stored, real.plainBytes());
+        var outcomes = new ArrayList<Boolean>();
+        // the headers of the chunk, of both records, and of their requests
+        for (int start : new int[] {0, 32 + chunk.records().get(0).sizeBytes()}) {
+            for (int at = start; at < start + 64; at++) {
+                for (int value : new int[] {-1, -37, Integer.MAX_VALUE}) {
+                    var forged =
+                            ByteBuffer.wrap(plain.clone()).putInt(at, value).array();
+                    outcomes.add(isReadableForged(real, Zstd.compress(forged)));
+                }
+            }
+        }
+        assertThat(outcomes).contains(true, false);
+
+        assertThat(isReadableForged(real, stored)).isTrue();
+        stored[5] = (byte) (17 << 3);
+        assertThat(isReadableForged(real, stored))
+                .as("a zstd window of 128 MiB")
+                .isFalse();
+    }
+
+    @Test
+    void aSmallObjectCannotFillTheHeap() throws IOException {
+        var empty = new BackupEntry(new Entry(1, 5, EntryType.NORMAL, Bytes.EMPTY), 0, 0, 0);
+        var large = new BackupEntry(new Entry(1, 5, EntryType.CONF_CHANGE, Bytes.wrap(new byte[1 << 20])), 0, 0, 0);
+        for (var filling : List.of(Collections.nCopies(300_000, empty), Collections.nCopies(20, large))) {
+            var records = new ArrayList<>(filling);
+            records.add(record(5L + filling.size(), 50));
+            var name = new Chunk(chunk.previous(), records).write(catalog, TIMELINE, noKeys, 7);
+            assertThatThrownBy(() -> Chunk.read(catalog, TIMELINE, name, noKeys))
+                    .hasMessageMatching(".*too (large|many).*");
+        }
     }
 }
