@@ -72,6 +72,24 @@ record CommandLine(Map<String, String> given, List<String> rest, boolean help) {
         return values;
     }
 
+    /** Returns the arguments without their secrets, also those that {@link #parse} replaces or does not reach. */
+    static List<String> redact(List<String> args) {
+        var shown = new ArrayList<String>();
+        var previous = "";
+        for (var arg : args) {
+            var parts = redact(previous, arg).split("=", 2);
+            shown.add(parts.length == 1 ? parts[0] : parts[0] + "=" + redact(parts[0], parts[1]));
+            previous = arg;
+        }
+        return shown;
+    }
+
+    private static String redact(String flag, String value) {
+        return Setting.named(flag.replaceFirst("^--?", ""))
+                .map(setting -> FlagSyntax.redact(setting, value))
+                .orElse(value);
+    }
+
     /** Returns etcd's line, and a second one with the nearest flags. etcd 3.7 has dropped the prefix of many flags. */
     private static String undefined(String name) {
         var flags = Setting.all().stream()

@@ -35,7 +35,15 @@ public final class FlagSyntax {
         if (settings.get(setting) instanceof Duration duration) {
             return GoDuration.format(duration);
         }
-        var text = settings.text(setting);
+        return redact(setting, settings.text(setting));
+    }
+
+    /** Returns the value of a flag without its secrets. */
+    static String redact(Setting<?> setting, String text) {
+        if (setting.equals(Setting.AUTH_TOKEN)) {
+            // Any option of a plugin may be a secret.
+            return text.replaceAll("(,(?!(?:sign-method|priv-key|pub-key|ttl)=)[^,=]*=)[^,]*", "$1" + HIDDEN);
+        }
         if (setting.equals(Setting.DISCOVERY_PASSWORD) && !text.isEmpty()) {
             return HIDDEN;
         }

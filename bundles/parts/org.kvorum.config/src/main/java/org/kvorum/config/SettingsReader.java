@@ -49,7 +49,7 @@ public final class SettingsReader {
             CommandLine.everyValue(args, Setting.BACKUP_RECIPIENTS).forEach(BackupUrl::refusePrivateKeys);
             BackupUrl.refuseSecrets(environment.getOrDefault("ETCD_BACKUP_TO", ""));
             BackupUrl.refusePrivateKeys(environment.getOrDefault("ETCD_BACKUP_RECIPIENTS", ""));
-            notices.add(Notice.info("Running: ", Map.of("args", args)));
+            notices.add(Notice.info("Running: ", Map.of("args", CommandLine.redact(args))));
             if (!line.rest().isEmpty()) {
                 throw new IllegalArgumentException("\"" + line.rest().get(0) + "\" is not a valid flag");
             }

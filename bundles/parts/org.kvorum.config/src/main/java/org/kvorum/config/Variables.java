@@ -42,7 +42,7 @@ final class Variables {
                 given.put(setting.flag(), FlagSyntax.normalize(setting, value, variable));
                 notices.add(Notice.info(
                         "recognized and used environment variable",
-                        Map.of("variable-name", variable, "variable-value", value)));
+                        Map.of("variable-name", variable, "variable-value", FlagSyntax.redact(setting, value))));
             }
         }
         for (var entry : environment.entrySet()) {
@@ -65,7 +65,8 @@ final class Variables {
 
     private static Notice unrecognized(String variable, String value) {
         var fields = new LinkedHashMap<String, Object>();
-        fields.put("environment-variable", variable + "=" + value);
+        // It may be a misspelled password, or that of a start script.
+        fields.put("environment-variable", variable + "=" + (value.isEmpty() ? "" : FlagSyntax.HIDDEN));
         var near = Suggestions.nearest(
                 variable, Setting.configurable().stream().map(Variables::name).toList());
         // a known variable is also reported if it is empty

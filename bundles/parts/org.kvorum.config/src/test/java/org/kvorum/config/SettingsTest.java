@@ -35,7 +35,7 @@ class SettingsTest {
         var outcome = read(Map.of("ETCD_VERIFY", "all", "ETCD_UNSUPPORTED_ARCH", "arm", "HOME", "/"), "--data-dir=d");
 
         assertThat(warnings(outcome))
-                .containsExactly("unrecognized environment variable{environment-variable=ETCD_VERIFY=all}");
+                .containsExactly("unrecognized environment variable{environment-variable=ETCD_VERIFY=***}");
     }
 
     @Test
