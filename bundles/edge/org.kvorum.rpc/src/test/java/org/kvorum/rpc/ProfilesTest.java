@@ -10,6 +10,7 @@ import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
 import java.util.Map;
+import jdk.jfr.Recording;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.kvorum.rpc.fake.FakeMember;
@@ -50,6 +51,15 @@ final class ProfilesTest {
     void isOffByDefault() throws Exception {
         try (var other = new EdgeFixture()) {
             assertThat(get(other, "heap").statusCode()).isEqualTo(404);
+        }
+    }
+
+    @Test
+    void withholdsTheEventsOfAnotherRecording() throws Exception {
+        try (var other = new Recording()) {
+            other.enable("jdk.InitialEnvironmentVariable");
+            other.start();
+            assertThat(get(edge, "profile?seconds=1").statusCode()).isEqualTo(409);
         }
     }
 }

@@ -6,7 +6,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Stream;
 import org.kvorum.api.client.rpc.RpcException;
 import org.kvorum.api.member.KvorumBuild;
 import org.kvorum.api.member.KvorumMember;
@@ -144,10 +143,8 @@ final class Pages {
     private void variables(HttpExchange exchange, String fileLimit) {
         var status = member.status();
         var runtime = Runtime.getRuntime();
-        var info = ProcessHandle.current().info();
-        var command = Stream.concat(
-                        info.command().stream(), info.arguments().stream().flatMap(Stream::of))
-                .toList();
+        // Anyone can read this page, and JVM options and flags can contain secrets.
+        var command = ProcessHandle.current().info().command().stream().toList();
         var memory = new Json()
                 .put("Alloc", runtime.totalMemory() - runtime.freeMemory())
                 .put("Sys", runtime.totalMemory())

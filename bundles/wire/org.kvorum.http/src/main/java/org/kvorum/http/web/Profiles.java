@@ -1,12 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 package org.kvorum.http.web;
 
+import java.io.Closeable;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.management.JMException;
 import javax.management.ObjectName;
@@ -35,6 +38,26 @@ public final class Profiles implements AutoCloseable {
     private static final String SECONDS_DEFAULT = "30";
     private static final long SECONDS_MAX = 600;
     private static final String RECORDING = "kvorum-pprof";
+
+    /**
+     * The events of a recording, each with a setting. The JDK's own profiles also have the environment, the JVM
+     * options, and the command lines of other processes.
+     */
+    private static final Map<String, String> EVENTS = Map.ofEntries(
+            Map.entry("jdk.ExecutionSample", "period=10ms"),
+            Map.entry("jdk.NativeMethodSample", "period=20ms"),
+            Map.entry("jdk.ObjectAllocationSample", "throttle=300/s"),
+            Map.entry("jdk.JavaMonitorEnter", "threshold=10ms"),
+            Map.entry("jdk.JavaMonitorWait", "threshold=10ms"),
+            Map.entry("jdk.ThreadPark", "threshold=10ms"),
+            Map.entry("jdk.FileForce", "threshold=10ms"),
+            Map.entry("jdk.GarbageCollection", "threshold=0ms"),
+            Map.entry("jdk.GCPhasePause", "threshold=0ms"),
+            Map.entry("jdk.ExecuteVMOperation", "threshold=0ms"),
+            Map.entry("jdk.Compilation", "threshold=100ms"),
+            Map.entry("jdk.DataLoss", "threshold=0ms"),
+            Map.entry("jdk.CPULoad", "period=1s"),
+            Map.entry("jdk.ThreadCPULoad", "period=1s"));
 
     private final EventLoop loop;
     private final AtomicBoolean recording = new AtomicBoolean();
@@ -97,7 +120,10 @@ public final class Profiles implements AutoCloseable {
             try {
                 // without a temporary directory, the recording could not be ended
                 Files.delete(Files.createTempFile(RECORDING, ".jfr"));
-                execute("jfrStart", "name=" + RECORDING, "settings=profile");
+                var arguments = new ArrayList<>(List.of("name=" + RECORDING, "settings=none"));
+                EVENTS.forEach((event, setting) -> List.of("enabled=true", "stackTrace=true", setting)
+                        .forEach(each -> arguments.add("+" + event + "#" + each)));
+                execute("jfrStart", arguments.toArray(String[]::new));
                 var unused = loop.schedule(duration, () -> end(exchange));
             } catch (JMException | IOException | RuntimeException e) {
                 recording.set(false);
@@ -115,14 +141,35 @@ public final class Profiles implements AutoCloseable {
             } finally {
                 Files.delete(file);
             }
-        } catch (JMException | IOException | RuntimeException e) {
+        } catch (JMException | IOException | ReflectiveOperationException | RuntimeException e) {
             exchange.text(500, "cannot stop the recording: " + e + "\n");
         } finally {
             recording.set(false);
         }
     }
 
-    private static void respond(HttpExchange exchange, Path file) throws IOException {
+    /** Recordings that overlap share their events. Uses reflection, because a framework need not export the package. */
+    private static boolean hasOtherEvents(Path file) throws IOException, ReflectiveOperationException {
+        var reader = ClassLoader.getPlatformClassLoader().loadClass("jdk.jfr.consumer.RecordingFile");
+        var hasNext = reader.getMethod("hasMoreEvents");
+        var next = reader.getMethod("readEvent");
+        var type = next.getReturnType().getMethod("getEventType");
+        var name = type.getReturnType().getMethod("getName");
+        try (var events = (Closeable) reader.getConstructor(Path.class).newInstance(file)) {
+            while (Boolean.TRUE.equals(hasNext.invoke(events))) {
+                if (!EVENTS.containsKey(String.valueOf(name.invoke(type.invoke(next.invoke(events)))))) {
+                    return true;
+                }
+            }
+        }
+        return false;
+    }
+
+    private static void respond(HttpExchange exchange, Path file) throws IOException, ReflectiveOperationException {
+        if (hasOtherEvents(file)) {
+            exchange.text(409, "another recording or a plugin has added events that may contain secrets; use jcmd\n");
+            return;
+        }
         exchange.header("Content-Disposition", "attachment; filename=\"profile.jfr\"");
         exchange.respond(200, "application/octet-stream", Bytes.wrap(Files.readAllBytes(file)));
     }
